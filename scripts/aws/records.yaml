@@ -75,8 +75,6 @@ Parameters:
 
 Conditions:
   HasPartition2: !Not [!Equals [!Ref HostsOf2, ",,"]]
-  HasPartition3: !Not [!Equals [!Ref HostsOf3, ",,"]]
-  HasPartition4: !Not [!Equals [!Ref HostsOf4, ",,"]]
   IsLocked: !Not [!Equals [!Ref LockDays, "0"]]
   HasCopy: !Not [!Equals [!Ref CopyTo, ""]]
   HasKafkaLogin: !Not [!Equals [!Ref KafkaLogin, ""]]
@@ -195,22 +193,14 @@ Resources:
       LifecycleConfiguration:
         Rules:
           # Old files of log/ refill stores and restore to earlier times; they only get cheaper.
-          - Id: log
-            Status: Enabled
-            Prefix: venue/log/
-            Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }]
-          - !If
-            - HasPartition2
-            - { Id: log-p2, Status: Enabled, Prefix: venue-p2/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
-            - !Ref AWS::NoValue
-          - !If
-            - HasPartition3
-            - { Id: log-p3, Status: Enabled, Prefix: venue-p3/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
-            - !Ref AWS::NoValue
-          - !If
-            - HasPartition4
-            - { Id: log-p4, Status: Enabled, Prefix: venue-p4/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
-            - !Ref AWS::NoValue
+          - { Id: log, Status: Enabled, Prefix: venue/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
+          - { Id: log-partition-2, Status: Enabled, Prefix: venue/partition-2/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
+          - { Id: log-partition-3, Status: Enabled, Prefix: venue/partition-3/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
+          - { Id: log-partition-4, Status: Enabled, Prefix: venue/partition-4/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
+          # Archives that release 0.2.0 has begun continue here.
+          - { Id: log-p2, Status: Enabled, Prefix: venue-p2/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
+          - { Id: log-p3, Status: Enabled, Prefix: venue-p3/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
+          - { Id: log-p4, Status: Enabled, Prefix: venue-p4/log/, Transitions: [{ StorageClass: GLACIER_IR, TransitionInDays: 90 }] }
           - Id: replaced-files
             Status: Enabled
             NoncurrentVersionExpiration: { NoncurrentDays: 30 }

@@ -9,7 +9,7 @@ from .configuration import DATA, LOG_PORT, PORTS, Place, Table
 from .system import Failure
 
 PARTITIONS_MAX = 4
-"""CloudFormation has no loops, so the templates list each partition."""
+"""The templates have parameters for this many."""
 LISTENERS = [*PORTS, ("host", "ready"), ("feed", "replay"), ("log_stream", "listen")]
 UNUSED = "0.0.0.0:0"
 LINES = ("a", "b", "snapshot")

@@ -8,7 +8,7 @@ from typing import Any
 
 from .configuration import LOG_PORT, Table, to_toml
 from .release import Release
-from .system import check_running, require, retry, run, secret, settings, wait, write, write_unit
+from .system import Failure, check_running, require, retry, run, secret, settings, wait, write, write_unit
 
 UNIT = "portcullis-records"
 CREDENTIALS = f"file:/run/credentials/{UNIT}.service"
@@ -48,10 +48,20 @@ def install(release: Release) -> None:
     write("/etc/portcullis/keys/database", address(f":{secret(known['DATABASE_LOGIN'])}"), 0o600)
     if known["KAFKA_LOGIN"]:
         write("/etc/portcullis/keys/kafka", json.loads(secret(known["KAFKA_LOGIN"]))["password"], 0o600)
-    write("/etc/portcullis/records.toml", to_toml(configuration(known)))
+    write("/etc/portcullis/records.toml", to_toml(configuration(known, shared_topics=accepts_shared_topics())))
 
 
-def configuration(known: dict[str, str]) -> Table:
+def accepts_shared_topics() -> bool:
+    """Whether the installed recorder knows that key. Release 0.2.0 does not start with it."""
+    try:
+        # This file is incomplete, so every release rejects it before it connects to anything.
+        run("portcullis-records", "status", "/dev/stdin", stdin="[[store]]\nshared_topics = true\n")
+    except Failure as failure:
+        return "unknown field `shared_topics`" not in str(failure)
+    return True
+
+
+def configuration(known: dict[str, str], shared_topics: bool = False) -> Table:
     stores: list[Table] = [
         {"name": "aurora", "postgres": f"{CREDENTIALS}/key_database", "keep_days": int(known["DAYS"])},
         {"name": "valkey", "redis": f"rediss://{known['CACHE']}:{CACHE_PORT}"},
@@ -63,7 +73,10 @@ def configuration(known: dict[str, str]) -> Table:
             brokers = brokers.replace(":9094", ":9096")  # MSK's ports for TLS alone, and for SCRAM.
             options = {"security.protocol": "sasl_ssl", "sasl.mechanism": "SCRAM-SHA-512"}
             options |= {"sasl.username": "recorder", "sasl.password": f"{CREDENTIALS}/key_kafka"}
-        stores.append({"name": "kafka", "kafka": brokers, "kafka_settings": options})
+        kafka: Table = {"name": "kafka", "kafka": brokers, "kafka_settings": options}
+        if shared_topics:  # The pipes and Redshift do not read a partition's own topics.
+            kafka["shared_topics"] = True
+        stores.append(kafka)
     venue = {"hosts": log_streams(known["HOSTS"]), "key": f"{CREDENTIALS}/key_log"}
     recorder = {"data": "/var/lib/portcullis-records", "listen": f"0.0.0.0:{PORT}", "venue": venue, "store": stores}
     return recorder | ({"partition": tables} if (tables := further_partitions(known)) else {})
@@ -92,8 +105,12 @@ def has_reached_venue() -> bool:
         return False
 
 
+def installed_configuration() -> Table:
+    return tomllib.loads(Path(settings()["ETC"], "records.toml").read_text())
+
+
 def get(path: str) -> str:
-    port = tomllib.loads(Path(settings()["ETC"], "records.toml").read_text())["listen"].rpartition(":")[2]
+    port = installed_configuration()["listen"].rpartition(":")[2]
     with urllib.request.urlopen(f"http://127.0.0.1:{port}/{path}", timeout=10) as response:
         return str(response.read().decode())
 
@@ -115,4 +132,5 @@ def recorded(trade_id: int, symbol: str, partition: int = 1) -> dict[str, Any]:
     """What the database itself says about a trade, and what the recorder says about its stores."""
     table = "trades" if partition == 1 else f"p{partition}.trades"
     rows = run(*psql(), env=login(), stdin=f"SELECT symbol FROM {table} WHERE trade_id = {trade_id};")
-    return {"hasTrade": rows.split() == [symbol], "stores": json.loads(get("status"))}
+    shares_topics = any(store.get("shared_topics") for store in installed_configuration()["store"])
+    return {"hasTrade": rows.split() == [symbol], "stores": json.loads(get("status")), "sharedTopics": shares_topics}

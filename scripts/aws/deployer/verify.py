@@ -25,6 +25,7 @@ REPLAYS_MAX = 3
 """S3 replicates in any order, so `progress.json` may briefly name a file that has not arrived."""
 FEW_RECEIVERS_MAX = 10
 """With more, a transit gateway carries 15 000 packets a second for each flow instead of 75 000."""
+PIPES = ("TradesToQueue", "TradesToFiles")
 NEXT_LINE = "\n" + 22 * " "
 LISTEN = (
     'address=$(getent ahostsv4 "$1" | head -n 1 | cut -d " " -f 1);'
@@ -49,7 +50,7 @@ class Verification:
     def run(self) -> bool:
         checks: list[Callable[[], str]] = [self.shells, self.quorum, self.trade]
         checks += [self.links, self.routed_trade, self.direct_trade] if len(self.cores) > 1 else []
-        checks += [self.feed, self.multicast, self.database, self.archive, self.web]
+        checks += [self.feed, self.multicast, self.database, self.archive, self.stream, self.web]
         checks += [self.second_region, self.archive_copy, self.alarms]
         passed = True
         for check in checks:
@@ -180,12 +181,17 @@ class Verification:
         self.stack("records")
         return self.each(self.database_of)
 
-    def database_of(self, number: int) -> str:
-        trade, recorder = self.test_trade(number), hosts.of_group(self.aws, "records", "Recorder")
+    def recorded(self, recorder: Host, number: int) -> Any:
+        """What the recorder's host knows of a partition's test trade, and of its stores."""
+        trade = self.test_trade(number)
         further = [str(number)] if number > 1 else []  # The agents of earlier releases take no number.
+        return recorder.ask("recorded", str(trade["tradeId"]), trade["symbol"], *further)
+
+    def database_of(self, number: int) -> str:
+        recorder = hosts.of_group(self.aws, "records", "Recorder")
 
         def problem() -> str:
-            found = recorder.ask("recorded", str(trade["tradeId"]), trade["symbol"], *further)
+            found = self.recorded(recorder, number)
             troubles = [f"{one['store']}: {one['trouble']}" for one in found["stores"] if not one["healthy"]]
             return "; ".join(troubles if found["hasTrade"] else ["the trade has no row", *troubles])
 
@@ -198,14 +204,49 @@ class Verification:
 
     def await_archive(self, aws: Aws, bucket: str, number: int = 1) -> str:
         sequence = self.test_trade(number)["sequence"]
-        key = "venue/progress.json" if number == 1 else f"venue-p{number}/progress.json"
+        # An archive that release 0.2.0 has begun continues in its place.
+        places = ["venue"] if number == 1 else [f"venue-p{number}", f"venue/partition-{number}"]
 
         def problem() -> str:
-            position = json.loads(aws.read_object(key, bucket) or '{"position": 0}')["position"]
+            files = [text for place in places if (text := aws.read_object(f"{place}/progress.json", bucket))]
+            if not files:
+                return f"there is no archive in {' or '.join(places)}"
+            position = json.loads(files[0])["position"]
             return "" if position >= sequence else f"it ends with command {position}"
 
         aws.wait(f"{bucket} has command {sequence}", problem, CATCH_UP_TIMEOUT_S)
         return f"{bucket} has the log up to the trade"
+
+    def stream(self) -> str:
+        """Reads no message: that would take it from the queue's consumers."""
+        login = self.stack("stream").outputs["Login"]
+        if self.stack("records").parameters.get("KafkaLogin") != login:
+            raise Failure("the recorder does not write to these brokers\n  fix: deploy records Kafka=…")
+        for name in PIPES:
+            pipe = self.aws.json("pipes", "describe-pipe", "--name", stacks.resource(self.aws, "stream", name))
+            if pipe["CurrentState"] != "RUNNING":
+                raise Failure(f"the pipe {name} is {pipe['CurrentState']}: {pipe.get('StateReason', 'no reason')}")
+        return self.each(self.stream_of)
+
+    def stream_of(self, number: int) -> str:
+        sequence = self.test_trade(number)["sequence"]
+        recorder = hosts.of_group(self.aws, "records", "Recorder")
+        name = "kafka" if number == 1 else f"kafka-p{number}"
+
+        def problem() -> str:
+            found = self.recorded(recorder, number)
+            if number > 1 and not found.get("sharedTopics"):
+                fix = "publish a package newer than 0.2.0, and run `deploy upgrade`"
+                raise Failure(f"the recorder lacks shared_topics, so the pipes miss this partition\n  fix: {fix}")
+            store = next((one for one in found["stores"] if one["store"] == name), None)
+            if store is None:
+                return "the recorder has no such store"
+            if not store["healthy"]:
+                return store["trouble"] or "it is not checked yet"
+            return "" if store["position"] >= sequence else f"it ends with command {store['position']}"
+
+        self.aws.wait(f"{name} has command {sequence}", problem, CATCH_UP_TIMEOUT_S)
+        return "Kafka has the trade in the topic that the running pipes read"
 
     def web(self) -> str:
         known = self.stack("web").parameters

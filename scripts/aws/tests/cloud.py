@@ -92,6 +92,7 @@ class Cloud:
         self.quotas, self.unoffered, self.other_instances = {"L-1216C47A": 256}, set(), []
         """Raised quotas. Zones and versions that AWS lacks. Instances that no stack has launched."""
         self.locked_buckets, self.receivers, self.association = set(), 0, "associated"
+        self.pipe_state = "RUNNING"
         self.plan = "PAID"
         """None for an account from before there were plans."""
 
@@ -482,7 +483,8 @@ class Cloud:
     def ec2_describe_instance_types(self, filters, **_):
         return {
             "InstanceTypes": [
-                {"InstanceType": kind, "FreeTierEligible": kind in FREE_TYPES, "VCpuInfo": {"DefaultVCpus": vcpus(kind)}}
+                {"InstanceType": kind, "VCpuInfo": {"DefaultVCpus": vcpus(kind)}}
+                | {"FreeTierEligible": kind in FREE_TYPES}
                 | {"ProcessorInfo": {"SupportedArchitectures": ["arm64" if "g." in kind else "x86_64"]}}
                 | {"PlacementGroupInfo": {"SupportedStrategies": ["spread"] + ["cluster"] * (kind[0] != "t")}}
                 for kind in filters.partition("Values=")[2].split(",")
@@ -513,6 +515,10 @@ class Cloud:
         return {"PriceList": [json.dumps({"terms": {"OnDemand": {"one": term}}})]}
 
     # --- The rest
+
+    def pipes_describe_pipe(self, name: str, **_: str) -> dict[str, str]:
+        assert name in self.stack("portcullis-stream").ids.values()
+        return {"CurrentState": self.pipe_state}
 
     def ec2_get_transit_gateway_multicast_domain_associations(self, **_):
         network = self.stacks[self.region, "portcullis-network"]

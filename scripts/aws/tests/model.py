@@ -35,6 +35,7 @@ class Model:
         self.foundings, self.upgrades, self.troubles = [], [], {}
         self.follower_position, self.has_row, self.archives = 500, True, True
         self.feed_messages, self.failing_replays, self.passes_proxied_checks = 1, 0, True
+        self.kafka_positions, self.shares_topics = {"kafka": 510, "kafka-p2": 510}, True
 
     def attributes(self, stack, key, physical):
         return {}
@@ -119,8 +120,7 @@ class Model:
                         bucket["venue/progress.json"] = b'{"position": 500}'
                 response = {"symbol": "PORTCULLIS-TEST", "tradeId": 7, "sequence": 500}
             case [_, "recorded", "7", "PORTCULLIS-TEST"]:
-                stores = [{"store": name, "healthy": False, "trouble": text} for name, text in self.troubles.items()]
-                response = {"hasTrade": self.has_row, "stores": stores}
+                response = self.recorded(self.has_row)
             case [_, "proxied"]:
                 response = self.passes_proxied_checks
             case ["sh", "-c", _, "-", _, "9104"]:
@@ -137,6 +137,14 @@ class Model:
             case other:
                 raise AssertionError(other)
         return 0, json.dumps(response), ""
+
+    def recorded(self, has_trade: bool) -> dict[str, object]:
+        stores = [
+            {"store": name, "position": position, "healthy": name not in self.troubles}
+            | {"trouble": self.troubles.get(name, "")}
+            for name, position in self.kafka_positions.items()
+        ]
+        return {"hasTrade": has_trade, "stores": stores, "sharedTopics": self.shares_topics}
 
     def view(self, region):
         """Like an idle cluster of an earlier version, it shows no lag for a dead host."""
@@ -159,6 +167,7 @@ class PartitionedModel(Model):
         super().__init__()
         self.further, self.count, self.unlinked = {}, 1, set()
         self.trades, self.unrecorded, self.unarchived = [], set(), set()
+        self.archive_prefix = "venue/partition-"
 
     def of(self, stack):
         if not stack.startswith("core-"):
@@ -197,10 +206,10 @@ class PartitionedModel(Model):
                 self.trades.append((address, partition, kind))
                 for name, bucket in self.cloud.buckets.items():
                     if name.startswith("archive") and int(partition) not in self.unarchived:
-                        bucket[f"venue-p{partition}/progress.json"] = b'{"position": 510}'
+                        bucket[f"{self.archive_prefix}{partition}/progress.json"] = b'{"position": 510}'
                 response = {"symbol": f"PORTCULLIS-TEST{partition}", "tradeId": 8, "sequence": 9999}
             case [_, "recorded", "8", _, partition]:
-                response = {"hasTrade": int(partition) not in self.unrecorded, "stores": []}
+                response = self.recorded(int(partition) not in self.unrecorded)
             case _:
                 return self.of(instance.stack).shell(instance, script)
         return 0, json.dumps(response), ""

@@ -291,6 +291,8 @@ def stream(stacks: Stacks) -> Iterator[str]:
             yield f"{name}: delivers the trade in base64, or as invalid JSON"
         if pipe["SourceParameters"]["ManagedStreamingKafkaParameters"]["StartingPosition"] != "TRIM_HORIZON":
             yield f"{name}: can miss the first trades"
+        if pipe["SourceParameters"]["ManagedStreamingKafkaParameters"]["TopicName"] != "portcullis.trades":
+            yield f"{name}: does not read the topic that all partitions share"
     if "DescribeClusterDynamicConfiguration" not in str(stacks["stream"].resources("AWS::IAM::Role")["PipeRole"]):
         yield "stream.PipeRole: lacks a permission that AWS lists for MSK sources"
 
@@ -634,7 +636,8 @@ def partition_users(stacks: Stacks) -> Iterator[str]:
         if {one["number"]: one["hosts"] for one in records.further_partitions(known)} != streams:
             yield f"{name}: does not know all partitions"
     lifecycle = stacks["records"].resources("AWS::S3::Bucket")["Archive"]["LifecycleConfiguration"]["Rules"]
-    if [one["Prefix"] for one in lifecycle if "Prefix" in one][1:] != [f"venue-p{number}/log/" for number in hosts]:
+    logs = {f"{place}{number}/log/" for number in hosts for place in ("venue/partition-", "venue-p")}
+    if not logs <= {one.get("Prefix") for one in lifecycle}:
         yield "records.Archive: the log of a partition stays in the most expensive storage class"
     watched = stacks["watch"].resources("AWS::CloudWatch::Alarm").values()
     found = {(one["MetricName"], str(one["Dimensions"])) for one in watched}

@@ -93,6 +93,7 @@ def after(*commands):
 READY = ("files venue.toml", "network")
 CORE = (*READY, "core Size=small")
 WHOLE = (*CORE, "watch Mail=operator@example.com", "records", WEB)
+STREAM = ("stream", "records Kafka=b.kafka.amazonaws.com:9096")
 STANDBY = (*WHOLE, f"standby {SECOND}")
 
 
@@ -804,7 +805,11 @@ class Verify(Case):
             ([], lambda cloud: setattr(cloud.machines, "failing_replays", 1)),
             (["archive copy"], lambda cloud: setattr(cloud.machines, "failing_replays", 3)),
             (["database"], lambda cloud: setattr(cloud.machines, "has_row", False)),
-            (["database"], lambda cloud: cloud.machines.troubles.update(kafka="no broker")),
+            (["database", "stream"], lambda cloud: cloud.machines.troubles.update(kafka="no broker")),
+            (["stream"], lambda cloud: cloud.machines.kafka_positions.update(kafka=499)),
+            (["stream"], lambda cloud: setattr(cloud, "pipe_state", "STOPPED")),
+            (["stream"], lambda cloud: deploy(cloud, "records Kafka=")),
+            ([], lambda cloud: setattr(cloud.machines, "shares_topics", False)),
             (["archive", "archive copy"], lambda cloud: setattr(cloud.machines, "archives", False)),
             (["archive copy"], lambda cloud: copy(cloud).clear()),
             (["web"], lambda cloud: setattr(cloud, "ready_containers", 1)),
@@ -813,7 +818,7 @@ class Verify(Case):
             (["alarms"], lambda cloud: setattr(cloud, "alarms_may_publish", False)),
             (["alarms"], lambda cloud: cloud.firing.append("No host accepts clients")),
         ]:
-            cloud = after(*STANDBY, "feed")
+            cloud = after(*STANDBY, "feed", *STREAM)
             for bucket in (cloud.buckets[stack(cloud, "records").ids["Archive"]], copy(cloud)):
                 bucket["venue/log/1"] = b"log"
             harm(cloud)

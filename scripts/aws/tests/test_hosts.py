@@ -122,6 +122,25 @@ class Configuration(unittest.TestCase):
         self.assertEqual(kafka["kafka"], "b-1:9096,b-2:9096")
         self.assertEqual(kafka["kafka_settings"]["security.protocol"], "sasl_ssl")
 
+    def test_only_a_recorder_that_knows_shared_topics_gets_the_key(self) -> None:
+        work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        known = defaultdict(str, DAYS="40", KAFKA="b-1:9094", ETC=str(work))
+        replacements = {
+            "settings": lambda: known,
+            "secret": str,
+            "write": lambda path, text, *_: (work / Path(path).name).write_text(text),
+            "get": lambda _: "[]",
+            "psql": lambda: ["true"],
+        }
+        self.enterContext(mock.patch.multiple(records, **replacements))
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{work}:/usr/bin:/bin"))
+        for error, expected in {"missing field `name`": True, "unknown field `shared_topics`": False}.items():
+            (work / "portcullis-records").write_text(f"#!/bin/sh\necho '{error}' >&2\nexit 1\n")
+            (work / "portcullis-records").chmod(0o755)
+            records.install(mock.Mock())
+            self.assertEqual("shared_topics" in records.installed_configuration()["store"][-1], expected)
+            self.assertEqual(records.recorded(1, "A")["sharedTopics"], expected)
+
 
 class FirstBoot(unittest.TestCase):
     def boot(self, failing: str) -> tuple[list[str], str]:

@@ -171,10 +171,15 @@ class Operate(test_deploy.Case):
             (["multicast"], lambda cloud: stack(cloud, "feed").parameters.update(HostsOf2=",,")),
             (["database"], lambda cloud: cloud.machines.unrecorded.add(2)),
             (["archive"], lambda cloud: cloud.machines.unarchived.add(2)),
+            ([], lambda cloud: setattr(cloud.machines, "archive_prefix", "venue-p")),
+            (["stream"], lambda cloud: setattr(cloud.machines, "shares_topics", False)),
+            (["stream"], lambda cloud: cloud.machines.kafka_positions.pop("kafka-p2")),
+            (["stream"], lambda cloud: cloud.machines.kafka_positions.update({"kafka-p2": 509})),
+            (["database", "stream"], lambda cloud: cloud.machines.troubles.update({"kafka-p2": "no broker"})),
             (["web"], lambda cloud: stack(cloud, "web").parameters.update(HostsOf2=",,")),
             ([], lambda cloud: None),
         ]:
-            harm(cloud := after(TWO, "core", *OTHERS))
+            harm(cloud := after(TWO, "core", *OTHERS, *test_deploy.STREAM))
             results = test_deploy.Verify.results(self, cloud)
             self.assertEqual([check for check, result in results.items() if result == "FAILED"], expected)
         self.assertEqual([trade[1:] for trade in cloud.machines.trades], [("2", "routed"), ("2", "direct")])

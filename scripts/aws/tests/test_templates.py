@@ -157,6 +157,8 @@ FAULTS = [
     ("partition_users", "web", " ${HostsOf4}", ""),
     ("partition_users", "records", "${KafkaLogin}${Further}", "${KafkaLogin}"),
     ("partition_users", "records", "venue-p2/", "venue/"),
+    ("partition_users", "records", "venue/partition-4/", "venue/"),
+    ("stream", "stream", "portcullis.trades", "portcullis.p2.trades"),
     ("partition_users", "watch", 'Value: "3"', 'Value: "2"'),
     ("partition_users", "watch", "portcullis_link_up", "portcullis_ready"),
     ("partition_users", "watch", "Condition: HasPartition4", "Condition: HasPartition2"),
