@@ -30,7 +30,7 @@ jobs:
         - /usr/local/lib/android:/unused/android
         - /usr/share/dotnet:/unused/dotnet
     steps:
-      # A runner promises 14 GB, which is too little for the builds and the tools.
+      # A runner promises only 14 GB. The system and the tools take 8 GB before Rust builds anything.
       - name: Free disk space
         run: find /unused -mindepth 2 -delete && df -h .
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
@@ -122,8 +122,8 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
-      # The Arm runner has neither.
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq buildah podman
+      # The Arm runner may have neither.
+      - run: type buildah podman || { sudo apt-get update -qq && sudo apt-get install -y -qq buildah podman; }
       - name: Install the Rust that builds the packages
         run: rustup toolchain install --profile minimal 1.95 && rustup default 1.95
       - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
