@@ -95,6 +95,23 @@ pub struct StoreTable {
     pub timeout_s: u64,
     /// The layout of a new database; absent: plain. An existing database keeps its own.
     pub layout: Option<Layout>,
+    /// A partition with Kafka topics of its own also writes to the topics of the venue.
+    #[serde(default)]
+    pub shared_topics: bool,
+    /// Not a key: set in the copy of this table that a further partition gets.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub further: Option<FurtherPartition>,
+}
+
+/// What the store of a partition after the first knows of the configured table.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct FurtherPartition {
+    pub(crate) number: u32,
+    /// The configured namespace, without the partition's ending.
+    #[cfg_attr(not(feature = "kafka"), expect(dead_code))]
+    pub(crate) venue_namespace: Option<String>,
 }
 
 /// How a database stores orders, fills, executions and the ledger.
@@ -227,6 +244,10 @@ impl StoreTable {
             self.layout.is_none() || self.is_database(),
             "layout is for sqlite and postgres\n  fix: remove it"
         );
+        ensure!(
+            !self.shared_topics || self.kafka.is_some(),
+            "shared_topics is for kafka\n  fix: remove it"
+        );
         if self.keep_days.is_some() && !self.is_database() {
             tracing::warn!("store {}: keep_days applies only to databases", self.name);
         }
@@ -245,6 +266,12 @@ impl StoreTable {
 
     pub(crate) fn is_database(&self) -> bool {
         self.sqlite.is_some() || self.postgres.is_some()
+    }
+
+    /// The partition whose place this store has.
+    #[cfg_attr(not(feature = "archive"), expect(dead_code))]
+    pub(crate) fn partition_number(&self) -> u32 {
+        self.further.as_ref().map_or(1, |further| further.number)
     }
 
     pub(crate) fn timeout(&self) -> Duration {

@@ -6,7 +6,7 @@ use app::VERSION;
 use app::manual::{ManualArgs, write};
 use clap::{Args, CommandFactory, Parser, Subcommand};
 #[cfg(feature = "archive")]
-use records::archive::{restore, verify};
+use records::archive::{places, restore, verify};
 use records::config::{Config, DEMO};
 use records::partitions::with_store;
 use records::report::statements::{Recipients, write_for};
@@ -163,6 +163,9 @@ struct Verify {
     /// Start at the last base snapshot that is not after this command; default: the beginning
     #[arg(long, value_name = "SEQUENCE")]
     from: Option<u64>,
+    /// Check only this partition; default: all, or with --from the first
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    partition: Option<u32>,
 }
 
 #[cfg(feature = "archive")]
@@ -176,6 +179,9 @@ struct Restore {
     /// The last command to restore, or a time such as 2026-12-21T14:30:00Z; default: everything
     #[arg(long, value_name = "SEQUENCE|TIME")]
     until: Option<restore::Until>,
+    /// The partition to restore; default: the first
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    partition: Option<u32>,
 }
 
 fn main() -> ExitCode {
@@ -236,30 +242,9 @@ fn run() -> anyhow::Result<()> {
                 .try_for_each(|it| repair::skip_gap(it, args.scope(), out))?;
         }
         #[cfg(feature = "archive")]
-        Command::Restore(Restore { archive, data, until }) => {
-            let restore::Restored { seq, time_ns, base_seq } =
-                restore::restore_until(&archive, &data, until)?;
-            println!("{}: the log up to command {seq}", data.display());
-            eprintln!(
-                "the restored log ends at {}; {} commands were replayed",
-                time(time_ns)?,
-                seq - base_seq
-            );
-        }
+        Command::Restore(args) => restore_archive(&args)?,
         #[cfg(feature = "archive")]
-        Command::Verify(Verify { archive, from }) => {
-            let it = verify::verify(&archive, from)?;
-            println!(
-                "{archive}: commands {} to {} are intact, until {}",
-                it.base_seq + 1,
-                it.seq,
-                time(it.time_ns)?
-            );
-            println!(
-                "log files: {}, bases: {}, Parquet files: {}, state hash: {:016x}",
-                it.log_files, it.bases, it.parquet_files, it.state_hash
-            );
-        }
+        Command::Verify(args) => verify_archives(&args)?,
         #[cfg(feature = "kafka")]
         Command::Schema => {
             println!("{}", serde_json::to_string_pretty(&records::stores::kafka::schemas())?);
@@ -290,6 +275,56 @@ fn write_report(Report { stores, day, out, by_account, account }: &Report) -> an
         );
     }
     Ok(())
+}
+
+#[cfg(feature = "archive")]
+fn restore_archive(Restore { archive, data, until, partition }: &Restore) -> anyhow::Result<()> {
+    let place = places::resolve(archive, *partition)?;
+    let further = match partition {
+        Some(_) => Vec::new(),
+        None => places::further_archives(&place).unwrap_or_else(|error| {
+            eprintln!("portcullis-records: warning: cannot look for further partitions: {error:#}");
+            Vec::new()
+        }),
+    };
+    let restore::Restored { seq, time_ns, base_seq } =
+        restore::restore_until(&place, data, *until)?;
+    let data = data.display();
+    println!("{data}: the log up to command {seq}");
+    let replayed = seq - base_seq;
+    eprintln!("the restored log ends at {}; {replayed} commands were replayed", time(time_ns)?);
+    for number in 2..further.len() + 2 {
+        eprintln!(
+            "partition {number} is not restored yet: portcullis-records restore {archive} \
+             --partition {number} --data {data}/partition-{number}"
+        );
+    }
+    Ok(())
+}
+
+/// Standard output has the result of one archive, and standard error those of further partitions.
+#[cfg(feature = "archive")]
+fn verify_archives(Verify { archive, from, partition }: &Verify) -> anyhow::Result<()> {
+    let place = places::resolve(archive, *partition)?;
+    println!("{}", verify_archive(&place, *from)?);
+    if from.is_none() && partition.is_none() {
+        for further in places::further_archives(&place)? {
+            eprintln!("{}", verify_archive(&further, None)?);
+        }
+    }
+    Ok(())
+}
+
+#[cfg(feature = "archive")]
+fn verify_archive(place: &str, from: Option<u64>) -> anyhow::Result<String> {
+    let verify::Verified { base_seq, seq, time_ns, state_hash, log_files, bases, parquet_files } =
+        verify::verify(place, from)?;
+    Ok(format!(
+        "{place}: commands {} to {seq} are intact, until {}\nlog files: {log_files}, bases: \
+         {bases}, Parquet files: {parquet_files}, state hash: {state_hash:016x}",
+        base_seq + 1,
+        time(time_ns)?
+    ))
 }
 
 #[cfg(feature = "archive")]

@@ -3,7 +3,7 @@
 //! Partition 1 keeps the places of the file, so a venue can gain partitions. Next: `recorder.rs` runs
 //! them all, and `stores/sql/venue_views.rs` joins their tables.
 
-use crate::config::{Config, StoreTable, Venue};
+use crate::config::{Config, FurtherPartition, StoreTable, Venue};
 use crate::history::beside;
 use anyhow::ensure;
 use std::collections::BTreeSet;
@@ -63,7 +63,8 @@ pub fn with_store(config: &Config, name: Option<&str>) -> Vec<Config> {
 }
 
 impl StoreTable {
-    /// Where this store has the rows of a partition.
+    /// The store of a partition. Its archive and its Kafka topics depend on what exists, so
+    /// `archive/places.rs` and `stores/kafka/` choose them when they connect.
     pub(crate) fn of_partition(&self, number: u32) -> Self {
         if number == 1 {
             return self.clone();
@@ -73,10 +74,7 @@ impl StoreTable {
         Self {
             name: format!("{}-{ending}", self.name),
             sqlite: self.sqlite.as_ref().map(|path| beside(path, &ending, path.extension())),
-            archive: self
-                .archive
-                .as_ref()
-                .map(|it| format!("{}-{ending}", it.trim_end_matches('/'))),
+            further: Some(FurtherPartition { number, venue_namespace: self.namespace.clone() }),
             namespace: has_namespace.then(|| self.namespace_with(&ending)),
             ..self.clone()
         }

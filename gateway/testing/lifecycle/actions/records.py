@@ -103,7 +103,7 @@ def _add_archive(world: World) -> None:
 
 
 def _suffix(world: World) -> str:
-    """Of the selected partition's stores and their directories."""
+    """Of the selected partition's stores and of its replica."""
     return f"-p{world.partition}" if world.partition > 1 else ""
 
 
@@ -118,7 +118,11 @@ def _replicate_archive(world: World) -> None:
     last = world.execute(ledger("deposit", 1, "USD", world.name("ref-"), {"to": world.member().account}))["sequence"]
     _await_stores(world, last + 1)
     rig.recorder.stop(gracefully=True)
-    shutil.copytree(rig.directory / f"archive{_suffix(world)}", rig.directory / f"replica{_suffix(world)}")
+    archive = rig.directory / "archive"
+    if world.partition > 1:
+        archive /= f"partition-{world.partition}"
+    replica = rig.directory / f"replica{_suffix(world)}"
+    shutil.copytree(archive, replica, ignore=shutil.ignore_patterns("partition-*"))
     rig.recorder.start()
 
 

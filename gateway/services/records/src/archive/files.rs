@@ -54,6 +54,11 @@ pub(crate) fn folder(place: &str) -> Option<&Path> {
     (!place.starts_with(BUCKET)).then(|| Path::new(place))
 }
 
+/// Whether `place` is a bucket without a prefix.
+pub(crate) fn is_whole_bucket(place: &str) -> bool {
+    place.strip_prefix(BUCKET).is_some_and(|rest| !rest.trim_end_matches('/').contains('/'))
+}
+
 /// Uploads have a checksum, which Object Lock requires, unless [`CHECKSUM`] is `none`.
 fn s3_from_environment() -> AmazonS3Builder {
     let text =
@@ -161,6 +166,21 @@ impl Files {
         name: &str,
     ) -> Result<Option<(Bytes, UpdateVersion)>, Failure> {
         self.runtime.block_on(self.fetch(name))
+    }
+
+    /// Whether a file exists and may be read. Its bucket may be missing, or somebody else's.
+    pub(crate) fn is_readable(&self, name: &str) -> Result<bool, Failure> {
+        match self.runtime.block_on(self.store.get(&self.key(name))) {
+            Ok(_) => Ok(true),
+            Err(Error::NotFound { .. }) => Ok(false),
+            Err(error @ Error::PermissionDenied { .. }) => {
+                tracing::info!("{} counts as missing: {error}", self.key(name));
+                Ok(false)
+            }
+            // The bucket is in another region.
+            Err(error) if error.to_string().contains("redirect") => Ok(false),
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// Reads files at the same time. They must exist.

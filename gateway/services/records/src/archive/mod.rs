@@ -9,6 +9,7 @@
 //! fills/day=2026-12-21/FIRST.parquet         rows of that log file; also executions, ledger, busts
 //! fills/day=2026-12-21/FIRST-N.parquet       more of them, if a batch was written in parts
 //! abandoned/TIMELINE-SEQ.csv                 the Parquet files that a rewind has made void
+//! partition-2/                               the archive of a further partition: `places.rs`
 //! ```
 //! After a rewind, names carry their timeline: see `timelines.rs`.
 //! Earlier versions wrote `log/FIRST.batches`, and `base.json` with `base/` for a log without its
@@ -17,6 +18,8 @@
 pub(crate) mod base;
 pub(crate) mod files;
 pub(crate) mod parquet;
+#[doc(hidden)]
+pub mod places;
 pub(crate) mod reader;
 pub mod restore;
 pub(crate) mod timelines;
@@ -56,6 +59,8 @@ pub(crate) struct Manifest {
     pub(crate) forks: Timelines,
     /// It was begun before version 3, so `time_ns` is a timestamp in its Parquet files.
     pub(crate) has_nanosecond_timestamps: bool,
+    /// It was begun after release 0.2.0, so no further partition has an archive beside it.
+    pub(crate) nests_partitions: bool,
 }
 
 impl Manifest {

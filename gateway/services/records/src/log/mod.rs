@@ -84,9 +84,13 @@ impl Log {
 #[cfg(feature = "archive")]
 fn archives(config: &Config) -> Vec<OpenArchive> {
     let open = |store: &crate::config::StoreTable| -> Option<OpenArchive> {
-        let place = store.archive.clone()?;
+        let configured = store.archive.clone()?;
+        let number = store.partition_number();
         let timeout = store.timeout();
-        Some(Box::new(move |log, seq| crate::archive::reader::refill(&place, timeout, log, seq)))
+        Some(Box::new(move |log, seq| {
+            let place = crate::archive::places::of_partition(&configured, number, timeout)?;
+            crate::archive::reader::refill(&place, timeout, log, seq)
+        }))
     };
     config.store.iter().filter_map(open).collect()
 }

@@ -1,10 +1,13 @@
 //! A broker of Apache Kafka. `kcat` reads the topics.
 
+use crate::partitions::{play, recorder_of};
 use crate::recorder::{Members, Recorder, fork, trade_large_amounts, venue, venue_of_partition};
 use crate::servers::{Server, kafka, restrict_kafka};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::process::Command;
-use testkit::rig::URING;
+use testkit::rig::partitions::start_both;
+use testkit::rig::{Setup, URING};
 use testkit::wait_until;
 
 /// All committed messages of a topic.
@@ -130,6 +133,44 @@ fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewi
             .any(|it| it.get("status").is_some_and(|it| it.contains("another recorder")))
     });
     assert_eq!(rows(&server, "portcullis.trades").len(), 12);
+}
+
+#[test]
+#[ignore = "full tier: Kafka"]
+fn partitions_share_the_topics_unless_one_has_its_own() {
+    let Some(server) = kafka(None) else { return };
+    let mut venues = start_both(&Setup::on(URING));
+    let broker = format!("kafka = \"127.0.0.1:{}\"", server.port);
+    let exec_ids = |topic| {
+        let mut trades = rows(&server, topic);
+        trades.retain(|row| row["what"] == "trade");
+        let mut ids = Vec::from_iter(trades.iter().map(|row| row["exec_id"].to_string()));
+        ids.sort();
+        ids.iter().map(|id| id.trim_matches('"').parse().unwrap()).collect::<Vec<i64>>()
+    };
+    let mut recorder = recorder_of(&venues, &broker);
+    let fills = play(&mut venues, &mut recorder);
+    let recorded = exec_ids("portcullis.orders");
+    assert_eq!(recorded.len(), fills.len());
+    assert_eq!(BTreeSet::from_iter(recorded), fills);
+    recorder.stop();
+
+    // A recorder for partition 2 alone writes the topics that release 0.2.0 had for it.
+    let mut earlier = Recorder::new(&venues[1], &format!("{broker}\nnamespace = \"old_p2\""));
+    earlier.start();
+    wait_until("it has all trades", || rows(&server, "portcullis.old_p2.trades").len() == 12);
+    earlier.stop();
+    let mut clients = Members::with_reset(&venues[0]);
+    let mut recorder = recorder_of(&venues, &format!("{broker}\nnamespace = \"old\"\nshared_topics = false"));
+    let of_second = |topic| rows(&server, topic).iter().filter(|row| row["partition"] == 2).count();
+    for (name, is_shared, own, shared) in [("a", false, 14, 0), ("b", true, 16, 2)] {
+        recorder.configure(|config| config.set("store[#0].shared_topics", is_shared));
+        recorder.start();
+        clients.trade_in("ACME", name, "10", "1");
+        wait_until("the trade is there", || of_second("portcullis.old_p2.trades") == own);
+        recorder.stop();
+        assert_eq!(of_second("portcullis.old.trades"), shared);
+    }
 }
 
 #[test]

@@ -17,7 +17,7 @@ pub fn recorder_of([one, two]: &[Venue; 2], store: &str) -> Recorder {
 }
 
 /// Trades and transfers while recorder and partition 2 are killed. Returns the ExecIDs of the fills.
-fn play(venues: &mut [Venue; 2], recorder: &mut Recorder) -> BTreeSet<i64> {
+pub fn play(venues: &mut [Venue; 2], recorder: &mut Recorder) -> BTreeSet<i64> {
     let mut clients = ["CLIENT1", "CLIENT2"].map(|name| venues[0].log_on(name));
     let mut fills = BTreeSet::new();
     recorder.start();
@@ -129,6 +129,51 @@ fn postgres_has_each_fill_and_transfer_of_both_partitions_once() {
     check(&recorder, &fills, |sql| {
         Some(client.query(sql, &[]).ok()?.iter().map(|row| row.get(0)).collect())
     });
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn a_user_who_cannot_create_the_schema_of_a_partition_is_told_the_remedy() {
+    let Some(server) = postgres() else { return };
+    let url = |user| format!("postgres://{user}@127.0.0.1:{}/postgres", server.port);
+    let mut client = ::postgres::Client::connect(&url("postgres"), ::postgres::NoTls).unwrap();
+    client
+        .batch_execute("CREATE ROLE recorder LOGIN; GRANT ALL ON SCHEMA public TO recorder")
+        .unwrap();
+    let venues = start_both(&Setup::on(URING));
+    let mut recorder = recorder_of(&venues, &format!("postgres = \"{}\"", url("recorder")));
+    recorder.start();
+    recorder.await_status("it names the remedy", |all| {
+        all[1]["trouble"].to_string().contains("CREATE SCHEMA p2 AUTHORIZATION")
+    });
+    client.batch_execute("CREATE SCHEMA p2 AUTHORIZATION recorder").unwrap();
+    recorder.await_status("both are healthy", |all| all.iter().all(|it| it["healthy"] == true));
+}
+
+#[cfg(feature = "archive")]
+#[test]
+fn further_partitions_are_archived_below_the_configured_place() {
+    let mut venues = start_both(&Setup::on(URING));
+    let mut recorder = recorder_of(&venues, "archive = \"archive/\"\nevery_s = 1");
+    play(&mut venues, &mut recorder);
+    recorder.stop();
+    assert!(!recorder.directory.join("archive-p2").exists());
+    let restored = ["archive --partition 2", "archive/partition-2", "archive-p2"].map(|words| {
+        let data = recorder.directory.join("restored");
+        recorder.run(&format!("restore {words} --data restored")).unwrap();
+        let hashes = crate::recorder::hashes(&data);
+        std::fs::remove_dir_all(data).unwrap();
+        hashes
+    });
+    assert!(restored.iter().all(|hashes| *hashes == restored[0]));
+    let error = recorder.run("restore archive --partition 3 --data restored").unwrap_err();
+    assert!(error.contains("there is no archive"), "{error}");
+
+    recorder.run("verify archive").unwrap();
+    std::fs::remove_dir_all(recorder.directory.join("archive/partition-2/fills")).unwrap();
+    let error = recorder.run("verify archive").unwrap_err();
+    assert!(error.contains("archive/partition-2: fills/"), "{error}");
+    recorder.run("verify archive --partition 1").unwrap();
 }
 
 #[test]

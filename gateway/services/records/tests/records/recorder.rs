@@ -218,9 +218,14 @@ impl Members {
 
     /// The same at another price. Returns the id of the trade.
     pub fn trade_at(&mut self, name: &str, price: &str) -> u64 {
+        self.trade_in("BTC-USD", name, price, "0.1")
+    }
+
+    /// The same for any instrument and quantity.
+    pub fn trade_in(&mut self, symbol: &str, name: &str, price: &str, qty: &str) -> u64 {
         let Self(buyer, seller) = self;
         let order = |side: u8| {
-            format!("11={name}{side}|55=BTC-USD|54={side}|60=NOW|38=0.1|40=2|44={price}|59=1|")
+            format!("11={name}{side}|55={symbol}|54={side}|60=NOW|38={qty}|40=2|44={price}|59=1|")
         };
         buyer.send("D", &order(1));
         buyer.expect_skipping("35=8 150=0");

@@ -109,4 +109,7 @@ fn the_archives_restore_as_recorded_and_continue() {
     for archive in archives {
         recorder.run(&format!("verify {archive}")).unwrap();
     }
+    assert!(!recorder.directory.join("archive/partition-2").exists());
+    let verified = recorder.run("verify archive --partition 2").unwrap();
+    assert!(verified.starts_with("archive-p2: "), "{verified}");
 }

@@ -17,7 +17,7 @@ pub use crate::compat::archive::{BaseFile, Reached};
 
 use crate::archive::base::{self, compress, damaged, decompress};
 use crate::archive::files::{Files, folder};
-use crate::archive::{Checksums, Manifest, PROGRESS, VERSION, parquet, reader};
+use crate::archive::{Checksums, Manifest, PROGRESS, VERSION, parquet, places, reader};
 use crate::config::{Config, StoreTable};
 use crate::facts::Wants;
 use crate::position::Position;
@@ -61,7 +61,8 @@ pub(super) fn connector(recorder: &Config, config: StoreTable) -> Connect {
     let consumer = recorder.name.clone();
     let writer = random_id();
     Box::new(move |partition| {
-        let place = config.archive.as_deref().unwrap_or_default();
+        let configured = config.archive.as_deref().unwrap_or_default();
+        let place = &places::of_partition(configured, config.partition_number(), config.timeout())?;
         let lock =
             folder(place).map(DataDir::lock).transpose().map_err(|error| match error.kind() {
                 std::io::ErrorKind::WouldBlock => {
@@ -155,6 +156,7 @@ impl Archive {
         if let Some(origin) = origin {
             manifest.origin = origin;
             manifest.base = (origin, position.time_ns);
+            manifest.nests_partitions |= manifest.version == 0;
         }
         let (base_seq, base_ns) = manifest.base;
         let is_due = position.seq - base_seq >= self.config.base_commands

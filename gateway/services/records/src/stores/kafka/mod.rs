@@ -4,6 +4,9 @@
 //! `isolation.level=read_committed` get everything once. Messages of one instrument, or of one
 //! account, have the same key and stay in order. The transactional id fences a second recorder.
 //! Nothing is set aside: a rejected write is retried.
+//!
+//! All partitions of a venue write to the same topics, and only the position has a topic for each.
+//! A partition for which release 0.2.0 has created topics continues in those.
 
 mod topics;
 
@@ -24,25 +27,33 @@ use rdkafka::producer::{BaseProducer, BaseRecord, Producer};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
-use topics::{EVENTS, NOTICES, POSITION, Topics};
+use topics::{EVENTS, MOVEMENTS, NOTICES, Namespace, ORDERS, POSITION, TRADES, Topics};
 
 /// Tables with their topics, and the column whose rows stay in order.
 pub static TOPICS: [(&Table, &str, &str); 3] = [
-    (&FILLS, "portcullis.trades", "instrument"),
-    (&EXECUTIONS, "portcullis.orders", "order_id"),
-    (&LEDGER, "portcullis.ledger", "account"),
+    (&FILLS, TRADES, "instrument"),
+    (&EXECUTIONS, ORDERS, "order_id"),
+    (&LEDGER, MOVEMENTS, "account"),
 ];
 static TABLES: [&Table; 3] = [&FILLS, &EXECUTIONS, &LEDGER];
 static TIMELINE: Column = Column { name: "timeline", kind: Kind::Number, merge: Merge::First };
 
 /// A search from the end of a topic begins with so many offsets, and widens by this factor.
 const TAIL: i64 = 64;
+/// The default after which the brokers abort a transaction, and the interval of their check.
+const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(60 + 10);
+/// Allowed for between the clocks of the venue and of the recorder.
+const CLOCK_ERROR_MS: u64 = 600_000;
 /// Lost fills in one notice.
 const NOTICE_ROWS: usize = 1000;
 
 /// See the top of this file.
 pub struct Kafka {
     topics: Topics,
+    /// The namespace of the position and of the transactional id.
+    namespace: Namespace,
+    /// The namespaces that get rows, events and notices. The first has all of this partition's.
+    destinations: Vec<Namespace>,
     config: ClientConfig,
     name: String,
     partition: u32,
@@ -62,14 +73,20 @@ pub(super) fn connector(store: StoreTable) -> Connect {
         for (key, value) in &store.kafka_settings {
             config.set(key, secret(value)?);
         }
-        let namespace = store.namespace.as_deref();
         let timeout = store.timeout();
-        let topics = Topics::new(&config, namespace, timeout)?;
-        topics.create(TOPICS.iter().map(|(_, topic, _)| *topic))?;
+        let topics = Topics::new(&config, timeout)?;
+        let namespace = Namespace::new(store.namespace.as_deref());
+        let destinations = destinations(&store, &topics)?;
+        topics.create(&namespace, &[POSITION])?;
+        for destination in &destinations {
+            topics.create(destination, &[TRADES, ORDERS, MOVEMENTS, EVENTS, NOTICES])?;
+        }
         let name = store.name.clone();
         let (producer, position, has_parts) = Default::default();
         Ok(Box::new(Kafka {
             topics,
+            namespace,
+            destinations,
             config,
             name,
             partition,
@@ -79,6 +96,27 @@ pub(super) fn connector(store: StoreTable) -> Connect {
             has_parts,
         }))
     })
+}
+
+/// Readers of a partition's own topics may read the venue's too, so both get its rows only on
+/// request.
+fn destinations(store: &StoreTable, topics: &Topics) -> Result<Vec<Namespace>, Failure> {
+    let own = Namespace::new(store.namespace.as_deref());
+    let Some(further) = &store.further else { return Ok(vec![own]) };
+    let of_venue = Namespace::new(further.venue_namespace.as_deref());
+    let own_trades = own.name(TRADES);
+    if !topics.existing()?.contains(&own_trades) {
+        return Ok(vec![of_venue]);
+    }
+    if store.shared_topics {
+        return Ok(vec![own, of_venue]);
+    }
+    tracing::warn!(
+        "{}: it continues {own_trades}, so {} lacks this partition\n  fix: set shared_topics = true",
+        store.name,
+        of_venue.name(TRADES)
+    );
+    Ok(vec![own])
 }
 
 /// The JSON Schema of each topic of rows.
@@ -112,15 +150,16 @@ impl Kafka {
     /// The last committed position. Earlier versions wrote a number under the store's name.
     fn read_position(&self) -> Result<Position, Failure> {
         let key = self.position_key();
+        let topic = self.namespace.name(POSITION);
         let mut count = TAIL;
         // Before the claim, an open transaction may be that of a killed recorder, which only the
         // claim aborts. The position is read again after it.
         if self.producer.is_some() {
-            self.topics.await_transactions(POSITION)?;
+            self.topics.await_transactions(&topic, self.timeout)?;
         }
         loop {
             let mut last = BTreeMap::<String, (Option<i64>, Vec<u8>)>::new();
-            let is_whole = self.topics.read_last(POSITION, count, |message| {
+            let is_whole = self.topics.read_last(&topic, count, |message| {
                 let key = String::from_utf8_lossy(message.key().unwrap_or_default()).into_owned();
                 let time = message.timestamp().to_millis();
                 let known = last.entry(key).or_default();
@@ -149,11 +188,11 @@ impl Kafka {
         let by_name: BTreeMap<_, _> = last.iter().filter_map(number).collect();
         // Under another name it is that of this store, unless another partition shares the topics.
         let renamed = by_name.values().max().filter(|_| by_name.len() == last.len());
-        if last.is_empty() && self.topics.has_expired(POSITION)? {
+        let topic = self.namespace.name(POSITION);
+        if last.is_empty() && self.topics.has_expired(&topic)? {
             return Err(Failure::Mismatch(format!(
-                "its position has expired from {}\n  fix: set cleanup.policy=compact, and use another \
-                 `namespace`; these topics cannot be continued without duplicates",
-                self.topics.name(POSITION)
+                "its position has expired from {topic}\n  fix: set cleanup.policy=compact, and use another \
+                 `namespace`; these topics cannot be continued without duplicates"
             )));
         }
         Ok(Position {
@@ -164,7 +203,7 @@ impl Kafka {
 
     /// Fences other writers, and aborts the transaction that one has left open.
     fn claim(&mut self) -> Result<(), Failure> {
-        let of_partition = self.topics.name(&format!("portcullis.records-{}", self.partition));
+        let of_partition = self.namespace.name(&format!("portcullis.records-{}", self.partition));
         let of_name = format!("portcullis-records-{}", self.name);
         let start = |id: &str| {
             let mut config = self.config.clone();
@@ -195,6 +234,7 @@ impl Kafka {
         self.producer.as_ref().expect("the store was claimed")
     }
 
+    /// Sends a row, an event or a notice to each destination.
     fn send(
         &self,
         topic: &str,
@@ -202,9 +242,22 @@ impl Kafka {
         content: &[u8],
         headers: OwnedHeaders,
     ) -> Result<(), Failure> {
-        let name = self.topics.name(topic);
+        let (last, others) = self.destinations.split_last().expect("there is a destination");
+        for destination in others {
+            self.produce(&destination.name(topic), key, content, headers.clone())?;
+        }
+        self.produce(&last.name(topic), key, content, headers)
+    }
+
+    fn produce(
+        &self,
+        name: &str,
+        key: &str,
+        content: &[u8],
+        headers: OwnedHeaders,
+    ) -> Result<(), Failure> {
         let begun = Instant::now();
-        let mut record = BaseRecord::to(&name).key(key).payload(content).headers(headers);
+        let mut record = BaseRecord::to(name).key(key).payload(content).headers(headers);
         loop {
             match self.producer().send(record) {
                 Ok(()) => return Ok(()),
@@ -279,8 +332,8 @@ impl Kafka {
             // Otherwise the parts would pile up in the producer's queue.
             None => Ok(self.producer().flush(self.timeout)?),
             Some(to) => {
-                self.send(
-                    POSITION,
+                self.produce(
+                    &self.namespace.name(POSITION),
                     &self.position_key(),
                     &serde_json::to_vec(to)?,
                     OwnedHeaders::new(),
@@ -323,6 +376,12 @@ impl Kafka {
     }
 }
 
+/// The venue's time before which a message was written, even if the recorder's clock is behind.
+fn latest_write_time_ns(message: &impl Message) -> u64 {
+    let time_ms = message.timestamp().to_millis().and_then(|ms| u64::try_from(ms).ok());
+    time_ms.map_or(u64::MAX, |ms| (ms + CLOCK_ERROR_MS).saturating_mul(1_000_000))
+}
+
 impl Store for Kafka {
     fn wants(&self) -> Wants {
         Wants { events: true, tables: Some(&TABLES), ..Wants::default() }
@@ -340,23 +399,29 @@ impl Store for Kafka {
     }
 
     fn lost_after(&mut self, fork: &Engine) -> Result<Lost, Failure> {
-        let topic = TOPICS[0].1;
+        let topic = self.destinations[0].name(TRADES);
+        // The open transaction of another partition's killed recorder hides committed trades.
+        self.topics.await_transactions(&topic, self.timeout + TRANSACTION_TIMEOUT)?;
         let mut count = TAIL * TAIL;
         let timeline = self.position()?.log.map(|log| u64::from(log.timeline));
         loop {
             // The oldest row of each partition must be before the fork.
             let mut fills = Vec::new();
             let mut is_early = BTreeMap::new();
-            let is_whole = self.topics.read_last(topic, count, |message| {
+            let is_whole = self.topics.read_last(&topic, count, |message| {
                 let row: serde_json::Value =
                     serde_json::from_slice(message.payload().unwrap_or_default())
                         .unwrap_or_default();
-                is_early
-                    .entry(message.partition())
-                    .or_insert(row["time_ns"].as_u64() < Some(fork.now()));
-                let is_own =
-                    row["partition"].as_u64().is_none_or(|it| it == u64::from(self.partition))
-                        && row["timeline"].as_u64().is_none_or(|it| Some(it) == timeline);
+                let is_of_partition =
+                    row["partition"].as_u64().is_none_or(|it| it == u64::from(self.partition));
+                // Another partition's store may lag, so only the time of writing counts for it.
+                let time_ns = match is_of_partition {
+                    true => row["time_ns"].as_u64(),
+                    false => Some(latest_write_time_ns(message)),
+                };
+                is_early.entry(message.partition()).or_insert(time_ns < Some(fork.now()));
+                let is_own = is_of_partition
+                    && row["timeline"].as_u64().is_none_or(|it| Some(it) == timeline);
                 if is_own && row["seq"].as_u64() > Some(fork.seq()) {
                     fills.extend(LOST_FILLS.row(&row).and_then(LostFill::from_row));
                 }

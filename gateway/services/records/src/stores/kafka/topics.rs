@@ -8,16 +8,35 @@ use rdkafka::consumer::{BaseConsumer, Consumer};
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::message::BorrowedMessage;
 use rdkafka::{Offset, TopicPartitionList};
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
+pub(super) const TRADES: &str = "portcullis.trades";
+pub(super) const ORDERS: &str = "portcullis.orders";
+pub(super) const MOVEMENTS: &str = "portcullis.ledger";
 pub(super) const EVENTS: &str = "portcullis.events";
 pub(super) const NOTICES: &str = "portcullis.set-aside";
 pub(super) const POSITION: &str = "portcullis.position";
 
-/// The topics of one namespace.
+/// The beginning of the names of a store's topics.
+pub(super) struct Namespace {
+    prefix: String,
+}
+
+impl Namespace {
+    pub(super) fn new(name: Option<&str>) -> Self {
+        Self { prefix: name.map_or("portcullis.".into(), |name| format!("portcullis.{name}.")) }
+    }
+
+    /// The name of a topic in this namespace.
+    pub(super) fn name(&self, topic: &str) -> String {
+        topic.replacen("portcullis.", &self.prefix, 1)
+    }
+}
+
+/// The topics of the brokers.
 pub(super) struct Topics {
     config: ClientConfig,
-    prefix: String,
     timeout: Duration,
     committed: BaseConsumer,
     /// Sees the offsets of open transactions.
@@ -25,11 +44,7 @@ pub(super) struct Topics {
 }
 
 impl Topics {
-    pub(super) fn new(
-        config: &ClientConfig,
-        namespace: Option<&str>,
-        timeout: Duration,
-    ) -> Result<Self, Failure> {
+    pub(super) fn new(config: &ClientConfig, timeout: Duration) -> Result<Self, Failure> {
         let consumer = |isolation: &str| {
             let mut config = config.clone();
             // The library needs a group for `assign`. It is never joined.
@@ -39,28 +54,23 @@ impl Topics {
         };
         Ok(Self {
             config: config.clone(),
-            prefix: namespace.map_or("portcullis.".into(), |name| format!("portcullis.{name}.")),
             timeout,
             committed: consumer("read_committed")?,
             uncommitted: consumer("read_uncommitted")?,
         })
     }
 
-    /// The name of a topic in this namespace.
-    pub(super) fn name(&self, topic: &str) -> String {
-        topic.replacen("portcullis.", &self.prefix, 1)
+    /// The names of all topics that the recorder may see.
+    pub(super) fn existing(&self) -> Result<BTreeSet<String>, Failure> {
+        let metadata = self.committed.fetch_metadata(None, self.timeout)?;
+        Ok(metadata.topics().iter().map(|topic| topic.name().to_owned()).collect())
     }
 
     /// Creates those that are missing. Only that needs the right to create.
-    pub(super) fn create(
-        &self,
-        of_rows: impl Iterator<Item = &'static str>,
-    ) -> Result<(), Failure> {
-        let known = self.committed.fetch_metadata(None, self.timeout)?;
-        let is_missing =
-            |(name, _): &(String, _)| known.topics().iter().all(|it| it.name() != name);
-        let all = of_rows.chain([EVENTS, NOTICES, POSITION]).map(|topic| (self.name(topic), topic));
-        let missing: Vec<_> = all.filter(is_missing).collect();
+    pub(super) fn create(&self, namespace: &Namespace, topics: &[&str]) -> Result<(), Failure> {
+        let existing = self.existing()?;
+        let all = topics.iter().map(|topic| (namespace.name(topic), *topic));
+        let missing: Vec<_> = all.filter(|(name, _)| !existing.contains(name)).collect();
         if missing.is_empty() {
             return Ok(());
         }
@@ -101,15 +111,14 @@ impl Topics {
             if !partitions.is_empty() {
                 return Ok(partitions);
             }
-            self.wait(begun, || format!("{name} has no partitions"))?;
+            wait(begun + self.timeout, || format!("{name} has no partitions"))?;
         }
     }
 
     /// Whether the broker has deleted the oldest messages of a topic.
-    pub(super) fn has_expired(&self, topic: &str) -> Result<bool, Failure> {
-        let name = self.name(topic);
-        for partition in self.partitions(&name)? {
-            if self.uncommitted.fetch_watermarks(&name, partition, self.timeout)?.0 > 0 {
+    pub(super) fn has_expired(&self, name: &str) -> Result<bool, Failure> {
+        for partition in self.partitions(name)? {
+            if self.uncommitted.fetch_watermarks(name, partition, self.timeout)?.0 > 0 {
                 return Ok(true);
             }
         }
@@ -118,13 +127,14 @@ impl Topics {
 
     /// Waits for the transactions that are open now. They hide all later messages, also committed
     /// ones.
-    pub(super) fn await_transactions(&self, topic: &str) -> Result<(), Failure> {
-        let name = self.name(topic);
+    pub(super) fn await_transactions(&self, name: &str, timeout: Duration) -> Result<(), Failure> {
         let begun = Instant::now();
-        for partition in self.partitions(&name)? {
-            let (_, high) = self.uncommitted.fetch_watermarks(&name, partition, self.timeout)?;
-            while self.committed.fetch_watermarks(&name, partition, self.timeout)?.1 < high {
-                self.wait(begun, || format!("{name} has an open transaction of another producer"))?;
+        for partition in self.partitions(name)? {
+            let (_, high) = self.uncommitted.fetch_watermarks(name, partition, self.timeout)?;
+            while self.committed.fetch_watermarks(name, partition, self.timeout)?.1 < high {
+                wait(begun + timeout, || {
+                    format!("{name} has an open transaction of another producer")
+                })?;
             }
         }
         Ok(())
@@ -134,17 +144,16 @@ impl Topics {
     /// whether that was the whole topic.
     pub(super) fn read_last(
         &self,
-        topic: &str,
+        name: &str,
         count: i64,
         mut on_message: impl FnMut(&BorrowedMessage<'_>),
     ) -> Result<bool, Failure> {
-        let name = self.name(topic);
         let mut is_whole = true;
-        for partition in self.partitions(&name)? {
-            let (low, high) = self.committed.fetch_watermarks(&name, partition, self.timeout)?;
+        for partition in self.partitions(name)? {
+            let (low, high) = self.committed.fetch_watermarks(name, partition, self.timeout)?;
             is_whole &= high - low <= count;
             if high > low {
-                self.read(&name, partition, low.max(high - count), &mut on_message)?;
+                self.read(name, partition, low.max(high - count), &mut on_message)?;
             }
         }
         Ok(is_whole)
@@ -172,10 +181,10 @@ impl Topics {
             }
         }
     }
+}
 
-    /// Pauses before the next look, or fails after the timeout.
-    fn wait(&self, begun: Instant, problem: impl Fn() -> String) -> Result<(), Failure> {
-        std::thread::sleep(Duration::from_millis(50));
-        if begun.elapsed() > self.timeout { Err(Failure::Away(problem())) } else { Ok(()) }
-    }
+/// Pauses before the next look, or fails after the deadline.
+fn wait(deadline: Instant, problem: impl Fn() -> String) -> Result<(), Failure> {
+    std::thread::sleep(Duration::from_millis(50));
+    if Instant::now() > deadline { Err(Failure::Away(problem())) } else { Ok(()) }
 }

@@ -12,6 +12,20 @@ use std::path::{Path, PathBuf};
 const OTHER_WRITER: &str = "another recorder writes to it\n  fix: stop one of them; or, for another \
                             partition, choose another `namespace` or file";
 
+/// Creates the schema of a namespace, of a partition or of the venue's views.
+pub(super) fn create_schema(database: &mut dyn Database, schema: &str) -> Result<(), Failure> {
+    if database.exists(
+        "(SELECT 1) AS one WHERE NOT has_database_privilege(current_database(), 'CREATE')",
+    )? {
+        return Err(Failure::Away(format!(
+            "permission denied to create the schema {schema}\n  fix: `GRANT CREATE ON DATABASE NAME \
+             TO USER`, or `CREATE SCHEMA {schema} AUTHORIZATION USER`"
+        )));
+    }
+    database.execute(&format!("CREATE SCHEMA \"{schema}\""))?;
+    Ok(())
+}
+
 /// A connection without the lock. The database must exist.
 pub(crate) fn open(store: &StoreTable) -> Result<Box<dyn Database>, Failure> {
     match &store.sqlite {
@@ -88,7 +102,7 @@ impl Writer {
         )?;
         let missing: Option<(u32,)> = database.one("SELECT 1 WHERE current_schema() IS NULL")?;
         if let (Some(schema), Some(_)) = (&self.store.namespace, missing) {
-            database.execute(&format!("CREATE SCHEMA \"{schema}\""))?;
+            create_schema(database, schema)?;
         }
         let mut is_own_left = false;
         if let Some(backend) = &self.backend {

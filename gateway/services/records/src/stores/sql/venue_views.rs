@@ -39,7 +39,7 @@ pub(crate) fn create(store: &StoreTable, count: u32) -> Result<bool, Failure> {
             let schema = store.namespace_with("venue");
             let exists = format!("SELECT 1 FROM pg_namespace WHERE nspname = '{schema}'");
             if first.one::<(u32,)>(&exists)?.is_none() {
-                first.execute(&format!("CREATE SCHEMA \"{schema}\""))?;
+                connection::create_schema(&mut *first, &schema)?;
             }
             first.execute(&format!("SET search_path = \"{schema}\""))?;
             // One at a time, so that no reader of several views deadlocks with it.
