@@ -1,13 +1,13 @@
 """The build backend (PEP 517) of the wheel, for pip, uv and scripts/package-python.
 
-The wheel has the Python package, the C library, two programs, the SBE schemas and the Python
-examples. Cargo builds the binaries unless a setting names them. This module needs only the standard
-library of Python 3.9, so an installer downloads nothing for it.
+The wheel has the Python package, the C library, two programs, the SBE schemas, the Python examples
+and the third-party notices. Cargo builds the binaries unless a setting names them. This module needs
+only the standard library of Python 3.9, so an installer downloads nothing for it.
 
 Config settings (`pip install --config-settings NAME=VALUE`):
 
     profile       Cargo's profile for the programs; default: quick
-    binaries      a directory with the programs and the library; cargo is then not run
+    binaries      a directory with the programs and the library; cargo then only lists what they link
     version       replaces the version of Cargo.toml
     compression   deflated (default), or stored, which is faster
 """
@@ -49,6 +49,7 @@ Summary: The portcullis exchange, its client library and a pytest plugin for its
 License-Expression: Apache-2.0 OR MIT
 License-File: LICENSE-APACHE
 License-File: LICENSE-MIT
+License-File: THIRD-PARTY-NOTICES
 Classifier: Framework :: Pytest
 Classifier: Operating System :: POSIX :: Linux
 Classifier: Typing :: Typed
@@ -102,6 +103,7 @@ def build_wheel(
         files[f"{stem}.data/data/share/{name}"] = content
     for name, content in metadata_files(settings.version).items():
         files[f"{stem}.dist-info/{name}"] = content
+    files[f"{stem}.dist-info/licenses/THIRD-PARTY-NOTICES"] = third_party_notices()
     description = f"Wheel-Version: 1.0\nGenerator: portcullis_build\nRoot-Is-Purelib: false\nTag: {tag}\n"
     files[f"{stem}.dist-info/WHEEL"] = description.encode()
     record = f"{stem}.dist-info/RECORD"
@@ -281,6 +283,15 @@ def metadata_files(version: str) -> dict[str, bytes]:
     files["METADATA"] = METADATA.format(name=DISTRIBUTION, version=version).encode()
     files["entry_points.txt"] = ENTRY_POINTS.encode()
     return files
+
+
+def third_party_notices() -> bytes:
+    require("cargo", "install Rust (https://rustup.rs), or a wheel of a release")
+    command = [sys.executable, str(ROOT / "scripts/packaging/notices"), "gateway", "web", "c-client"]
+    result = subprocess.run(command, stdout=subprocess.PIPE, check=False)
+    if result.returncode != 0:
+        fail("the third-party notices cannot be generated", "see the message above")
+    return result.stdout
 
 
 def list_hashes(files: dict[str, bytes], record: str) -> bytes:
