@@ -32,6 +32,7 @@ fn limits_apply_to_the_address_in_the_header() {
         first.log_on();
         connect(&venue, "CLIENT2", &header(1)).expect_end();
         connect(&venue, "CLIENT2", b"PROXY TCP4 192.0.2.2 10.0.0.1 1 2\r\n").expect_end();
+        venue.await_log("its header has version 1");
         let mut second = connect(&venue, "CLIENT2", &header(2));
         second.log_on();
         let _direct = venue.log_on("CLIENT3");

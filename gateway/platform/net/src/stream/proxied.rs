@@ -23,6 +23,8 @@ use sys::threads::doorbell::Doorbell;
 const HEADER_TIMEOUT_NS: u64 = 30_000_000_000;
 /// The same while no place is free. The caller cannot evict a connection that it does not know.
 const FULL_TIMEOUT_NS: u64 = 100_000_000;
+/// Shortest time between two log lines about rejected headers. The metric counts them all.
+const LOG_INTERVAL_NS: u64 = 10_000_000_000;
 
 static REJECTED: AtomicU64 = AtomicU64::new(0);
 
@@ -62,6 +64,7 @@ struct Proxied {
     pending: VecDeque<Pending>,
     /// Events that the caller does not have yet.
     events: VecDeque<NetEvent>,
+    log_due_ns: u64,
 }
 
 impl Proxied {
@@ -69,7 +72,7 @@ impl Proxied {
         let free = usize::from(limits.connections_max);
         let pending = VecDeque::with_capacity(free);
         let events = VecDeque::with_capacity(free * 5);
-        Self { inner, trusted, places: vec![None; free], free, pending, events }
+        Self { inner, trusted, places: vec![None; free], free, pending, events, log_due_ns: 0 }
     }
 
     fn on_event(&mut self, event: NetEvent) {
@@ -99,7 +102,10 @@ impl Proxied {
             ProxyHeader::Incomplete if !has_ended => return,
             // A health check.
             ProxyHeader::Incomplete => return self.discard(at),
-            ProxyHeader::Invalid => return self.reject(at),
+            ProxyHeader::Invalid if self.inner.received(conn).starts_with(b"PROXY ") => {
+                return self.reject(at, "its header has version 1\n  fix: have it send version 2");
+            }
+            ProxyHeader::Invalid => return self.reject(at, "its header is malformed"),
             ProxyHeader::Absent => (0, None),
             ProxyHeader::Complete { bytes, client } => (bytes, client),
         };
@@ -118,8 +124,14 @@ impl Proxied {
         }
     }
 
-    fn reject(&mut self, at: usize) {
+    fn reject(&mut self, at: usize, reason: &str) {
         REJECTED.fetch_add(1, Ordering::Relaxed);
+        let now_ns = clock::monotonic_ns();
+        if now_ns >= self.log_due_ns {
+            self.log_due_ns = now_ns + LOG_INTERVAL_NS;
+            let proxy = self.pending[at].proxy.ip();
+            tracing::warn!("PROXY protocol: a connection from {proxy} is closed: {reason}");
+        }
         self.discard(at);
     }
 
@@ -130,7 +142,7 @@ impl Proxied {
 
     fn expire(&mut self, now_ns: u64) {
         while self.deadline_ns().is_some_and(|deadline_ns| deadline_ns <= now_ns) {
-            self.reject(0);
+            self.reject(0, "it has not sent a header in time");
         }
     }
 }
