@@ -6,6 +6,7 @@
 #![doc(hidden)]
 
 mod compat;
+mod links;
 pub mod multicast;
 mod next_hops;
 mod socket_option;

@@ -3,7 +3,7 @@
 
 use net::stream::uring;
 use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -34,6 +34,10 @@ pub trait Facts {
     fn io_uring(&self) -> Result<(), String>;
     /// The error bound of the UTC clock, or why it is unknown. `None`: it is not synchronised.
     fn clock_error_us_max(&self) -> Result<Option<u64>, String> {
+        Err("the kernel reports no value".into())
+    }
+    /// Names the bond that has this address, or says why that is unknown.
+    fn bond_problem(&self, _address: Ipv4Addr) -> Result<Option<String>, String> {
         Err("the kernel reports no value".into())
     }
 }
@@ -92,6 +96,10 @@ impl Facts for ThisHost {
 
     fn clock_error_us_max(&self) -> Result<Option<u64>, String> {
         sys::threads::clock::utc_error_us_max().map_err(|error| error.to_string())
+    }
+
+    fn bond_problem(&self, address: Ipv4Addr) -> Result<Option<String>, String> {
+        net::stream::xdp::bond::problem(address).map_err(|error| error.to_string())
     }
 }
 

@@ -5,6 +5,7 @@ use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::system::{TUNE, isolated, number, process_file};
 use crate::server::config::WaitingMode;
 use serde::Deserialize;
+use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::PathBuf;
 
 const SUBJECT: &str = "busy polling";
@@ -20,6 +21,9 @@ pub(super) struct HostSettings {
     pub(super) transport: Option<String>,
     pub(super) data: Option<PathBuf>,
     waiting: WaitingMode,
+    /// The address in `fix.listen`.
+    #[serde(skip)]
+    pub(super) order_address: Option<Ipv4Addr>,
 }
 
 impl HostSettings {
@@ -27,8 +31,13 @@ impl HostSettings {
         #[derive(Deserialize)]
         struct File {
             host: HostSettings,
+            #[serde(default)]
+            fix: toml::Table,
         }
-        toml::from_str(config).map(|file: File| file.host)
+        let file: File = toml::from_str(config)?;
+        let listen = file.fix.get("listen").and_then(toml::Value::as_str);
+        let listen = listen.and_then(|text| text.parse::<SocketAddrV4>().ok());
+        Ok(Self { order_address: listen.map(|listen| *listen.ip()), ..file.host })
     }
 }
 

@@ -1,9 +1,11 @@
-//! The privileges and ARP settings of `host.transport = "xdp"`. A follower needs them once it leads.
+//! The privileges, ARP settings and interface of `host.transport = "xdp"`. A follower needs them
+//! once it leads.
 
 use crate::cli::doctor::Finding;
 use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::system::{limit, process_file};
-use net::stream::xdp::arp;
+use net::stream::xdp::{arp, bond};
+use std::net::Ipv4Addr;
 
 const SUBJECT: &str = "xdp capabilities";
 /// Names and bits. Source: capabilities(7), linux/capability.h.
@@ -13,8 +15,19 @@ const CAP_IPC_LOCK: u32 = 14;
 /// The frames of one queue.
 const LOCKED_BYTES_MIN: u64 = 12 << 20;
 
-pub(super) fn look(facts: &impl Facts) -> Vec<Finding> {
-    privileges(facts).into_iter().chain([arp(facts)]).collect()
+pub(super) fn look(facts: &impl Facts, order_address: Option<Ipv4Addr>) -> Vec<Finding> {
+    let mut findings = privileges(facts);
+    findings.push(arp(facts));
+    findings.extend(order_address.map(|address| bond(facts, address)));
+    findings
+}
+
+fn bond(facts: &impl Facts, address: Ipv4Addr) -> Finding {
+    match facts.bond_problem(address) {
+        Ok(Some(problem)) => Finding::warn("xdp bond", problem, bond::FIX),
+        Ok(None) => Finding::pass("xdp bond", format!("no bond has {address}")),
+        Err(why) => Finding::unknown("xdp bond", why),
+    }
 }
 
 fn arp(facts: &impl Facts) -> Finding {

@@ -43,6 +43,12 @@ pub(super) struct Ends {
 /// A transport for one gateway, and why it is not io_uring.
 pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport, Option<String>)> {
     config.check_xdp()?;
+    // A follower does not listen, and would otherwise find this only in a failover.
+    if config.host.transport == Transport::Xdp
+        && let std::net::IpAddr::V4(address) = config.fix.listen.ip()
+    {
+        net::stream::xdp::bond::check(address).context("transport xdp")?;
+    }
     let limits = config.transport_limits();
     let (transport, fallback) =
         net::open(config.host.transport.into(), limits).context(match config.host.transport {

@@ -58,6 +58,21 @@ fn a_slow_reader_loses_nothing_and_a_restart_resets_old_connections() {
 
 #[test]
 #[ignore = "full tier: root, network namespaces"]
+fn an_address_with_a_label_takes_orders() {
+    let Some(veth) = Veth::new() else { return };
+    let server = veth.on_server(Host::current);
+    server
+        .run(&format!("ip addr flush dev v0; ip addr add {}/24 dev v0 label v0:vip", Veth::SERVER));
+    let mut venue = setup(XDP).prepare();
+    server.inside(|| venue.launch());
+    let mut trader = venue.log_on("CLIENT1");
+    trader.order("bid", "1", "1", "10");
+    trader.expect("35=8 150=0");
+    assert_eq!(veth.kernel_segments(), 0);
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
 fn a_leader_that_steps_down_resets_idle_clients_and_can_lead_again() {
     let Some(veth) = Veth::new() else { return };
     let mut cluster = Cluster::new(small(URING));

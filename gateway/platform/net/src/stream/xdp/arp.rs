@@ -4,7 +4,7 @@
 //! clients then reach one without the XDP program. Source: Linux,
 //! Documentation/networking/ip-sysctl.rst.
 
-use crate::multicast::interfaces::{Address, entries};
+use crate::links;
 
 /// The remedy for [`problem`].
 pub const FIX: &str = "sysctl net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2";
@@ -27,8 +27,9 @@ pub fn problem(others: &[String], read: impl Fn(&str) -> Option<String>) -> Opti
 }
 
 pub(super) fn problem_on_this_host(order_interface: &str) -> Option<String> {
-    let others = entries().ok()?.into_iter().filter(|entry| {
-        entry.is_up && entry.name != order_interface && !matches!(entry.address, Address::Ipv4(_))
-    });
-    problem(&Vec::from_iter(others.map(|it| it.name)), |path| std::fs::read_to_string(path).ok())
+    let mut others = links::all().ok()?;
+    others.retain(|link| link.is_up && link.mac.is_some() && link.name != order_interface);
+    problem(&Vec::from_iter(others.into_iter().map(|link| link.name)), |path| {
+        std::fs::read_to_string(path).ok()
+    })
 }

@@ -10,6 +10,7 @@
 //! Contract: `stream/transport.rs`.
 
 pub mod arp;
+pub mod bond;
 mod device;
 mod error;
 mod fence;

@@ -18,10 +18,10 @@ use rustix::net::netlink::SocketAddrNetlink;
 use sys::threads::doorbell::Doorbell;
 use sys::threads::{poll, thread};
 
-use super::arp;
 use super::error::{explain, unusable_address};
 use super::fence::Fence;
 use super::queue::Queue;
+use super::{arp, bond};
 use crate::multicast::frame::Mac;
 use crate::multicast::interfaces::Interface;
 use crate::next_hops::{NextHops, netlink_socket};
@@ -54,6 +54,7 @@ struct Card {
 
 impl Card {
     fn with(address: Ipv4Addr) -> io::Result<Self> {
+        bond::check(address)?;
         let interface = Interface::with(address).map_err(unusable_address)?;
         let query = |error| explain(&format!("query {}", interface.name), &error);
         let mtu = interface.mtu();
@@ -137,6 +138,9 @@ impl Watch {
             fence.counters.set_down(true);
             self.send(Attached::default());
             fence.link().detach()?;
+        }
+        if card.is_err() {
+            bond::check(fence.address)?;
         }
         let gone = |_| io::Error::other(format!("no interface that is up has {}", fence.address));
         let card = card.map_err(gone)?;
