@@ -130,7 +130,8 @@ def _restore(world: World) -> None:
     """Founds the selected partition's cluster again from its replica."""
     rig = world.rig
     replica = rig.directory / f"replica{_suffix(world)}"
-    for words in (["verify", replica], ["restore", replica, "--data", rig.hosts[0].data]):
+    # The replica has only this partition.
+    for words in (["verify", replica, "--partition", "1"], ["restore", replica, "--data", rig.hosts[0].data]):
         done = rig.records(*words)
         require(done.returncode == 0, f"{done}")
     shutil.rmtree(replica)

@@ -61,6 +61,8 @@ pub(crate) struct Manifest {
     pub(crate) has_nanosecond_timestamps: bool,
     /// It was begun after release 0.2.0, so no further partition has an archive beside it.
     pub(crate) nests_partitions: bool,
+    /// The number of the venue's partitions at its position; 0: one, or not known.
+    pub(crate) partitions: u8,
 }
 
 impl Manifest {

@@ -50,20 +50,22 @@ pub fn resolve(place: &str, partition: Option<u32>) -> anyhow::Result<String> {
     Ok(place.to_owned())
 }
 
-/// The archives of partitions 2, 3, … up to the first that has not begun. There are none unless
-/// `first` is the archive of partition 1.
+/// The places of partitions 2, 3, …: those that the venue had, and any others that have an
+/// archive. There are none unless `first` is the archive of partition 1.
 ///
 /// # Errors
 /// A place cannot be read.
 pub fn further_archives(first: &str) -> anyhow::Result<Vec<String>> {
     let mut places = Vec::new();
-    let partition = manifest(first, TIMEOUT)?.and_then(|it| it.position.partition);
-    if partition != Some(1) {
+    let Some(of_first) = manifest(first, TIMEOUT)? else { return Ok(places) };
+    if of_first.position.partition != Some(1) {
         return Ok(places);
     }
+    // A copy of an earlier archive need not have the others beside it.
+    let expected = if of_first.nests_partitions { of_first.partitions.into() } else { 0 };
     for number in 2.. {
         let place = of_partition(first, number, TIMEOUT)?;
-        if manifest(&place, TIMEOUT)?.is_none() {
+        if number > expected && manifest(&place, TIMEOUT)?.is_none() {
             break;
         }
         places.push(place);

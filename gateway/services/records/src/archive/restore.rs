@@ -90,6 +90,16 @@ pub fn restore_until(place: &str, data: &Path, until: Option<Until>) -> anyhow::
     let files = Rc::new(Files::at(place, TIMEOUT)?);
     let manifest = Manifest::existing(&files).with_context(|| place.to_owned())?;
     let end = &manifest.position;
+    if let Some(named) = partition_in_name(data)
+        && let Some(partition) = end.partition
+    {
+        ensure!(
+            named == partition,
+            "{place} has partition {partition}, but {} is for partition {named}\n  fix: add \
+             --partition {named}",
+            data.display()
+        );
+    }
     let existed = data.exists();
     let until = until.unwrap_or(Until::Seq(end.seq));
     ensure!(
@@ -115,6 +125,11 @@ pub fn restore_until(place: &str, data: &Path, until: Option<Until>) -> anyhow::
         Err(_) => remove_directory(data)?,
     }
     restored.with_context(|| format!("{place}: nothing was restored"))
+}
+
+/// The number of a directory `partition-NUMBER`.
+fn partition_in_name(data: &Path) -> Option<u32> {
+    data.file_name()?.to_str()?.strip_prefix("partition-")?.parse().ok()
 }
 
 /// The base before the last one, so that the message stores get at least the messages of that

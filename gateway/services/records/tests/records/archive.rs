@@ -362,3 +362,26 @@ fn an_archive_that_is_ahead_of_a_restore_is_rewound_and_continued() {
     let place = recorder.directory.join("archive").display().to_string();
     is_restored(&mut venue, &recorder, &place);
 }
+
+#[test]
+#[ignore = "full tier: the archive feature"]
+fn an_archive_that_disappears_is_not_begun_again() {
+    let venue = venue(URING);
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, "archive = \"mount\"\nevery_s = 1");
+    recorder.start();
+    members.trade("before");
+    recorder.await_current(&venue);
+    let [mount, device] = ["mount", "device"].map(|name| recorder.directory.join(name));
+    std::fs::rename(&mount, &device).unwrap();
+    members.trade("meanwhile");
+    recorder.await_trouble("no progress.json any more");
+    // The recorder creates the directory for each attempt.
+    testkit::wait_until("the archive is back", || {
+        let _ = std::fs::remove_dir_all(&mount);
+        std::fs::rename(&device, &mount).is_ok()
+    });
+    recorder.await_current(&venue);
+    recorder.stop();
+    recorder.run("verify mount").unwrap();
+}

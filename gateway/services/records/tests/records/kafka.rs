@@ -161,7 +161,8 @@ fn partitions_share_the_topics_unless_one_has_its_own() {
     wait_until("it has all trades", || rows(&server, "portcullis.old_p2.trades").len() == 12);
     earlier.stop();
     let mut clients = Members::with_reset(&venues[0]);
-    let mut recorder = recorder_of(&venues, &format!("{broker}\nnamespace = \"old\"\nshared_topics = false"));
+    let mut recorder =
+        recorder_of(&venues, &format!("{broker}\nnamespace = \"old\"\nshared_topics = false"));
     let of_second = |topic| rows(&server, topic).iter().filter(|row| row["partition"] == 2).count();
     for (name, is_shared, own, shared) in [("a", false, 14, 0), ("b", true, 16, 2)] {
         recorder.configure(|config| config.set("store[#0].shared_topics", is_shared));

@@ -173,7 +173,12 @@ fn further_partitions_are_archived_below_the_configured_place() {
     std::fs::remove_dir_all(recorder.directory.join("archive/partition-2/fills")).unwrap();
     let error = recorder.run("verify archive").unwrap_err();
     assert!(error.contains("archive/partition-2: fills/"), "{error}");
+    std::fs::remove_dir_all(recorder.directory.join("archive/partition-2")).unwrap();
+    let error = recorder.run("verify archive").unwrap_err();
+    assert!(error.contains("there is no archive: archive/partition-2"), "{error}");
     recorder.run("verify archive --partition 1").unwrap();
+    let error = recorder.run("restore archive --data restored/partition-2").unwrap_err();
+    assert!(error.contains("add --partition 2"), "{error}");
 }
 
 #[test]

@@ -25,9 +25,12 @@ use crate::stores::lost::Lost;
 use crate::stores::{Connect, End, Failure, Jump, Pace, Part, Store};
 use crc32c::crc32c;
 use engine::Engine;
+use engine::state::partitions::partition_of;
 use object_store::UpdateVersion;
 use sbe_schemas::internal::NS_PER_DAY;
 use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use storage::feed_epoch::stored_epoch;
 use storage::identity::random_id;
 use storage::journal::{Durability, Settings};
@@ -54,12 +57,15 @@ pub struct Archive {
     parts: usize,
     checksums: Checksums,
     lock: Option<DataDir>,
+    /// This process has seen a manifest at the place, on any connection.
+    has_begun: Arc<AtomicBool>,
 }
 
 pub(super) fn connector(recorder: &Config, config: StoreTable) -> Connect {
     let data = recorder.data.clone();
     let consumer = recorder.name.clone();
     let writer = random_id();
+    let has_begun = Arc::<AtomicBool>::default();
     Box::new(move |partition| {
         let configured = config.archive.as_deref().unwrap_or_default();
         let place = &places::of_partition(configured, config.partition_number(), config.timeout())?;
@@ -88,6 +94,7 @@ pub(super) fn connector(recorder: &Config, config: StoreTable) -> Connect {
             parts,
             checksums,
             lock,
+            has_begun: Arc::clone(&has_begun),
         }))
     })
 }
@@ -95,6 +102,13 @@ pub(super) fn connector(recorder: &Config, config: StoreTable) -> Connect {
 impl Archive {
     fn read_manifest(&mut self) -> Result<(), Failure> {
         let (json, version) = self.files.get_with_version(PROGRESS)?.unzip();
+        let had_begun = self.has_begun.fetch_or(json.is_some(), Ordering::Relaxed);
+        if had_begun && json.is_none() {
+            return Err(Failure::Away(format!(
+                "it has no {PROGRESS} any more\n  fix: mount the archive again or put that file \
+                 back; to begin a new archive there, restart the recorder"
+            )));
+        }
         self.manifest = json.map_or(Ok(Manifest::default()), |json| Manifest::parse(&json))?;
         self.version = version;
         Ok(())
@@ -106,6 +120,7 @@ impl Archive {
             Some(version) => {
                 self.manifest = manifest;
                 self.version = Some(version);
+                self.has_begun.store(true, Ordering::Relaxed);
             }
             None => {
                 // A repeated request finds its own first attempt.
@@ -171,6 +186,7 @@ impl Archive {
             feed_epoch: stored_epoch(&RealDisk, &self.data)?,
             segment_bytes: journal.for_log_in(&RealDisk, &self.data)?.segment_bytes,
             consumer: self.consumer.clone(),
+            partitions: partition_of(engine).map_or(0, |(_, count)| count),
             ..manifest
         })
     }

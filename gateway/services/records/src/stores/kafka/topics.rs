@@ -17,6 +17,8 @@ pub(super) const MOVEMENTS: &str = "portcullis.ledger";
 pub(super) const EVENTS: &str = "portcullis.events";
 pub(super) const NOTICES: &str = "portcullis.set-aside";
 pub(super) const POSITION: &str = "portcullis.position";
+/// A longer wait for a transaction is logged.
+const SILENT_WAIT: Duration = Duration::from_secs(2);
 
 /// The beginning of the names of a store's topics.
 pub(super) struct Namespace {
@@ -129,9 +131,15 @@ impl Topics {
     /// ones.
     pub(super) fn await_transactions(&self, name: &str, timeout: Duration) -> Result<(), Failure> {
         let begun = Instant::now();
+        let mut has_warned = false;
         for partition in self.partitions(name)? {
             let (_, high) = self.uncommitted.fetch_watermarks(name, partition, self.timeout)?;
             while self.committed.fetch_watermarks(name, partition, self.timeout)?.1 < high {
+                if !has_warned && begun.elapsed() > SILENT_WAIT {
+                    has_warned = true;
+                    let seconds = timeout.as_secs();
+                    tracing::warn!("{name}: waiting up to {seconds} s for an open transaction");
+                }
                 wait(begun + timeout, || {
                     format!("{name} has an open transaction of another producer")
                 })?;
