@@ -65,6 +65,7 @@ def deposit(console, *preview):
 
 def the_console_shows_the_venue_or_one_partition(console):
     expect_cells(rows(console, "Links"), "2", "Up")
+    expect(console.get_by_role("table", name="Links")).to_contain_text(re.compile(r"Total sent\s*Total received"))
     visit(console, "Instruments")
     expect_cells(rows(console, "Instruments").filter(has_text="ETH-USD"), "ETH-USD", "2", "Continuous")
     visit(console, "Orders")
@@ -82,6 +83,13 @@ def the_console_shows_the_venue_or_one_partition(console):
     expect_cells(dollars, "USD", "100,000,007", "6,000")
 
 
+def expect_approvals_to_fit_a_phone(console):
+    console.set_viewport_size({"width": 390, "height": 844})
+    expect(console.get_by_role("button", name="Approve", exact=True).first).to_be_in_viewport(ratio=1)
+    brand, log_out = (console.locator(part).bounding_box() for part in (".brand", "#log-out"))
+    assert log_out["y"] < brand["y"] + brand["height"], "Log out has a row of its own"
+
+
 def an_approval_goes_to_the_partition_of_its_row(console, open_page):
     administer("POST", "admin-keys", {"name": "second", "role": "treasury", "token": SECOND_TOKEN})
     administer("PATCH", "assets/ETH", {"approval_above": "5"})
@@ -93,6 +101,7 @@ def an_approval_goes_to_the_partition_of_its_row(console, open_page):
     expect(waiting_approvals(console)).to_have_text("2")
     second = operator(open_page, SECOND_TOKEN)
     visit(second, "Approvals")
+    expect_approvals_to_fit_a_phone(second)
     click(rows(second, "Pending commands").filter(has_text="in-2"), "Approve")
     confirm(second, "Approve command", re.compile(r"Partition\s*2"))
     expect(rows(second, "Decided in the last 30 days")).to_contain_text("in-2")

@@ -12,6 +12,18 @@ const OMITTED = [...CREDENTIALS, "status", "deposit", "archived"];
 /** @typedef {import("./controls.js").Control & {read: (text: string) => unknown}} Control */
 
 /**
+ * The text of a description, and below it a line for each of its facts, such as `Default: 0`. The
+ * reference to the manual is dropped.
+ * @param {string} description
+ * @param {string} format A further line, or nothing.
+ */
+function hintOf(description, format) {
+  const parts = description.replaceAll("`", "").split(/\n(?=Default: |Range: |See docs\/)/);
+  const lines = parts.filter((part) => !part.startsWith("See docs/")).map((part) => part.replace(/\s+/g, " ").trim());
+  return [...lines, format].filter(Boolean).join("\n");
+}
+
+/**
  * @param {string} name
  * @param {any} property
  * @param {Record<string, any>} schemas
@@ -39,11 +51,10 @@ function controlOf(name, property, schemas) {
       throw new Error(`${name} must be a JSON ${type}.`);
     }
   };
-  const hint = `${property.description ?? ""}${isJson ? ` (JSON ${type})` : ""}`.replaceAll("`", "");
   return {
     name,
     label: name,
-    hint,
+    hint: hintOf(property.description ?? "", isJson ? `Format: JSON ${type}` : ""),
     choices,
     placeholder: "Default",
     isLong: Boolean(schemas[schema.items?.$ref?.split("/").pop()]?.properties),

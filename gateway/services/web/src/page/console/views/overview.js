@@ -1,5 +1,5 @@
 // The overview: alerts, waiting approvals, throughput and latency, the cluster's hosts, the log's
-// consumers, and the links between partitions.
+// consumers and connections, and the links between partitions.
 
 import { createTable } from "../../common/table.js";
 import { tabs } from "../../common/tabs.js";
@@ -61,17 +61,20 @@ function tiles() {
   ];
 }
 
-/** The named consumers, and then all connections to the venue's log stream. */
+const lagBehind = (/** @type {number} */ sequence) => Math.max(monitor.status.sequence - sequence, 0);
+
+/** The named consumers, for which the venue retains its log. */
 function consumerRows() {
-  const { health, followers = [], sequence, cluster } = monitor.status;
-  const connections = followers.map((/** @type {any} */ one) => ({
-    name: cluster ? `${one.address} at ${one.host}` : one.address,
-    seq: one.sequence,
-    connected: true,
-  }));
   /** @type {any[]} */
-  const consumers = [...(health?.consumers ?? []), ...connections];
-  return consumers.map((one) => ({ ...one, lag: Math.max(sequence - one.seq, 0) }));
+  const consumers = monitor.status.health?.consumers ?? [];
+  return consumers.map((one) => ({ ...one, lag: lagBehind(one.seq) }));
+}
+
+/** The connections to the log stream. They have no names, and include those of the consumers. */
+function connectionRows() {
+  /** @type {any[]} */
+  const connections = monitor.status.followers ?? [];
+  return connections.map(({ address, host, sequence }) => ({ address, host, lag: lagBehind(sequence) }));
 }
 
 function hostRows() {
@@ -108,6 +111,11 @@ function createTables() {
     numberColumn("Lag (commands)", "lag"),
     { title: "Retained log", style: "number", cell: retention },
   ]);
+  const connections = createTable("Log stream connections", [
+    textColumn("From address", "address"),
+    ...(monitor.status.cluster ? [textColumn("To host", "host")] : []),
+    numberColumn("Lag (commands)", "lag"),
+  ]);
   const events = createTable("Events", [
     { title: "Time", style: "muted narrow", cell: ({ time }) => clock(time) },
     textColumn("Event", "text"),
@@ -116,10 +124,10 @@ function createTables() {
     textColumn("To partition", "partition"),
     { title: "State", cell: ({ up }) => badge(up ? "up" : "down") },
     { title: "Queue", style: "number", cell: ({ queueBytes }) => bytes(queueBytes) },
-    numberColumn("Messages queued", "queued"),
-    numberColumn("Messages received", "received"),
+    numberColumn("Total sent", "queued"),
+    numberColumn("Total received", "received"),
   ]);
-  return { hosts, consumers, links, events };
+  return { hosts, consumers, connections, links, events };
 }
 
 /** @type {import("../router.js").View} */
@@ -142,11 +150,12 @@ export function overview({ signal }) {
     format: duration,
     signal,
   });
-  const { hosts, consumers, links, events } = createTables();
+  const { hosts, consumers, connections, links, events } = createTables();
   const [notices, summary] = [h("div", { class: "notices" }), h("div", { class: "tiles" })];
   const health = columns(
     card("Hosts", hosts.element),
     monitor.status.followers && card("Log consumers", consumers.element),
+    monitor.status.followers && card("Log stream connections", connections.element),
     isPartitioned() && card("Links", links.element),
   );
   const reopen = action("Reopen", "market-operations", reviewReopen, "primary");
@@ -155,10 +164,11 @@ export function overview({ signal }) {
     setChildren(notices, ...alerts().map(({ level, text }) => h("p", { class: `notice ${level}` }, text)));
     setChildren(summary, ...tiles(), approvals);
     hosts.show(hostRows());
+    consumers.show(consumerRows(), consumerRows().length ? "" : "None");
     const unreported = monitor.status.unreported_hosts?.join(", ");
-    consumers.show(
-      consumerRows(),
-      unreported ? `No report from host ${unreported}` : consumerRows().length ? "" : "None",
+    connections.show(
+      connectionRows(),
+      unreported ? `No report from host ${unreported}` : connectionRows().length ? "" : "None",
     );
     events.show(monitor.events, monitor.events.length ? "" : "No failover or alert since you logged in");
     links.show(monitor.links);
