@@ -66,7 +66,7 @@ def _without_plan_warnings(command: Command, first: Json) -> Json:
 
 
 def _with_later_events(world: World, first_id: str, first: Json, again: Json) -> Json:
-    """A retry reports the reversal of its entry, and the decision about its approval (docs/administration.md)."""
+    """A retry reports the reversal of its entry, and the decision about its approval (docs/approvals.md)."""
     command = world.commands[first_id]
     partition = world.model.requests[first_id].partitions[0]
 
