@@ -1,18 +1,30 @@
-"""Copies the README's figures from the tables of the page, so that they agree after a partial run too."""
+"""Copies the headline figures from the tables of the page, so that they agree after a partial run too.
+
+The page and the README have the same table. Each comparison shows all its cases, and a p50 has its p99.
+"""
 
 from pathlib import Path
 
-from . import components, engines, fix_servers, page, shadow, tables
+from . import components, fix_open_loop, fix_servers, page, shadow, tables
 from .processes import fail
 
-BLOCKS = ("headline", "failover")
+BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
-SOURCES = {"fix-servers", "engines", "cluster", "disk", "failover"}
+SOURCES = {"sustained-rate", "fix-open-loop", "fix-servers", "engines", "failover"}
+# The other FIX servers by their names in the page's tables, with their titles in the headline.
+OTHERS = {
+    "Artio with its log": "Artio with its log",
+    "Philadelphia": "Philadelphia",
+    "floor": "a responder that does no work",
+}
+VENUE = fix_servers.SERVERS["portcullis"].name
 
 
 def write(readme: Path, source: Path) -> None:
-    page.replace(readme, "failover", failover(source))
-    page.replace(readme, "headline", headline(source))
+    text = headline(source)
+    page.replace(readme, "headline", text)
+    if page.has(source, "headline"):
+        page.replace(source, "headline", text)
 
 
 def column(source: Path, block: str, heading: str) -> dict[str, str]:
@@ -23,41 +35,57 @@ def column(source: Path, block: str, heading: str) -> dict[str, str]:
     return {next(iter(row.values())): row[heading] for row in rows}
 
 
-def median(cell: str) -> float:
-    return float(cell.split("(")[0].replace(" ", ""))
+def median(cell: str) -> str:
+    """The cell without its range and its marks."""
+    return cell.split("(")[0].replace(shadow.MARK.strip(), "").strip()
+
+
+def others(figures: dict[str, str]) -> str:
+    return "; ".join(f"{title}: {figures[name]}" for name, title in OTHERS.items() if name in figures)
+
+
+def sustained_row(source: Path) -> list[str]:
+    rates = column(source, "sustained-rate", "sustained requests/s")
+    title = "**Sustained FIX requests/s** of one partition, with trades, snapshots and the feed"
+    return [title, f"**{rates['FIX, process']}**; {rates['FIX, disk']} if durable against power loss", ""]
+
+
+def latency_row(source: Path) -> list[str]:
+    rate = tables.figure(fix_open_loop.RATES[0])
+    rows = [row for row in page.rows(source, "fix-open-loop") if row["requests/s"] == rate]
+    times = {row["server"]: f"{median(row['wire p50 µs'])} / {median(row['wire p99 µs'])}" for row in rows}
+    if VENUE not in times:
+        fail(f"{source} has no sustained latency at {rate} requests/s", "measure it with --only fix-open-loop")
+    return [f"FIX latency at {rate} requests/s, p50 / p99 in µs", f"**{times[VENUE]}**", others(times)]
+
+
+def throughput_row(source: Path) -> list[str]:
+    cells = column(source, "fix-servers", f"requests/s, {fix_servers.DEPTH} in flight")
+    rates = {name: median(cell) for name, cell in cells.items()}
+    is_burst = shadow.MARK in cells[VENUE]
+    title = "FIX requests/s of one session, without trades" + (", in a burst that we cannot sustain" if is_burst else "")
+    return [title, rates[VENUE], others(rates)]
+
+
+def engine_row(source: Path) -> list[str]:
+    ratios = [float(median(cell)) for cell in column(source, "engines", "throughput ratio").values()]
+    title = f"Matching throughput with balances, over {len(ratios)} order flows"
+    return [title, f"{min(ratios):.1f} to {max(ratios):.1f} times", "exchange-core: 1"]
+
+
+def failover_row(source: Path) -> list[str]:
+    times = column(source, "failover", "ms")
+    killed = median(times[components.EVENTS["kill -9"]])
+    paused = median(times[components.EVENTS["paused leader"]])
+    title = "Failover, until the next order is acknowledged"
+    return [title, f"{killed} ms after `kill -9`; {paused} ms if the leader falls silent", ""]
 
 
 def headline(source: Path) -> str:
-    fix = column(source, "fix-servers", f"requests/s, {fix_servers.DEPTH} in flight")
-    own_fix = fix[fix_servers.SERVERS["portcullis"].name]
-    names = {"Artio with its log": "Artio with its log", "floor": "a responder that does no work"}
-    other_fix = "; ".join(f"{title}: {fix[name]}" for name, title in names.items() if name in fix)
-
-    [flow] = (row for row in page.rows(source, "engines") if row["flow"] == engines.PAGE_FLOWS[-1])
-    own_engine = flow["portcullis, ns/op"]
-    pipelines = [cell for heading, cell in flow.items() if heading.startswith("exchange-core")]
-    exchange_core = f"exchange-core: {min(pipelines, key=median)}" if pipelines else ""
-
-    clusters = column(source, "cluster", "requests/s")
-    own_cluster = clusters.pop("portcullis")
-    aeron = f"Aeron Cluster that only echoes: {max(clusters.values(), key=median)}" if clusters else ""
-
-    rate, latency = next(iter(column(source, "disk", "wire p50 µs").items()))
-    rows = [
-        ["FIX requests/s, durable against `kill -9`; one session, orders and cancels", own_fix, other_fix],
-        ["Matching with balances and a million open orders, ns per operation", own_engine, exchange_core],
-        ["Three-node cluster, SBE requests/s", own_cluster, aeron],
-        [f"FIX latency, durable against power loss (`disk`); p50 in µs at a request rate of {rate}", latency, ""],
-    ]
-    table = tables.table(["measurement", "portcullis", "baselines"], rows)
-    note = "\n\n‡ A burst rate: the engine that serves resends and snapshots fell behind."
-    return table + note if shadow.MARK in table else table
-
-
-def failover(source: Path) -> str:
-    times = column(source, "failover", "ms")
-    killed, paused = (median(times[components.EVENTS[event]]) for event in ("kill -9", "paused leader"))
-    return (
-        f"The next order is acknowledged [{killed:.0f} ms after `kill -9`](docs/performance.md#failover), "
-        f"or {paused:.0f} ms after the\nleader falls silent (medians)."
+    rows = [row(source) for row in (sustained_row, latency_row, throughput_row, engine_row, failover_row)]
+    note = tables.paragraph(
+        "Figures are medians, except for the sustained rate, which is one search.",
+        "In the FIX rows portcullis logs durably against `kill -9`, checks risk, matches and publishes;",
+        "the other servers only acknowledge.",
     )
+    return f"{tables.table(['measurement', 'portcullis', 'others'], rows)}\n\n{note}"
