@@ -11,7 +11,7 @@ from .open_loop import OpenLoop, Point, checked
 from .processes import run, warn
 
 RATES = [1000 * thousands for thousands in (10, 50, 100, 200, 300, 450, 650, 1000, 1500, 2200, 3300, 5000)]
-PAGE_RATES = [10_000, 100_000, 200_000]
+PAGE_RATES = [10_000, 50_000, 100_000]
 IMAGE = "images/latency-by-rate.svg"
 FLOOR = "floor"
 PANELS = ("p50", "p99", "p99.9", "maximum")
@@ -64,15 +64,15 @@ def is_disturbed(name: str, point: Point) -> bool:
     return name == FLOOR and any(floor.evidence(run, floor.latency_flaws(run, [], rounds, "wire")) for run in rounds)
 
 
-def plot(python: Path, curves: Curves, image: Path, panels: Sequence[str] = PANELS) -> None:
+def plot(python: Path, curves: Curves, image: Path, panels: Sequence[str] = PANELS, measure: str = "latency") -> None:
     def figures(point: Point) -> dict[str, float]:
         return {
             "rate": point.rate,
             "sustained": point.is_sustained,
-            "p50": tables.latency_us(point.rounds, "p50"),
-            "p99": tables.latency_us(point.rounds, "p99"),
-            "p99.9": tables.latency_us(point.rounds, "p99_9"),
-            "maximum": max(result["latency"]["max_ns"] for result in point.rounds) / 1000,
+            "p50": tables.latency_us(point.rounds, "p50", measure),
+            "p99": tables.latency_us(point.rounds, "p99", measure),
+            "p99.9": tables.latency_us(point.rounds, "p99_9", measure),
+            "maximum": max(result[measure]["max_ns"] for result in point.rounds) / 1000,
         }
 
     data = {name: [figures(at) for at in curve if not is_disturbed(name, at)] for name, curve in curves.items()}

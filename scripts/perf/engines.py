@@ -17,7 +17,7 @@ FLOWS = {
     "1 000 000 orders": "--seed 2 --live 1000000 --depth 200",
     "100 000 orders, 100 symbols": "--seed 3 --live 100000 --depth 20 --symbols 100",
 }
-PAGE_FLOWS = list(FLOWS)[:2]
+PAGE_FLOWS = list(FLOWS)
 OPERATIONS = 2_000_000
 # Minimal engines; see perf/micro/src/compat/floor_layer.rs.
 FLOORS = ("sessions", "limits", "names", "floor")

@@ -6,20 +6,23 @@ of its own.
 """
 
 from collections.abc import Sequence
+from pathlib import Path
 
-from . import fix_servers, floor, open_loop, tables, waiting
+from . import curves, fix_servers, floor, open_loop, tables, waiting
 from .bench import Bench, Result
 from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
 from .processes import Command, progress
 
-RATES = [10_000, 50_000]
+RATES = [10_000, 25_000, 50_000]
+IMAGE = "images/fix-latency.svg"
 SERVERS = [fix_servers.SERVERS[key] for key in ("portcullis", "philadelphia", "artio-log", "floor")]
 VENUE, FLOOR = SERVERS[0], SERVERS[-1]
 WARM_UP_STEP_S = 0.3
 
 
-def generate(bench: Bench, loop: OpenLoop) -> str:
+def generate(bench: Bench, loop: OpenLoop, page: Path | None = None) -> str:
+    """With a page, also writes a plot relative to it."""
     waiting.require_separate(loop.cores)
     rates, servers = loop.rates or RATES, fix_servers.installed(SERVERS)
     points = {(rate, server.name): Point(rate, []) for rate in rates for server in servers}
@@ -33,7 +36,14 @@ def generate(bench: Bench, loop: OpenLoop) -> str:
             del points[rate, FLOOR.name]
     rows = ([name, *point.brief_cells()] for (_, name), point in points.items())
     notes = tables.paragraph(f"{bench.method()} of {bench.seconds:g} s.", fix_servers.versions(servers), loop.note())
-    return f"{tables.table(['server', *open_loop.BRIEF_HEADER], rows)}\n\n{notes}"
+    text = f"{tables.table(['server', *open_loop.BRIEF_HEADER], rows)}\n\n{notes}"
+    if page is None:
+        return text
+    by_server: curves.Curves = {}
+    for (_, name), point in points.items():
+        by_server.setdefault(name, []).append(point)
+    curves.plot(curves.install_matplotlib(), by_server, page.parent / IMAGE, curves.PANELS[:2], measure="wire")
+    return f"![Wire latency of each FIX server against the offered rate]({IMAGE})\n\n{text}"
 
 
 def settle_floor(bench: Bench, loop: OpenLoop, point: Point, venue: Point) -> bool:

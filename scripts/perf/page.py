@@ -15,6 +15,10 @@ def check(page: Path, names: Iterable[str]) -> None:
         locate(page, text, name)
 
 
+def has(page: Path, name: str) -> bool:
+    return page.exists() and f"<!-- generated: {name} -->" in read(page)
+
+
 def replace(page: Path, name: str, content: str) -> None:
     """Reads the page again, so that edits made during the measurement are kept."""
     text = read(page)
@@ -23,13 +27,13 @@ def replace(page: Path, name: str, content: str) -> None:
 
 
 def rows(page: Path, name: str) -> list[dict[str, str]]:
-    """The rows of a block's table, by column heading."""
+    """The rows of a block's first table, by column heading."""
     text = read(page)
     start, end = locate(page, text, name)
-    lines = [line for line in text[start:end].splitlines() if line.startswith("|")]
-    if not lines:
+    found = re.search(r"(^\|.*\n)+", text[start:end], re.MULTILINE)
+    if found is None:
         fail(f"the block `{name}` of {page} has no table", f"measure it with --only {name}")
-    header, _, *body = ([cell.strip() for cell in line.split("|")[1:-1]] for line in lines)
+    header, _, *body = ([cell.strip() for cell in line.split("|")[1:-1]] for line in found[0].splitlines())
     return [dict(zip(header, row, strict=True)) for row in body]
 
 

@@ -22,6 +22,7 @@ from . import (
     fix_servers,
     floor,
     page,
+    readme,
     shadow,
     sustained,
     tables,
@@ -338,7 +339,9 @@ class SustainedSearch(Planted):
             self.assertLessEqual(self.runs, runs_max)
 
     def test_the_tables_have_the_limit_and_the_computed_rate(self) -> None:
-        text = self.publish(self.search(222_000))
+        bracket = self.search(222_000)
+        self.assertIn("| FIX, disk | 219 000 | 30 | 4 | 229 000 | shadow engine |", self.publish(bracket))
+        text = report.render(BENCH, Plan(), {("FIX", "disk"): bracket})
         self.assertIn("| FIX, disk | 219 000 | 12 | 57 | 30 | 4 | 229 000 | shadow engine |", text)
         self.assertIn("| `snapshots` | 0.10 |", text)
         self.assertRegex(text, r"Computed: .* 400 000 \(`shadow engine`\)")
@@ -395,7 +398,15 @@ class Disk(Planted):
 
 class Page(Planted):
     def test_the_page_has_every_block(self) -> None:
-        page.check(ROOT / "docs/performance.md", docs.BLOCKS)
+        for name in docs.BLOCKS.keys() - docs.UNPUBLISHED:
+            file = docs.page_of(name, ROOT / "docs/performance.md")
+            assert file is not None
+            page.check(file, [name])
+
+    def test_the_readme_has_the_figures_of_the_page(self) -> None:
+        source = ROOT / "docs/performance.md"
+        for file in source, ROOT / "README.md":
+            self.assertIn(readme.headline(source), file.read_text())
 
     def test_a_failed_block_is_listed_and_does_not_stop_the_next(self) -> None:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"

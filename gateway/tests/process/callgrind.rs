@@ -1,4 +1,4 @@
-//! The venue runs under callgrind, so that its hot thread can be counted (docs/performance.md).
+//! The venue runs under callgrind, so that its hot thread can be counted (docs/performance-services.md).
 
 use std::process::Command;
 use testkit::rig::{MIO, Setup, Transport, URING};

@@ -1,12 +1,13 @@
-"""Measures, and rewrites the generated blocks of docs/performance.md and the README.
+"""Measures, and rewrites the generated blocks of docs/performance.md, performance-services.md and the README.
 
 A block lies between the lines `<!-- generated: NAME -->` and `<!-- end -->`, and is written as soon as it is measured.
 One that fails keeps its content. One whose floor stays disturbed is written without the floor and the ratios to it.
 The run continues in both cases, lists these blocks at its end, and exits with status 1.
 
-`readme` copies the README's figures from the page, and also runs whenever one of its sources is measured.
-The plot goes to images/ beside the page. Its veth pair needs root, ip and ethtool; without them, the curves use
-loopback and leave out xdp. `records` and `records-age` need PostgreSQL.
+`disk` and `sustained` do not repeat on a shared machine. They run only with --only, and are printed unless the page
+has a block for them. `readme` copies the headline figures, and also runs whenever one of its sources is measured.
+The plots go to images/ beside the page. The veth pair of `curves` needs root, ip and ethtool; without them, it uses
+loopback and leaves out xdp. `records` and `records-age` need PostgreSQL.
 `benchmark rival --help` lists what the comparisons need.
 """
 
@@ -106,7 +107,7 @@ BLOCKS = {
     "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
     "throughput": Block(30, lambda bench, _: throughput.generate(bench)),
     "latency": Block(45, lambda bench, args: latency.generate(bench, cores(bench, args))),
-    "fix-open-loop": Block(150, lambda bench, args: fix_open_loop.generate(bench, loop(bench, args))),
+    "fix-open-loop": Block(150, lambda bench, args: fix_open_loop.generate(bench, loop(bench, args), args.page)),
     "curves": Block(75, lambda bench, args: curves.generate(bench, loop(bench, args), args.page)),
     "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
     "partitions": Block(25, lambda bench, _: components.partitions(bench)),
@@ -120,6 +121,17 @@ BLOCKS = {
     "sustained-rate": Block(720, sustained_rate),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts"}
+UNPUBLISHED = {"disk", "sustained"}
+# Beside the page; it has the blocks that the page lacks.
+SERVICES_PAGE = "performance-services.md"
+
+
+def page_of(name: str, main: Path) -> Path | None:
+    """None: the block is printed."""
+    for file in main, main.with_name(SERVICES_PAGE):
+        if page.has(file, name):
+            return file
+    return None if name in UNPUBLISHED else main
 
 
 def parse() -> Namespace:
@@ -127,7 +139,8 @@ def parse() -> Namespace:
     listed = "".join(f"\n  {name:15}{block.estimate_s:4} s" for name, block in BLOCKS.items())
     parser.epilog = f"blocks, with their approximate durations on two cores:{listed}\n  {README:15}   0 s"
     add, names = parser.add_argument, [*BLOCKS, README]
-    add("--only", metavar="BLOCK,...", type=subset_of(names), default=names, help="default: all")
+    published = [name for name in names if name not in UNPUBLISHED]
+    add("--only", metavar="BLOCK,...", type=subset_of(names), default=published, help="default: all that a page has")
     add("--page", metavar="FILE", type=Path, default=ROOT / "docs/performance.md", help="default: docs/performance.md")
     add("--cores", metavar="CLIENT,SERVER", type=core_pair, help="of the generator and the hot thread (default: 1,0)")
     add("--minutes", metavar="M", type=within(float, 0.01, 1440), help="a limit; blocks that do not fit in it fail")
@@ -172,7 +185,10 @@ def isolated(name: str, problems: dict[str, str], timeout_s: float = math.inf) -
 def main() -> None:
     args = parse()
     names = [name for name in args.only if name != README]
-    page.check(args.page, names)
+    pages = {name: page_of(name, args.page) for name in names}
+    for name, file in pages.items():
+        if file:
+            page.check(file, [name])
     readme_file = args.page.resolve().parent.parent / "README.md"
     has_readme = readme_file.exists() and (README in args.only or not readme.SOURCES.isdisjoint(names))
     if has_readme:
@@ -190,7 +206,11 @@ def main() -> None:
             repeat_until = min(now + REPEAT_FACTOR * allowed_s, deadline - later_s)
             bench = replace(opened, scale_down=args.scale_down, repeat_until=repeat_until, omitted_floors=[])
             with isolated(name, problems, min(TIMEOUT_FACTOR * allowed_s, deadline - now)):
-                page.replace(args.page, name, block.generate(bench, args))
+                text = block.generate(bench, args)
+                if file := pages[name]:
+                    page.replace(file, name, text)
+                else:
+                    print(text)
                 if bench.omitted_floors:
                     problems[name] = "written without its disturbed floor"
     if has_readme:

@@ -21,11 +21,12 @@ LISTED_NS_MIN = 5
 
 
 def generate(bench: Bench, plan: Plan) -> str:
-    """The block of the page, which takes only confirmed rates."""
+    """The block of the page, which takes only confirmed rates. Latency near the limit does not repeat."""
     brackets = measure(bench, plan)
-    text = render(bench, plan, brackets)
-    require_confirmed(brackets, evidence=f"\n\n{text}\n")
-    return text
+    require_confirmed(brackets, evidence=f"\n\n{render(bench, plan, brackets)}\n")
+    rows = [HEADER, *([", ".join(case), *rate_cells(bracket, bench.cores)] for case, bracket in brackets.items())]
+    header, *body = ([cell for title, cell in zip(HEADER, row, strict=True) if "µs" not in title] for row in rows)
+    return f"{tables.table(header, body)}\n\n{notes(bench, plan)}"
 
 
 def require_confirmed(brackets: dict[Case, Bracket], evidence: str = "") -> None:
@@ -41,14 +42,17 @@ def require_confirmed(brackets: dict[Case, Bracket], evidence: str = "") -> None
 def render(bench: Bench, plan: Plan, brackets: dict[Case, Bracket]) -> str:
     rows = ([", ".join(case), *rate_cells(bracket, bench.cores)] for case, bracket in brackets.items())
     held = {", ".join(case): bracket.held for case, bracket in brackets.items() if bracket.held}
+    return "\n\n".join([tables.table(HEADER, rows), *([thread_table(held)] if held else []), notes(bench, plan)])
+
+
+def notes(bench: Bench, plan: Plan) -> str:
     settings = ", ".join(f"`{setting}`" for setting in plan.all_settings())
-    notes = tables.paragraph(
+    return tables.paragraph(
         f"One search for each case, to within {plan.precision_percent:g} %, with {tables.whole(plan.book)} open orders",
         f"and placement `{plan.placement}` on {bench.cores} cores.",
         "The generator and the hot thread are pinned." if plan.cores else "No thread is pinned by the benchmark.",
         f"portcullis ran with {settings}." if settings else "",
     )
-    return "\n\n".join([tables.table(HEADER, rows), *([thread_table(held)] if held else []), notes])
 
 
 def rate_cells(bracket: Bracket, cores: int) -> list[str]:
