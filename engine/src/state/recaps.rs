@@ -1,4 +1,4 @@
-//! Joins an instrument's recap (`market/recap.rs`) with its newest trade.
+//! Joins an instrument's recap (`sbe-schemas/src/recap.rs`) with its newest trade.
 
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;

@@ -6,6 +6,14 @@
 //! Next: `validation.rs` (definitions), `ledger.rs` with `gate.rs`, `status.rs`, `terms.rs`,
 //! `reversals.rs`, `approvals.rs`, `sessions.rs`, `cancel.rs`, `rename.rs`, `audit.rs`,
 //! `preview.rs`.
+//!
+//! **Trading state.** Status, halts and the scheduled phase are separate facts, from which
+//! `rules/market/halts.rs` derives each phase. The venue's block is cached in the sessions, so an
+//! order reads one word.
+//!
+//! **Money.** Every ledger entry, reversal and first deposit passes `rules/admin/gate.rs`, which
+//! the planner calls too. Old references are sorted 28-byte records in chunks without spare room
+//! (`state/admin/old_references.rs`).
 
 pub mod approvals;
 pub(crate) mod audit;

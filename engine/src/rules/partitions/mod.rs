@@ -2,11 +2,94 @@
 //!
 //! An entry of a link takes effect only if it is the next one, and its count changes in the same
 //! command. So a second copy has no effect. The engine never waits for a link.
-//! Next: `routing.rs` (requests), `reports.rs` (to partition 1), `gather.rs` and `merge.rs` (requests
-//! for all partitions), `sessions.rs` (disconnects), `funds.rs`, `debts.rs` and `transfers.rs`
-//! (money), `shortages.rs`, `asks.rs`, `shares.rs`, `volumes.rs` and `balance_rows.rs` (one
-//! account), `epochs.rs` (after a restore), `rerouting.rs` and `handovers.rs` (rebalancing),
-//! `state/partitions/`.
+//!
+//! docs/partitions.md describes their behaviour, and docs/wire/link.md the protocol between them.
+//!
+//! **A partition is a process.** `gateway/src/server/supervisor/` runs those of one file, and
+//! `config/src/partitions/` derives an ordinary configuration for each. Only partition 1 has
+//! several links.
+//!
+//! **Every partition defines every instrument and session under the same number.** A *foreign*
+//! instrument is known, closed and absent from the feed, so gateways and codecs need no routing.
+//! Partition 1 assigns the numbers, and the link compares a hash of them.
+//!
+//! **A link is a queue of commands in the sender's engine state** (`state/partitions/link.rs`), so
+//! it replicates and snapshots with everything else. The *carrier* (`partition/carrier.rs`) moves
+//! its *entries* into the peer's log. It is a state machine without I/O, which
+//! `acceptors/src/links/` drives on the engine's thread. Four rules give exactly-once delivery:
+//!
+//! 1. Only committed commands fill the queue, so every replica has the same entries under the same
+//!    numbers.
+//! 2. An entry takes effect only if it is the next one, and the count changes in the same command.
+//! 3. A side confirms only what it has applied. The sender drops entries when it applies that
+//!    confirmation.
+//! 4. The carrier keeps nothing. Each side greets with its count once it has applied all of the
+//!    previous connection, and the other resumes there. A running hash of the entries detects a log
+//!    that was set back.
+//!
+//! A link's socket is a connection in the first gateway's transport (`links/sockets.rs`). That
+//! thread encrypts and decrypts the frames, and exchanges them with the carrier through rings. With
+//! AF_XDP, links get their own epoll transport on that thread.
+//!
+//! The engine never waits for a link, so two partitions cannot deadlock. For back pressure, the
+//! leader delays the next slice of long work by up to 250 ms (`partition/slice_pacing.rs`).
+//! `state/partitions/incarnation.rs` fences off (docs/wire/link.md#fencing) copies of a peer.
+//!
+//! **Reports.** `end_event` copies the report of a *remote* session, with its details, into a
+//! `LinkReport`. Partition 1 gives it the session's next sequence number and the flag `RELAYED`, so
+//! message stores and resends need no change. Log consumers skip relayed reports, because the other
+//! log has them too. Partition 1 logs consecutive reports of a frame as one command
+//! (docs/wire/journal.md#packed-reports) (`log/packed_reports.rs`).
+//!
+//! **Requests.** After its sequence number is checked, `rules/partitions/routing.rs` queues a
+//! routed session's command unchanged for the partition of its instrument or OrderID. There the
+//! link's entry number takes the place of the sequence number.
+//!
+//! **A request for all partitions is a *gather*** (`gather.rs`), of which each executes a *part*. A
+//! part's responses carry the gather's number, also through the backlog, and `merge.rs` makes one
+//! response of them. Cancels run everywhere at once. Queries run in partition 1 last, so that no
+//! row is held while its own fast path reports a fill. FIX positions are counted first, because
+//! each row has the total.
+//!
+//! **Session timers run in partition 1** (`sessions.rs`). It reports to the others how long a
+//! session's orders may outlive a lost link, and when to cancel them. While a link is down, only
+//! cancels are queued, up to half of the limit. Other notices stay state, so an outage cannot fill
+//! the queue.
+//!
+//! **Partition 1 owns the catalog, and the others copy it** (`service/src/partitions/`). They poll
+//! its log stream port with digests of what they have, so neither side stores a position. Each
+//! plans the difference against its own state (`planning/copy.rs`). Actions for the whole venue are
+//! catalog entries too, which is how a partition that was down gets them.
+//!
+//! **A transfer is a link entry** (`rules/partitions/transfers.rs`). The command that debits also
+//! queues the `LinkCredit`, so each amount is in exactly one balance or queue.
+//!
+//! **An account's balance is the sum of its *booked* balances**, which leave out moves between
+//! partitions. So no move changes the sum, at any positions of the logs. Before a debit, the admin
+//! service surveys the partitions and recalls the shortage; the engine's ordinary checks then
+//! decide.
+//!
+//! **A request that lacks a *resource*, funds or a share of a limit, goes to the *waiting room*,**
+//! and runs again once that is fetched. Partition 1 serves the *asks* for a resource in turn, and
+//! givers never wait, so nothing deadlocks.
+//!
+//! | file | purpose |
+//! | --- | --- |
+//! | `engine/src/state/partitions/funds.rs` | Booked balances, debts and reference claims |
+//! | `engine/src/rules/partitions/funds.rs`, `debts.rs`, `demand.rs` | Moves; sharing debts; what a command debits |
+//! | `engine/src/rules/partitions/epochs.rs` | Reconciles (docs/wire/link.md#epochs) the moves after a restore |
+//! | `engine/src/rules/partitions/handovers.rs`, `rerouting.rs` | Moves an instrument (docs/wire/link.md#handovers); changes a session between routed and direct |
+//! | `engine/src/rules/orders/needs.rs` | The resources that a request needs |
+//! | `engine/src/rules/partitions/shortages.rs`, `asks.rs` | Whether a request waits; fetching a resource |
+//! | `engine/src/rules/slices/waiting.rs`, `waiting_cancels.rs` | The waiting room, and mass cancels in it |
+//! | `engine/src/rules/partitions/shares.rs`, `volumes.rs`, `balance_rows.rs` | Shares of limits; fee volumes; the balances of routed sessions |
+//! | `gateway/control/service/src/partitions/funds.rs`, `survey.rs` | The survey and the recalls before a command |
+//! | `gateway/control/service/src/partitions/reads.rs`, `sums.rs` | Reads of all partitions |
+//! | `gateway/services/web/src/admin_api/venue.rs` | The same for the routes that the web gateway serves itself |
+//!
+//! **FIX market data of partition 1** has one subscriber for each partition. The others forward
+//! their packets over TCP (`fix_market_data/forward.rs`), only while a client needs them. **The
+//! recorder** runs its pipeline once for each partition.
 
 mod asks;
 mod balance_rows;

@@ -9,6 +9,10 @@
 //! Next: `pending_cancels.rs` (orders that a job has yet to cancel), `admission.rs` (which requests
 //! wait), `queued.rs` (executing them later), `waiting.rs` (requests that wait for another
 //! partition).
+//!
+//! Orders that a job has yet to cancel are removed before matching can reach them. Requests that
+//! conflict with a job are queued in the engine, not in the gateway, because they may already be in
+//! the same batch.
 
 mod admission;
 mod pending_cancels;

@@ -19,6 +19,47 @@
 //! Only the leader's service changes reference data, one request at a time. So a plan that it has
 //! made from the shadow engine still holds when the engine applies it, except where trading
 //! interferes; the engine validates each step again.
+//!
+//! Text and JSON are parsed and written on the caller's thread.
+//!
+//! | output | the server executes it on |
+//! | --- | --- |
+//! | Commands or a calendar for the partition | The engine's thread, through a ring; the result returns through the first gateway |
+//! | A job on the host's copy of the catalog, with or without the shadow engine | `queries`, in order |
+//! | Another job, or a call to a peer | `admin job` |
+//! | A reply | The caller's thread |
+//!
+//! Work that grows with the venue or with a request never runs in a turn. Each catalog job returns
+//! a small view, with names and admin keys, so a command is authenticated and encoded without
+//! waiting for a plan.
+//!
+//! **Commands and results.** Every caller's input becomes an `AdminCommand`
+//! (`gateway/control/admin/src/command.rs`), which has its role and its name in the audit trail. A
+//! result is a `ResultCode`: an `AdminResult` of the log, or one that only the service gives, such
+//! as `ApprovalPending`. HTTP statuses follow from it.
+//!
+//! **Fields.** `gateway/control/admin/src/properties.rs` declares the properties of each field
+//! once: for example the rules version that it needs, who may set it, and whether `apply` keeps it.
+//! A field that is missing there does not compile.
+//!
+//! **Catalog.** The engine holds each entity twice: compiled into its tables, and as JSON in a
+//! key-value store that it never interprets. Names, time zones and credentials thus replicate and
+//! snapshot with everything else, while the engine parses no JSON. A definition and its catalog
+//! entry are in one batch.
+//!
+//! **Failover.** Followers keep credentials and calendars current from their own engine, so an
+//! election loads and logs no reference data.
+//!
+//! **Revocation.** The leader withdraws a credential from its gateways before it logs the change.
+//! The engine then logs the session out, and rejects logons that were received earlier, since their
+//! check may have used the old credential.
+//!
+//! **Reads.** In a cluster a read first commits an empty command, so a deposed leader cannot
+//! respond with stale state.
+//!
+//! **Keys in files.** Existing deployments have no key that the recorder lacks, so the HMAC keys of
+//! a host's file are logged only as fingerprints. A web gateway cannot write to the log on its own
+//! authority, so its `--accounts` keys stay local, and catalog entries override them.
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 

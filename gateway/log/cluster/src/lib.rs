@@ -13,6 +13,51 @@
 //! | `conf_change.rs` | membership changes as Raft entries |
 //! | `raft_log.rs` | the `raft` crate's own log lines |
 //! | `venue_log.rs` | the log that the engine sees: one journal, or a replica |
+//!
+//! **Commit.** The leader replicates a batch in parallel with its own write. Hosts apply it only
+//! after a quorum has written it. Journals are byte-identical across hosts, so any host can
+//! continue the log and a standalone server's data can seed a cluster.
+//!
+//! **Heartbeats.** A follower acknowledges heartbeats without waiting for its pending writes.
+//! Otherwise a slow disk would look like a failed host, and the leader would step down.
+//!
+//! **Role changes.** A follower is a server that is still in recovery:
+//! `gateway/src/server/startup/` replays the log until the host is elected, and only then opens the
+//! gateways. A deposed leader re-executes its process, so gateways, feed and sessions need no
+//! demotion logic. The kernel frees a dying process's memory before it closes its sockets, which
+//! would delay the election, so a second process shares the address space and frees it afterwards
+//! (`gateway/platform/sys/src/teardown.rs`).
+//!
+//! **Catch-up.** A lagging host fetches batches that the leader no longer has in memory from any
+//! peer's log stream, and treats them as appends from the leader. If no peer retains them, it
+//! copies a peer's data directory.
+//!
+//! **Membership.** A new host joins as a learner and becomes a voter when it has nearly caught up,
+//! because an unresponsive voter could cost the leader its quorum. Changes are single steps. A
+//! replacement removes the old member, which must be down, before the new one votes. Neither step
+//! needs a host outside the current quorum, so joint consensus would add nothing.
+//!
+//! **History.** Raft trusts that equal index and term mean equal logs. Restored backups break that,
+//! so messages also carry the chain checksum (`replica/history.rs`).
+//!
+//! **Fitness.** Cold threads probe the other hosts for state and clock; the replica decides
+//! (`replica/fitness.rs`). A leader with a hung disk steps down without writing, and another thread
+//! shuts down its clients' sockets.
+//!
+//! **Host identity.** A host's Raft ID is a random number stored in its data directory. A host with
+//! a new disk is a new member, since its earlier votes and acknowledgements are lost. With
+//! durability `process`, the same applies after power loss. To detect that, `cluster.vote` records
+//! the machine's boot ID until a graceful shutdown has synced the journal.
+//!
+//! **Rolling upgrades.** The log stays on a rules version that all hosts support. The leader
+//! appends `RulesBegin` once the last host has been upgraded (`replica/membership.rs`).
+//!
+//! **Feed.** Because packets are deterministic, a follower can publish line B. The leader does so
+//! while no follower is caught up (`gateway/log/storage/src/membership/status.rs`).
+//!
+//! **Security.** Hosts and log consumers authenticate with a pre-shared key, using the Noise
+//! protocol (`snow` crate). Certificates are unnecessary because one operator controls all
+//! endpoints.
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 

@@ -20,6 +20,12 @@
 //! | `proxy/`, `feed.rs`, `wire/` | faults on connections and on the feed |
 //! | `members.rs`, `listing.rs` | create the members, accounts and instruments that a client uses |
 //! | `venue/`, `web.rs` | the child processes |
+//!
+//! A reset is a restart of the venue's process. That process has a hot loop of its own
+//! (`gateway/src/server/sandbox_loop.rs`), which takes the time from a pipe, confirms when it has
+//! run out of work, and reports the quantity ahead of an order. The driver waits for that
+//! confirmation around each control, which orders controls and client requests. The venue's shadow
+//! engine runs at normal priority, because logons and controls wait for it.
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 

@@ -17,6 +17,10 @@
 //! | `streams/` | WebSocket |
 //! | `admin_api/` | the admin API, relayed to the venue |
 //! | `page/` | the page at `/` |
+//!
+//! **Signed requests.** Web instances share request tags, their own rejections and their claims to
+//! a cancel-all as `WebNotice` commands in the log. The first entry for a request counts
+//! (`accounts/notices.rs`).
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 

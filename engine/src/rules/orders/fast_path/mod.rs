@@ -7,6 +7,19 @@
 //! instrument and order once, and passes the references to the functions that both paths use for
 //! books, risk, reports and the feed. The `agree` tests play the same commands with and without the
 //! fast path and compare every byte. Called by `rules/apply.rs`.
+//!
+//! One flag in an order's record says whether it may be in a list, an expiry heap or another index
+//! of special orders. Any change by the slow path sets it.
+//!
+//! An order takes the slow path if it has other attributes (iceberg, stop and so on) or a time in
+//! force other than day, GTC or IOC, if it is a session's first for its account, or if it comes
+//! from the web gateway for a customer. So do orders under a position limit by instrument, a
+//! notional limit in a valuation currency or a balance subscription, and all requests during a
+//! backlog.
+//!
+//! Routed requests take the fast path in both partitions (`routed.rs`): partition 1 checks the
+//! sequence number and queues the request, and the instrument's partition admits it with the same
+//! code as a direct one. Requests that have waited for their link take the slow path.
 
 mod cancel;
 mod new;

@@ -9,6 +9,13 @@
 //! | `open.rs` | the names of open orders, by slot, and their index |
 //! | `history.rs` | the finished names of each session, in a ring behind a Bloom filter |
 //! | `save.rs` | snapshots and the state hash |
+//!
+//! The hash index holds open orders only, and leads straight to the order's slot. A finished name
+//! is appended to its session's ring, where it overwrites the oldest of 4096. A Bloom filter with
+//! one generation for each of the last two laps recognises over 99 % of new names from one cache
+//! line; any other lookup scans the ring's 16-bit tags, 8 KiB at most. Every name also has a number
+//! that only snapshots and the state hash use. The key includes the web customer or the hub's firm
+//! (`rules/session/hubs.rs`), which gives each its own ClOrdIDs.
 
 mod history;
 mod open;

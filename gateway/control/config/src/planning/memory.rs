@@ -1,7 +1,7 @@
 //! Estimates whether a host has the memory for a change. A logged change that it cannot allocate
 //! would stop it at every start.
 //!
-//! The sizes are rounded up from the table in docs/ARCHITECTURE.md, "Memory".
+//! The sizes are rounded up from the table in docs/memory.md.
 
 use engine::Limits;
 use serde::{Deserialize, Serialize};

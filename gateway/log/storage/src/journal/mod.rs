@@ -11,7 +11,7 @@
 //! With `disk` there is one write at a time, and everything appended meanwhile is in the next one.
 //! The journal does not perform writes itself: its own thread does ([`Journal::write_on_thread`]),
 //! or the gateway's ring (`gateway/src/server/threads.rs`), or a test. `recovery.rs` finds the end of the log,
-//! `segments.rs` manages the files, `walk.rs` reads them, and `reader.rs` follows the log while it
+//! `segments/` manages the files, `walk.rs` reads them, and `reader.rs` follows the log while it
 //! is written.
 
 mod beginning;

@@ -2,7 +2,7 @@
 //! damaged logs are rejected.
 //!
 //! `journal/crash.rs` tests the same on a simulated disk with faults, over thousands of seeds;
-//! `journal/refusals.rs` tests every reason not to start, and its message.
+//! `rejections.rs` tests every reason not to start, and its message.
 
 mod crash;
 mod rejections;

@@ -19,6 +19,12 @@
 //! - `extensions.rs`: writes the values that change the command's length
 //! - `learn.rs`: makes a shape, and knows on which values the general decoder's decisions depend
 //! - `budget.rs`: bounds the cost of a client whose messages keep changing
+//!
+//! A message is compared with the constant bytes 16 at a time, and the same pass checks and
+//! converts its values. A change of instruments, market settings or rules version drops all shapes.
+//! A connection can learn 32 shapes at once, and then one in 61 messages. A full table is emptied
+//! only when 32 can be learned at once again, so that the shapes in use return immediately. After
+//! 32 misses in a row, only every seventh message is compared.
 
 mod budget;
 mod extensions;
