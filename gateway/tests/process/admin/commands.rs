@@ -8,6 +8,8 @@ fn the_commands_of_the_manual_work_and_show_no_secret() {
     let venue = start();
     let manual = concat!(
         include_str!("../../../../docs/administration.md"),
+        include_str!("../../../../docs/ledger.md"),
+        include_str!("../../../../docs/approvals.md"),
         include_str!("../../../../docs/markets.md")
     );
     let script: String =

@@ -1,4 +1,4 @@
-//! What docs/administration.md says about statuses, money, halts and blocks.
+//! What docs/administration.md and docs/ledger.md say about statuses, money, halts and blocks.
 //!
 //! It takes from the venue only whether an edit was accepted, and which names exist.
 
