@@ -8,13 +8,20 @@ use gateway::server::config::{Config, DEMO};
 use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, Decimal8Null, RequestHead, Side, TimeInForce};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 const PAGE: &str = include_str!("../../../docs/configuration.md");
 
-/// Rows of the page that describe two keys.
-const PAIRS: [&str; 1] = ["`base`, `quote`"];
+/// The required keys of the tables that the demo configuration lacks.
+const FURTHER_TABLES: &str = r#"
+tls = { certificate = "a", key = "b" }
+log_stream = { listen = "127.0.0.1:1", key = "a" }
+cluster = { name = "a", hosts = { a = "127.0.0.1:1" } }
+asset = [{ name = "A" }]
+hours = [{ name = "a", days = ["monday"], start = "08:00", end = "09:00", time_zone = "UTC" }]
+schedule = [{ time = "08:00", phase = "closed" }]
+"#;
 
 /// Names in the parser's "expected one of" after an unknown key.
 fn known(text: &str) -> BTreeSet<String> {
@@ -23,17 +30,16 @@ fn known(text: &str) -> BTreeSet<String> {
     names.split('`').skip(1).step_by(2).map(str::to_owned).collect()
 }
 
-/// First column of the first table below a heading.
-fn listed(heading: &str) -> BTreeSet<String> {
-    let heading = format!("\n### {heading}\n");
+/// Each key of a table of the reference, with its default.
+fn defaults(table: &str) -> BTreeMap<String, &'static str> {
+    let heading = format!("\n### {table}\n");
     let (_, section) = PAGE.split_once(&heading).unwrap_or_else(|| panic!("no {heading}"));
     let rows = section.lines().skip_while(|line| !line.starts_with("| key |")).skip(2);
-    let keys = rows.take_while(|line| line.starts_with('|')).map(|row| {
-        let key = row.split('|').nth(1).unwrap().trim();
-        assert!(PAIRS.contains(&key) || key.matches('`').count() == 2, "{heading}: {row}");
-        key
-    });
-    keys.flat_map(|key| key.split('`').skip(1).step_by(2).map(str::to_owned)).collect()
+    let key_and_default = |row: &'static str| {
+        let cells: Vec<_> = row.split('|').map(str::trim).collect();
+        (cells[1].trim_matches('`').to_owned(), cells[3])
+    };
+    rows.take_while(|line| line.starts_with('|')).map(key_and_default).collect()
 }
 
 /// The demo configuration with an unknown key in this table.
@@ -57,11 +63,58 @@ fn the_page_lists_every_key_and_no_other() {
     let tables = known(&format!("{DEMO}\n[no_such_table]\n"));
     assert!(tables.len() >= 14, "{tables:?}");
     for table in &tables {
-        assert_eq!(listed(table), known(&with_unknown_key(table)), "[{table}]");
+        let listed = BTreeSet::from_iter(defaults(table).into_keys());
+        assert_eq!(listed, known(&with_unknown_key(table)), "[{table}]");
     }
     let (_, reference) = PAGE.split_once("\n## Tables\n").unwrap();
     let headings = reference.lines().filter_map(|line| line.strip_prefix("### "));
     assert_eq!(headings.map(str::to_owned).collect::<BTreeSet<_>>(), tables);
+}
+
+#[test]
+fn the_reference_is_generated_from_the_source() {
+    let mut generator =
+        std::process::Command::new(root().join("scripts/tools/configuration-reference"));
+    let done = testkit::rig::output(generator.arg("--check"));
+    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+}
+
+/// The value with which a cell begins, if it is no description.
+fn stated_value(cell: &str) -> Option<toml::Value> {
+    let word = cell.split([' ', ';', ',']).next()?;
+    match word.strip_prefix('`').and_then(|word| word.strip_suffix('`')) {
+        Some(text) => Some(text.parse().unwrap_or_else(|_| text.into())),
+        None => word.parse().ok(),
+    }
+}
+
+#[test]
+fn the_stated_defaults_are_those_of_the_parser() {
+    let mut file: toml::Table = FURTHER_TABLES.parse().unwrap();
+    file.extend(DEMO.parse::<toml::Table>().unwrap());
+    let parsed = |table: &str, key: &str, value: Option<toml::Value>| {
+        let mut file = file.clone();
+        let entry = &mut file[table];
+        let entry = if entry.is_array() { &mut entry[0] } else { entry };
+        let keys = entry.as_table_mut().unwrap();
+        keys.remove(key);
+        keys.extend(value.map(|value| (key.to_owned(), value)));
+        format!("{:?}", file.try_into::<Config>().unwrap())
+    };
+    let mut compared = 0;
+    for table in known(&format!("{DEMO}\n[no_such_table]\n")) {
+        for (key, cell) in defaults(&table) {
+            let Some(value) = stated_value(cell) else { continue };
+            let absent = parsed(&table, &key, None);
+            let stated = parsed(&table, &key, Some(value));
+            // The parser leaves the default of an `Option` to the code that uses it.
+            if absent.matches("None").count() == stated.matches("None").count() {
+                assert!(absent == stated, "the default of {table}.{key} is not {cell}");
+                compared += 1;
+            }
+        }
+    }
+    assert!(compared > 80, "only {compared} defaults were found");
 }
 
 #[test]

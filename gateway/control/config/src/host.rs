@@ -1,4 +1,6 @@
 //! Tables of this host: threads, addresses, sizes. They are not in the log, so each host has its own.
+//!
+//! The comments of the keys are the reference: `scripts/tools/configuration-reference` copies them.
 
 use crate::index::TableIndex;
 use crate::{Config, ConfigError, is_name};
@@ -15,39 +17,75 @@ use std::path::PathBuf;
 use storage::derived::snapshot_interval::SnapshotInterval;
 use storage::journal::Durability;
 
-/// `[host]`
+/// `[host]`. In the three keys of snapshots, `"auto"` is [`SnapshotInterval::AUTO`].
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Host {
-    /// Data directory: journal and message stores.
+    /// Data directory: journal, snapshots, message stores, feed history. One process at a time.
     pub data: PathBuf,
-    /// Place of the key that encrypts HMAC secrets in the log; absent: commands cannot set any.
+    /// Location of the key that encrypts HMAC secrets in the log.
+    ///
+    /// Default: none.
+    /// Range: 32 characters or more.
+    /// See docs/configuration.md#secrets and docs/administration.md#credentials.
     pub secrets_key: Option<String>,
     /// When a command counts as committed.
     pub durability: Durability,
-    /// Size of the segments of a new log. An existing or copied log keeps its own.
+    /// Size of the journal files of a new log. An existing or copied log keeps its own.
+    ///
+    /// Default: 65536.
+    /// Range: a power of two, 128 to 65536.
     #[serde(default = "segment_kib")]
     pub segment_kib: u32,
-    /// Allocate the segments of a new log at startup, not when it passes 1 MiB.
+    /// Allocate the first three journal files of a new log in the background at start, as a cluster
+    /// always does. Otherwise they are allocated in steps as the log grows, which with `disk` can
+    /// delay commits.
+    ///
+    /// Default: false.
+    /// See docs/wire/journal.md#reused-files.
     #[serde(default)]
     pub preallocate_log: bool,
-    /// Largest size of the FIX message log.
+    /// Size of the FIX message log.
+    ///
+    /// Default: 128.
+    /// Range: 1 or more.
+    /// See docs/fix/sessions.md#message-log.
     #[serde(default = "message_log_mib")]
     pub message_log_mib: std::num::NonZeroU32,
-    /// Kernel interface for client connections.
+    /// How connections are read and written; `auto` uses io_uring where the host allows it, and
+    /// `xdp` bypasses the kernel.
+    ///
+    /// See docs/xdp.md.
     pub transport: Transport,
-    /// Placement of the hot threads.
+    /// `fused`: gateway and engine share a thread; `split`: each has its own; `auto`: fused on one
+    /// or two physical cores, or under a CPU quota below three; see also `dedicated`.
     pub placement: Placement,
-    /// What hot threads do without work.
+    /// `auto`: idle hot threads spin briefly, or longer if they are pinned, then sleep; `poll`:
+    /// busy polling, which takes a core for each.
+    ///
+    /// Default: `auto`.
+    /// See docs/transports.md#busy-polling.
     #[serde(default)]
     pub waiting: WaitingMode,
-    /// Who records when the packets of order entry arrive.
+    /// Also record the time in the network stack.
+    ///
+    /// Default: `off`.
+    /// See docs/transports.md#stage-times.
     #[serde(default)]
     pub receive_timestamps: ReceiveTimestamps,
-    /// Gateways for order entry, each on its own thread; more than one need `split`.
+    /// Threads that serve order entry. They share the addresses, and the kernel gives each
+    /// connection to one of them. More than one need `split`, and a core each.
+    ///
+    /// Default: 1, or as `dedicated` chooses.
+    /// Range: 1 to 16.
     #[serde(default = "gateways")]
     pub gateways: u16,
     /// The venue has the host to itself: choose the threads and their cores from the topology.
+    /// `placement` and `gateways` constrain the choice; `gateway_core` and `engine_core` conflict
+    /// with it.
+    ///
+    /// Default: false.
+    /// See docs/transports.md#pinning.
     #[serde(default)]
     pub dedicated: bool,
     /// The host is dedicated, and neither the file nor an option has set `gateways`. Not a key.
@@ -56,46 +94,93 @@ pub struct Host {
     #[deprecated(note = "not a key: the startup code decides this")]
     #[serde(skip)]
     pub plans_gateways: bool,
-    /// Core of the gateway thread, or a list with one for each; if fused, of the only hot thread.
+    /// Core of the gateway thread, and of everything hot with `fused`. For several gateways a list:
+    /// `[1, 2, 3]`.
+    ///
+    /// Default: not pinned.
     pub gateway_core: Option<Cores>,
-    /// Core of the engine thread.
+    /// Core of the engine thread. Pin only if every hot thread has its own core.
+    ///
+    /// Default: not pinned.
     pub engine_core: Option<usize>,
-    /// Commands between two snapshots of the state; 0: no snapshots. In this and the next two
-    /// fields, `"auto"` is [`SnapshotInterval::AUTO`].
+    /// Snapshot interval in commands, which roughly bounds the replay at startup; 0: no snapshots,
+    /// regardless of `snapshot_events` and `snapshot_log_mib`.
+    ///
+    /// Default: `auto`.
+    /// Range: a number, or `auto`.
+    /// See docs/backup.md#snapshot-interval.
     #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_commands: u64,
-    /// Events after which a snapshot is due earlier; 0: no limit.
+    /// A snapshot is also due after this many events (reports and feed messages); 0: no limit.
+    ///
+    /// Default: `auto`.
+    /// Range: a number, or `auto`.
     #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_events: u64,
-    /// Growth of the log after which a snapshot is due earlier; 0: no limit.
+    /// A snapshot is also due after this much log. A batch takes at least 512 bytes; 0: no limit.
+    ///
+    /// Default: `auto`.
+    /// Range: a number, or `auto`.
     #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_log_mib: u64,
-    /// The rate at which snapshots and the zeros of new log segments are written; 0: no limit.
+    /// Shared write budget of snapshots and the zeros of new journal files; 0: no limit.
+    ///
+    /// Default: 32.
+    /// See docs/backup.md#background-writes.
     #[serde(default = "background_mib_per_s")]
     pub background_mib_per_s: u32,
-    /// Newest messages of each session that can be resent; 0: all.
+    /// Newest messages of each session that can be resent, about 60 bytes each. Older ones are
+    /// deleted after a snapshot; 0: all are kept.
+    ///
+    /// Default: 10000000.
+    /// Range: 0, or 1024 and more.
     #[serde(default = "messages_kept")]
     pub messages_kept: u64,
-    /// Below this much free disk space, new orders are rejected and cancels are accepted.
+    /// With less free space, new orders and replaces are rejected; cancels are accepted.
+    ///
+    /// Default: 256.
     #[serde(default = "disk_reserve_mib")]
     pub disk_reserve_mib: u64,
-    /// Time without a commit after which clients are not read.
+    /// Commit timeout: after it, the venue stops reading from clients, and the leader of a cluster
+    /// hands over.
+    ///
+    /// Default: 1000.
+    /// See docs/cluster.md#fit-to-lead.
     #[serde(default = "stall_ms")]
     pub stall_ms: u64,
-    /// HTTP address of `/ready`, `/live` and `/metrics`; absent: none.
+    /// HTTP address for health checks and metrics: `/ready`, `/live` and `/metrics`.
+    ///
+    /// Default: none.
+    /// See docs/monitoring.md#health-checks.
     pub ready: Option<SocketAddr>,
-    /// Record how long requests take in each part of the venue.
+    /// Record request latency by stage, for `portcullis operate timings`.
+    ///
+    /// Default: true.
+    /// See docs/transports.md#stage-times.
     #[serde(default = "stage_times")]
     pub stage_times: bool,
-    /// Address of an OpenTelemetry collector that gets traces of some orders; absent: none.
+    /// Address of an OpenTelemetry collector, which gets traces of some orders.
+    ///
+    /// Default: none.
+    /// Example: `http://…`.
+    /// See docs/monitoring.md#traces.
     pub traces: Option<String>,
-    /// One of so many orders is traced.
+    /// Sampling rate: one in this many orders is traced.
+    ///
+    /// Default: 1000.
     #[serde(default = "traces_one_in")]
     pub traces_one_in: u32,
-    /// Touch and lock all memory at startup.
+    /// Lock all memory at startup, so that none is swapped out. All of `[limits]` becomes resident:
+    /// 1 GiB for the demo. Page faults are avoided without it.
+    ///
+    /// Default: false.
+    /// See docs/memory.md.
     #[serde(default)]
     pub lock_memory: bool,
-    /// Addresses and networks whose connections may begin with a PROXY protocol header.
+    /// Addresses and networks of load balancers that send a PROXY protocol header.
+    ///
+    /// Default: none.
+    /// See docs/transports.md#load-balancers.
     #[serde(default)]
     pub trusted_proxies: Vec<String>,
 }
@@ -265,24 +350,34 @@ pub enum ReceiveTimestamps {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Fix {
-    /// Address of order entry.
+    /// Address and port.
     pub listen: SocketAddr,
-    /// Connections that may be logged on at the same time. A few more are accepted, for clients
-    /// that have not logged on yet.
+    /// Connections that have logged on.
+    ///
+    /// Range: 1 to 65503.
     pub connections_max: u16,
-    /// Connections from one address, logged on or not; absent: no separate limit.
+    /// Connections from one address, logged on or not.
+    ///
+    /// Default: no limit.
+    /// Range: 1 or more.
     pub connections_per_address_max: Option<u16>,
-    /// Time from accept to an accepted Logon.
+    /// Logon timeout, from connection to accepted Logon.
     pub logon_ms: u64,
     /// Longest message.
+    ///
+    /// Range: 1024 to 32768.
     pub message_bytes_max: usize,
-    /// Largest difference of SendingTime (52) to the venue's clock.
+    /// Largest difference between SendingTime (52) and the venue's clock.
     pub sending_time_tolerance_s: u64,
-    /// Application messages per second and session; further ones are rejected.
+    /// Application messages per second and session; more are rejected.
+    ///
+    /// Range: 1 or more.
     pub rate_soft: u32,
-    /// Messages per second and session; above it the connection is not read.
+    /// Messages per second and session; above it the connection is throttled.
+    ///
+    /// Range: `rate_soft` or more.
     pub rate_hard: u32,
-    /// A client that stays behind longer than this is disconnected.
+    /// Time after which a client that does not read its messages is disconnected.
     pub slow_ms: u64,
 }
 
@@ -290,12 +385,16 @@ pub struct Fix {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Sbe {
-    /// Address of SBE order entry.
+    /// Address and port.
     pub listen: SocketAddr,
-    /// Frames begin with a length of four bytes instead of two.
+    /// Length prefix of four bytes instead of two.
+    ///
+    /// Default: false.
     #[serde(default)]
     pub wide_frames: bool,
-    /// Largest difference of the timestamp in a Negotiate or Establish to the venue's clock.
+    /// Largest difference between the timestamp of a Negotiate or Establish and the venue's clock.
+    ///
+    /// Default: 10.
     #[serde(default = "timestamp_tolerance_s")]
     pub timestamp_tolerance_s: u64,
 }
@@ -308,17 +407,26 @@ pub(super) fn timestamp_tolerance_s() -> u64 {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Tls {
-    /// PEM file: the venue's certificate, then those between it and a root.
+    /// PEM file with the venue's certificate, followed by the intermediate certificates.
     pub certificate: PathBuf,
-    /// PEM file: its private key.
+    /// PEM file with its private key, without a passphrase: RSA, ECDSA or Ed25519.
     pub key: PathBuf,
-    /// PEM file: issuers of client certificates. Absent: clients need none.
+    /// PEM file with CA certificates for mutual TLS: a client needs a certificate from one of them,
+    /// besides its password or key.
+    ///
+    /// Default: clients need none.
     pub client_ca: Option<PathBuf>,
-    /// Address of FIX order entry over TLS.
+    /// Address and port of order entry over FIX.
+    ///
+    /// Default: none.
     pub fix: Option<SocketAddr>,
-    /// Address of SBE order entry over TLS.
+    /// Address and port of order entry over SBE. It needs `[sbe]`.
+    ///
+    /// Default: none.
     pub sbe: Option<SocketAddr>,
-    /// Address of market data over FIX and TLS.
+    /// Address and port of market data over FIX. It needs `[fix_market_data]`.
+    ///
+    /// Default: none.
     pub fix_market_data: Option<SocketAddr>,
 }
 
@@ -326,53 +434,101 @@ pub struct Tls {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Feed {
-    /// Line A of the incremental channel.
+    /// Multicast group and port of line A.
+    ///
+    /// Range: 224.0.0.0 to 239.255.255.255.
     pub a: SocketAddrV4,
-    /// Line B: the same packets.
+    /// Line B: the same packets; in a cluster from another host.
+    ///
+    /// Range: 224.0.0.0 to 239.255.255.255.
     pub b: SocketAddrV4,
-    /// Snapshot channel.
+    /// Snapshot channel, for late joiners.
+    ///
+    /// Range: 224.0.0.0 to 239.255.255.255.
     pub snapshot: SocketAddrV4,
-    /// Address of the network interface to send on.
+    /// Address of the interface that sends.
     pub interface: Ipv4Addr,
-    /// Multicast TTL.
+    /// Hops; 0: this host only.
+    ///
+    /// Range: 0 to 255.
     pub ttl: u8,
-    /// Subscribers clear their books when it rises. 0: that of the log.
+    /// Subscribers drop their books when it rises. 0: it rises by itself with every new log.
+    ///
+    /// Default: 0.
+    /// Range: 0 or more.
     #[serde(default)]
     pub epoch: u32,
-    /// Kernel interface for lines A and B.
+    /// How lines A and B are sent: `socket`; `burst`: several packets per system call; `xdp`:
+    /// kernel bypass. `xdp` needs `ttl` above 0.
+    ///
+    /// Default: `socket`.
+    /// See docs/wire/feed.md#transports.
     #[serde(default)]
     pub transport: FeedTransport,
-    /// Queue of the interface, for `xdp`.
+    /// Queue of the interface, for `xdp`; unicast uses the next one.
+    ///
+    /// Default: 0.
     #[serde(default)]
     pub xdp_queue: u32,
-    /// Log batches share a packet for up to this long; 0: at most while requests wait.
+    /// Log batches share a packet for up to this long (pacing). Use the same value on all hosts of
+    /// a cluster.
+    ///
+    /// Default: 0 (at most while requests wait).
+    /// Range: 0 to 1000.
+    /// See docs/wire/feed.md#pacing.
     #[serde(default)]
     pub pacing_us: u64,
-    /// Whether lines A and B are sent on a thread of their own; absent: if a core is free.
+    /// Lines A and B are sent by a thread of their own.
+    ///
+    /// Default: if a core is free.
+    /// See docs/wire/feed.md#pacing.
     pub own_thread: Option<bool>,
-    /// A heartbeat is sent after this long without a packet.
+    /// Heartbeat interval of an idle feed.
+    ///
+    /// Range: 1 or more.
     pub heartbeat_ms: u64,
-    /// Interval of snapshot cycles.
+    /// Time from one snapshot cycle to the next.
+    ///
+    /// Range: 1 or more.
     pub snapshot_ms: u64,
-    /// Approximate size of the feed history on disk, in mebibytes. Whole files are deleted, and
-    /// none that a snapshot needs.
+    /// Approximate size of the history on disk. Whole files are deleted, never one that a snapshot
+    /// needs.
+    ///
+    /// Default: 4096.
     #[serde(default = "history_mib")]
     pub history_mib: u64,
-    /// Address of the replay service for old messages, by TCP and UDP; absent: none.
+    /// Address and port of the replay service, TCP and UDP. It is unauthenticated: let only
+    /// subscribers reach it.
+    ///
+    /// Default: off.
     pub replay: Option<SocketAddr>,
-    /// Connections to the replay service at the same time.
+    /// TCP connections to the replay service.
+    ///
+    /// Default: 32.
+    /// Range: 1 to 4096.
     #[serde(default = "replay_connections_max")]
     pub replay_connections_max: u16,
-    /// Largest rate of one replay connection, mebibytes per second.
+    /// Throughput limit of one replay connection, in MiB/s.
+    ///
+    /// Default: 64.
+    /// Range: 1 to 10000.
     #[serde(default = "replay_mib_s")]
     pub replay_mib_s: u32,
-    /// A replay client that reads too slowly for this long is disconnected.
+    /// A subscriber that reads too slowly is disconnected after this time.
+    ///
+    /// Default: 10000.
+    /// Range: 100 to 600000.
     #[serde(default = "replay_slow_ms")]
     pub replay_slow_ms: u64,
-    /// Addresses that get lines and snapshots by unicast; needs `replay`.
+    /// Addresses that get lines and snapshots by unicast. It needs `replay`.
+    ///
+    /// Default: none.
     #[serde(default)]
     pub unicast: Vec<SocketAddr>,
-    /// Further addresses that may get them for a limited time, on request to `replay`.
+    /// Further subscribers that may request unicast for a limited time.
+    ///
+    /// Default: 0.
+    /// Range: 0 to 256; needs `replay`.
     #[serde(default)]
     pub unicast_leases_max: u16,
 }
@@ -381,23 +537,44 @@ pub struct Feed {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FixMarketData {
-    /// Address to listen on.
+    /// Address and port.
+    ///
+    /// Range: other than `fix.listen`.
     pub listen: SocketAddr,
-    /// Connections that may be logged on at the same time, as in `[fix]`.
+    /// Connections that have logged on.
+    ///
+    /// Default: 64.
+    /// Range: 1 to 4096.
     #[serde(default = "market_data_connections_max")]
     pub connections_max: u16,
-    /// Connections from one address, logged on or not; absent: no separate limit.
+    /// Connections from one address, logged on or not.
+    ///
+    /// Default: no limit.
+    /// Range: 1 or more.
     pub connections_per_address_max: Option<u16>,
-    /// Instruments that one connection may follow; each subscription counts separately.
+    /// Instruments that one connection follows, counted once for each subscription.
+    ///
+    /// Default: 200.
+    /// Range: 1 to 100000.
     #[serde(default = "subscriptions_max")]
     pub subscriptions_max: u32,
-    /// Requests per second and connection; further ones are rejected.
+    /// Requests per second and connection; more are rejected.
+    ///
+    /// Default: 100.
+    /// Range: 1 to 1000000.
     #[serde(default = "market_data_rate")]
     pub rate: u32,
-    /// A client that reads nothing for this long while messages are due is disconnected.
+    /// Time after which a client that does not read its messages is disconnected.
+    ///
+    /// Default: 10000.
+    /// Range: 1 to 3600000.
     #[serde(default = "market_data_slow_ms")]
     pub slow_ms: u64,
-    /// Instruments of the venue's other partitions, with the address for their orders.
+    /// Instruments of the venue's other partitions, with the address for their orders, which
+    /// SecurityList (y) names unless it has their books: `{ GOLD = "10.0.0.6:9001" }`.
+    ///
+    /// Default: none.
+    /// See docs/partitions.md and docs/fix/market-data.md#partitions.
     #[serde(default)]
     pub elsewhere: BTreeMap<String, String>,
 }
@@ -434,14 +611,27 @@ fn market_data_slow_ms() -> u64 {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Cluster {
-    /// Name of this host, one of `hosts`.
+    /// Name of this host; `serve --host NAME` replaces it, so that all hosts can have the same
+    /// file.
+    ///
+    /// Range: one of `hosts`.
     pub name: String,
-    /// Address of each host's log stream, as the others reach it.
+    /// The log stream of each host, as the others reach it: `{ a = "10.0.0.5:9005", … }`.
+    ///
+    /// Range: up to 9 hosts.
     pub hosts: BTreeMap<String, String>,
-    /// Shortest time without a leader after which another host takes over.
+    /// Election timeout: a silent leader is replaced after one to two times this. If its process
+    /// dies, it is replaced at once.
+    ///
+    /// Default: 150.
+    /// Range: 50 to 60000.
     #[serde(default = "election_ms")]
     pub election_ms: u64,
     /// A host whose clock is further than this from the majority's does not lead.
+    ///
+    /// Default: 1000.
+    /// Range: 10 to 3600000.
+    /// See docs/cluster.md#fit-to-lead.
     #[serde(default = "clock_skew_ms")]
     pub clock_skew_ms: u64,
 }
@@ -454,23 +644,45 @@ fn election_ms() -> u64 {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LogStream {
-    /// Address for followers of the log.
+    /// Address and port.
     pub listen: SocketAddr,
-    /// Where the key of cluster members is: `env:NAME`, `file:PATH`, or `text:KEY` for tests.
+    /// Location of the member key.
+    ///
+    /// Range: 16 bytes or more; `openssl rand -hex 32` makes one.
+    /// See docs/configuration.md#secrets and docs/installation.md#log-stream-keys.
     pub key: String,
-    /// Further member keys that are accepted from peers, during a rotation of `key`.
+    /// Locations of further member keys, which peers may use during a rotation.
+    ///
+    /// Default: `[]`.
+    /// Range: as `key`.
+    /// See docs/installation.md#log-stream-keys.
     #[serde(default)]
     pub accepted_keys: Vec<String>,
-    /// Where the read-only keys of log consumers are, one per line.
+    /// Locations of the read-only keys of log consumers, one key per line. Files are reloaded
+    /// within a second.
+    ///
+    /// Default: `[]`.
+    /// Range: as `key`.
+    /// See docs/installation.md#log-stream-keys.
     #[serde(default)]
     pub read_keys: Vec<String>,
-    /// Followers at the same time.
+    /// Log consumers connected at the same time.
+    ///
+    /// Default: 16.
+    /// Range: 1 to 256.
     #[serde(default = "followers_max")]
     pub followers_max: usize,
     /// Log and snapshots that are kept for named consumers that lag.
+    ///
+    /// Default: 65536.
+    /// Range: 0: none.
+    /// See docs/backup.md#log-retention.
     #[serde(default = "retention_mib")]
     pub retention_mib: u64,
-    /// In a further partition: the log streams of partition 1's hosts. They follow from its tables.
+    /// In a `[[partition]]`: where it reaches the log streams of partition 1, as in
+    /// `["10.0.0.5:9005"]`.
+    ///
+    /// Default: partition 1's `cluster.hosts`, or its `listen`.
     #[serde(default)]
     pub first_partition: Vec<String>,
 }

@@ -1,6 +1,7 @@
 //! Reference data and credentials: the tables of the TOML file, and the objects of the admin API.
 //!
 //! `gateway/control/config/src/reference_data.rs` checks them and turns them into commands.
+//! The comments of the keys are the reference: `scripts/tools/configuration-reference` copies them.
 
 mod keys;
 mod settings;
@@ -42,19 +43,44 @@ impl Status {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Asset {
-    /// Name of at most 24 characters.
+    /// Name of the asset.
+    ///
+    /// Range: 1 to 24 printable characters.
     pub name: String,
-    /// Value of one unit in the currency of fee tiers and notional limits, a decimal.
+    /// Value of one unit for fee tiers and notional limits.
+    ///
+    /// Type: a decimal.
+    /// Default: none.
+    /// Range: above 0.
+    /// See docs/markets.md#rates-and-limits.
     pub rate: Option<String>,
-    /// Deposits are rejected; absent: false.
+    /// Deposits are rejected.
+    ///
+    /// Default: false.
+    /// See docs/ledger.md#stop-deposits-or-withdrawals.
     pub deposits_stopped: Option<bool>,
-    /// Withdrawals and new holds are rejected; absent: false.
+    /// Withdrawals and new holds are rejected.
+    ///
+    /// Default: false.
     pub withdrawals_stopped: Option<bool>,
-    /// Ledger entries above this amount need the approval of a second key, a decimal; absent: none.
+    /// Ledger entries above this amount need the approval of a second key.
+    ///
+    /// Type: a decimal.
+    /// Default: none.
+    /// Range: 0 or more.
+    /// See docs/approvals.md.
     pub approval_above: Option<String>,
-    /// So do those that take one key's entries of 24 hours above this sum, a decimal; absent: none.
+    /// Ledger entries that take one key's entries of 24 hours above this sum need the approval of a
+    /// second key.
+    ///
+    /// Type: a decimal.
+    /// Default: none.
+    /// Range: 0 or more.
     pub approval_daily: Option<String>,
-    /// Lifecycle state; absent: active.
+    /// Lifecycle state.
+    ///
+    /// Default: `active`.
+    /// See docs/administration.md#entities.
     pub status: Option<Status>,
 }
 
@@ -63,83 +89,183 @@ pub struct Asset {
 #[serde(deny_unknown_fields)]
 pub struct Instrument {
     /// Symbol (55).
+    ///
+    /// Range: 1 to 16 printable characters.
     pub symbol: String,
-    /// Smallest price step, a decimal.
+    /// Price step.
+    ///
+    /// Type: a decimal.
+    /// Range: above 0.
     pub tick: String,
-    /// Coarser steps by price: `us-equities`, `mifid2-1` to `mifid2-6`, or `FROM:TICK` pairs.
+    /// Coarser steps at higher prices.
+    ///
+    /// Default: none.
+    /// Range: `us-equities`, `mifid2-1` to `mifid2-6`, or pairs.
+    /// See docs/markets.md#tick-tables.
     pub tick_table: Option<String>,
-    /// Smallest quantity step, a decimal.
+    /// Quantity step.
+    ///
+    /// Type: a decimal.
+    /// Range: above 0.
     pub lot: String,
-    /// Largest OrderQty (38), a decimal.
+    /// Largest OrderQty (38).
+    ///
+    /// Type: a decimal.
+    /// Range: a lot or more.
     pub quantity_max: String,
-    /// Highest price, a decimal; absent: 2^24 ticks, or 2^40 with a tick table.
+    /// Highest price.
+    ///
+    /// Type: a decimal.
+    /// Default: 2^24 ticks; 2^40 with a tick table.
+    /// Range: at most 2^48 ticks.
     pub price_max: Option<String>,
-    /// Lowest price, a decimal that may be 0 or below; absent: one tick.
+    /// Lowest price; for spreads 0 or negative.
+    ///
+    /// Type: a decimal.
+    /// Default: one tick.
+    /// Range: a multiple of `tick`. 0 or below only without `base`, tick table, bands, collar and
+    /// protection.
     pub price_min: Option<String>,
-    /// Largest price × quantity of an order, a decimal; absent: no limit.
+    /// Largest price × quantity of an order, without its sign.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
     pub notional_max: Option<String>,
-    /// Smallest price × quantity of an order, a decimal; absent: no limit.
+    /// Smallest price × quantity of a new or replaced order, without its sign. It excludes the
+    /// price 0.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
+    /// Range: at most `notional_max`.
+    /// See docs/rulebook.md#7-risk-fees-and-permissions.
     pub notional_min: Option<String>,
-    /// Traded asset; set together with `quote`.
+    /// The traded asset. Without `base` and `quote`, positions are counted and balances are not.
+    ///
+    /// Default: none.
+    /// Range: up to 24 characters.
     pub base: Option<String>,
-    /// Asset in which the price is paid.
+    /// The asset in which the price is paid.
+    ///
+    /// Default: none.
+    /// Range: up to 24 characters; set together with `base`, and different from it.
     pub quote: Option<String>,
     /// Selects its fee tiers.
+    ///
+    /// Default: none.
+    /// Range: 1 to 16 printable characters.
+    /// See docs/markets.md#fees.
     pub fee_group: Option<String>,
-    /// Asset in which fees are charged; absent: the quote asset.
+    /// `quote`, or `received`: buyers pay their fee in the base asset.
+    ///
+    /// Default: `quote`.
     pub fee_asset: Option<FeeAsset>,
-    /// Largest long or short position of each account, including open orders, a decimal.
+    /// Limit of each account's position.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
+    /// See docs/markets.md#rates-and-limits.
     pub position_max: Option<String>,
-    /// First reference price of price bands and auctions, a decimal.
+    /// First market price, and centre of the static band until an auction has set a price.
+    ///
+    /// Type: a decimal.
+    /// Default: none.
+    /// Range: a multiple of `tick` other than 0.
     pub reference_price: Option<String>,
-    /// Width of the price band around the reference price, in 1/10000; 0: none.
+    /// Band around the reference price, in 1/100 %.
+    ///
+    /// Default: 0 (none).
     #[serde(default)]
     pub static_band_bps: u32,
-    /// Width of the price band around the market price, in 1/10000; 0: none.
+    /// Band around the market price.
+    ///
+    /// Default: 0 (none).
     #[serde(default)]
     pub dynamic_band_bps: u32,
-    /// Largest distance of a limit price beyond the best opposite price; 0: no limit.
+    /// How far a limit may be through the opposite price.
+    ///
+    /// Default: 0 (any distance).
     #[serde(default)]
     pub collar_bps: u32,
-    /// Largest distance of a market order's trades from the best opposite price; 0: no limit.
+    /// How far a market order trades through the best opposite price; without a static band, also
+    /// the price range of auctions.
+    ///
+    /// Default: 0 (any distance).
     #[serde(default)]
     pub protection_bps: u32,
-    /// Length of a volatility auction.
+    /// Length of a volatility auction, and of an extension.
+    ///
+    /// Default: 0.
+    /// Range: above 0 with `band_action = "auction"`.
     #[serde(default)]
     pub volatility_auction_ms: u32,
-    /// Interval of indicative auction prices; 0: none are published.
+    /// Interval of indicative auction prices.
+    ///
+    /// Default: 0 (none).
+    /// Range: 0, or 100 and more.
     #[serde(default)]
     pub indicative_ms: u32,
-    /// How orders at one price share a trade.
+    /// How orders at one price share a trade: the oldest first, or by size.
+    ///
+    /// Default: `price-time`.
     #[serde(default)]
     pub allocation: Allocation,
-    /// Pro-rata: percentage that the oldest order gets first, 0 to 100.
+    /// Pro-rata: first share of the oldest order.
+    ///
+    /// Default: 0.
+    /// Range: 0 to 100.
     #[serde(default)]
     pub top_order_percent: u16,
-    /// Pro-rata: smaller shares are rounded to zero.
+    /// Pro-rata: smaller shares count as nothing.
+    ///
+    /// Default: 0.
     #[serde(default)]
     pub minimum_lots: u32,
-    /// Action when a trade would be outside a price band.
+    /// When a trade would leave a band: `reject` the order, or hold a volatility `auction`.
+    ///
+    /// Default: `reject`.
     #[serde(default)]
     pub band_action: BandAction,
-    /// Every replace loses its place in the queue.
+    /// Every replace moves the order to the back of its price.
+    ///
+    /// Default: false.
     #[serde(default)]
     pub replace_loses_place: bool,
-    /// What an iceberg trades on arrival comes out of its shown part, as at CME; absent: false.
+    /// What an iceberg trades on arrival comes out of its shown part, as at CME.
+    ///
+    /// Default: false.
+    /// See docs/rulebook.md#2-the-book-and-trades.
     pub iceberg_counts_fills: Option<bool>,
-    /// The partition in which it trades; absent: 1.
+    /// The partition in which it trades. Only a move changes it.
+    ///
+    /// Default: 1.
+    /// See docs/partitions.md and docs/partitions.md#move-an-instrument.
     pub partition: Option<u8>,
-    /// Phase when it is created. With `continuous` it joins the market in the schedule's phase.
+    /// Phase of a new instrument; with `continuous` it joins the market in the schedule's phase.
+    ///
+    /// Default: `continuous`.
+    /// See docs/administration.md#halts-and-blocks.
     #[serde(default)]
     pub phase: Phase,
-    /// When it closes permanently and its open orders expire, as in `2027-03-19T16:00:00Z`.
+    /// When it closes permanently.
+    ///
+    /// Default: never.
+    /// Example: `"2027-03-19T16:00:00Z"`, or with an offset.
+    /// See docs/administration.md#expiry.
     pub expires_at: Option<String>,
-    /// Groups that permissions and the schedule can refer to.
+    /// Names under which permissions and the schedule can list several instruments.
+    ///
+    /// Default: none.
     #[serde(default)]
     pub groups: Vec<String>,
-    /// Set it alone on a closed instrument to free its symbol and capacity, for good; absent: false.
+    /// Set alone on a closed instrument, it frees its symbol and capacity permanently.
+    ///
+    /// Default: false.
+    /// See docs/administration.md#archive-an-instrument.
     pub archived: Option<bool>,
-    /// Lifecycle state; absent: active.
+    /// Lifecycle state.
+    ///
+    /// Default: `active`.
+    /// See docs/administration.md#entities.
     pub status: Option<Status>,
 }
 
@@ -209,82 +335,160 @@ impl Phase {
 #[serde(deny_unknown_fields)]
 pub struct Session {
     /// SenderCompID (49) of the client.
+    ///
+    /// Range: 1 to 24 printable characters.
     pub comp_id: String,
-    /// Username (553) that the client must send. Absent: the CompID, or no username.
+    /// Username (553) that the client must send.
+    ///
+    /// Default: the CompID, or none.
     pub username: Option<String>,
-    /// Protocol of the session.
+    /// `fix` or `sbe`.
+    ///
+    /// Default: `fix`.
     #[serde(default)]
     pub protocol: SessionProtocol,
-    /// FIX: Argon2 hash of the password (554), as printed by `portcullis hash-password`.
+    /// FIX: Argon2 hash of the password (554), from `portcullis hash-password`, or its location
+    /// other than `text:`. A FIX session needs it or `ed25519_key`.
+    ///
+    /// Default: none.
+    /// See docs/configuration.md#secrets.
     pub password_hash: Option<String>,
-    /// SBE: the signature key. Files and the CLI name its place: `env:NAME`, `file:PATH` or `text:KEY`.
+    /// SBE: the signing key. Files and the CLI give its location.
+    ///
+    /// Default: none.
+    /// Range: 7 bytes or more. SBE must have it or `ed25519_key`.
+    /// See docs/configuration.md#secrets.
     pub hmac_key: Option<String>,
-    /// Ed25519 public key, 64 hexadecimal digits, instead of `hmac_key` or a password.
+    /// Public key for signatures; a FIX session has it instead of a password.
+    ///
+    /// Default: none.
+    /// Range: 64 hexadecimal digits.
+    /// See docs/fix/connect.md#log-on-with-a-key.
     pub ed25519_key: Option<String>,
-    /// Account (1) of orders without one.
+    /// Account of orders that name none.
+    ///
+    /// Default: in a host's file, an implicit account without balance checks.
+    /// See docs/administration.md#accounts-of-sessions.
     pub account: Option<String>,
-    /// User number of the session.
+    /// User number; sessions of one user share mass cancels, blocks and self-trade prevention.
+    ///
+    /// Default: 0 (none).
     #[serde(default)]
     pub user: u32,
-    /// Number of its firm; 0: the session gets a firm of its own.
+    /// Number of its firm.
+    ///
+    /// Default: 0 (a firm of its own).
     #[serde(default)]
     pub firm: u32,
-    /// Default action when an order would trade with one of the same owner.
+    /// The action when an order meets one of the same owner (rulebook §6).
+    ///
+    /// Default: `allow`.
+    /// See docs/rulebook.md.
     #[serde(default)]
     pub self_trade: SelfTrade,
-    /// Orders that count as having the same owner.
+    /// Who counts as the same owner.
+    ///
+    /// Default: `account`.
     #[serde(default)]
     pub self_trade_scope: SelfTradeScope,
-    /// Drop copy: the session enters no orders and gets copies of its firm's execution reports.
+    /// Enters no orders and gets copies of all reports of its firm. A firm has at most one.
+    ///
+    /// Default: false.
     #[serde(default)]
     pub drop_copy: bool,
-    /// FIX: the session sends orders for other sessions, which OnBehalfOfCompID (115) names, and
-    /// none of its own.
+    /// FIX: enters orders only for other sessions, any of them. It excludes `firm` and `drop_copy`.
+    ///
+    /// Default: false.
+    /// See docs/fix/sessions.md#orders-for-other-sessions.
     #[serde(default)]
     pub acts_for_others: bool,
-    /// The session carries the orders of its firm's customers. Their first API key creates it.
+    /// Carries the orders of its firm's customers. The venue creates such a session itself. Its
+    /// `comp_id` is `CUSTOMERS-FIRM`, and it has no credential.
+    ///
+    /// Default: false.
+    /// See docs/markets.md#customers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub customers: bool,
-    /// With partitions: the session logs on at any of them, and covers only that one.
+    /// With partitions: logs on at any of them, and covers only that one. Otherwise it is routed.
+    ///
+    /// Default: false.
+    /// See docs/partitions.md#sessions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub direct: bool,
-    /// Cancel all open orders when the connection is lost.
+    /// Cancel open orders when the connection ends.
+    ///
+    /// Default: false.
     #[serde(default)]
     pub cancel_on_disconnect: bool,
-    /// Delay between the end of the connection and the cancel.
+    /// Time to reconnect before `cancel_on_disconnect` acts.
+    ///
+    /// Default: 0.
     #[serde(default)]
     pub grace_ms: u32,
-    /// Keep the orders after a Logout of the client.
+    /// Keep the orders after an orderly Logout. It needs `cancel_on_disconnect`.
+    ///
+    /// Default: false.
+    /// See docs/fix/sessions.md#log-out.
     #[serde(default)]
     pub keep_on_logout: bool,
-    /// Cancel on disconnect spares good-till-cancel and good-till-date orders; absent: false.
+    /// Cancel on disconnect spares good-till-cancel and good-till-date orders, also if the client
+    /// has requested it.
+    ///
+    /// Default: false.
     pub keep_good_till: Option<bool>,
-    /// FIX: messages always have the venue's own tags (5000 to 9999), even if the Logon does not
-    /// request them.
+    /// FIX: messages always carry the venue's own tags; without it when the Logon requests them.
+    ///
+    /// Default: false.
+    /// See docs/fix/connect.md#the-venues-own-tags.
     #[serde(default)]
     pub venue_tags: bool,
-    /// FIX: its raw messages are written to the message log.
+    /// FIX: record its raw messages in the message log.
+    ///
+    /// Default: false.
+    /// See docs/fix/sessions.md#message-log.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub message_log: bool,
-    /// Its quotes are cancelled when they have traded more than this price × quantity, a decimal,
-    /// within `quote_protection_ms`.
+    /// Its quotes are cancelled when they trade more than this, price × quantity, within
+    /// `quote_protection_ms`.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
+    /// See docs/rulebook.md#14-quotes.
     pub quote_protection_notional: Option<String>,
-    /// Time in which that is added up, from the first trade.
+    /// Window of `quote_protection_notional`, from the first trade.
+    ///
+    /// Default: 1000.
     #[serde(default = "one_second_ms")]
     pub quote_protection_ms: u32,
-    /// Name of its `[[hours]]`, or `always`; absent: the default in `[venue]`.
+    /// Name of its `[[hours]]`, or `always`.
+    ///
+    /// Default: `venue.hours`.
     pub hours: Option<String>,
-    /// Permitted symbols; absent together with `instrument_groups`: all.
+    /// Permitted symbols.
+    ///
+    /// Default: all, unless `instrument_groups` is set.
     pub instruments: Option<Vec<String>>,
     /// Permitted groups of instruments, in addition to `instruments`.
+    ///
+    /// Default: all, unless `instruments` is set.
+    /// Range: names from `groups`.
     pub instrument_groups: Option<Vec<String>>,
-    /// Permitted order types; absent: all.
+    /// Permitted order types.
+    ///
+    /// Default: all.
     pub order_types: Option<Vec<OrderType>>,
-    /// Permitted times in force; absent: all.
+    /// Permitted times in force.
+    ///
+    /// Default: all.
     pub times_in_force: Option<Vec<TimeInForce>>,
-    /// Permitted conditions; absent: all.
+    /// Permitted conditions.
+    ///
+    /// Default: all.
     pub conditions: Option<Vec<Condition>>,
-    /// Lifecycle state; absent: active.
+    /// Lifecycle state.
+    ///
+    /// Default: `active`.
+    /// See docs/administration.md#entities.
     pub status: Option<Status>,
 }
 
@@ -334,31 +538,61 @@ pub enum SelfTradeScope {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Firm {
-    /// Number that sessions and accounts refer to.
+    /// Number that sessions and accounts name.
+    ///
+    /// Range: 1 to 2147483647.
     pub number: u32,
-    /// Free text of at most 128 characters, for operators.
+    /// Name for operators; clients never see it.
+    ///
+    /// Default: none.
+    /// Range: 1 to 128 characters of any script, without control characters.
     pub display_name: Option<String>,
-    /// Largest number of open orders of all its accounts; 0: no limit.
+    /// Largest number of open orders of all its accounts.
+    ///
+    /// Default: 0 (no limit).
     #[serde(default)]
     pub open_orders_max: u32,
-    /// Largest price × open quantity of all its accounts, a decimal.
+    /// Largest sum of price × open quantity over all its accounts.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
     pub open_notional_max: Option<String>,
-    /// Largest long or short position per instrument, including open orders, a decimal.
+    /// Largest long or short position in one instrument, open orders included.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
     pub position_max: Option<String>,
     /// Position limits by symbol, which replace `position_max` in these instruments.
+    ///
+    /// Default: none.
+    /// Example: `{ BTC-USD = "5" }`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub position_limits: BTreeMap<String, String>,
-    /// Permitted symbols; absent together with `instrument_groups`: all.
+    /// Permitted symbols.
+    ///
+    /// Default: all, unless `instrument_groups` is set.
     pub instruments: Option<Vec<String>>,
     /// Permitted groups of instruments, in addition to `instruments`.
+    ///
+    /// Default: all, unless `instruments` is set.
+    /// Range: names from `groups`.
     pub instrument_groups: Option<Vec<String>>,
-    /// Permitted order types; absent: all.
+    /// Permitted order types.
+    ///
+    /// Default: all.
     pub order_types: Option<Vec<OrderType>>,
-    /// Permitted times in force; absent: all.
+    /// Permitted times in force.
+    ///
+    /// Default: all.
     pub times_in_force: Option<Vec<TimeInForce>>,
-    /// Permitted conditions; absent: all.
+    /// Permitted conditions.
+    ///
+    /// Default: all.
     pub conditions: Option<Vec<Condition>>,
-    /// Lifecycle state; absent: active.
+    /// Lifecycle state.
+    ///
+    /// Default: `active`.
+    /// See docs/administration.md#entities.
     pub status: Option<Status>,
 }
 
@@ -367,32 +601,64 @@ pub struct Firm {
 #[serde(deny_unknown_fields)]
 pub struct Account {
     /// Account (1).
+    ///
+    /// Range: 1 to 16 printable characters.
     pub name: String,
     /// Number of its firm.
     pub firm: u32,
-    /// As for a firm.
+    /// Name for operators; clients never see it.
+    ///
+    /// Default: none.
+    /// Range: 1 to 128 characters of any script, without control characters.
     pub display_name: Option<String>,
-    /// As for a firm.
+    /// Largest number of its open orders.
+    ///
+    /// Default: 0 (no limit).
     #[serde(default)]
     pub open_orders_max: u32,
-    /// As for a firm.
+    /// Largest sum of price × open quantity of its orders.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
     pub open_notional_max: Option<String>,
-    /// As for a firm.
+    /// Largest long or short position in one instrument, open orders included.
+    ///
+    /// Type: a decimal.
+    /// Default: no limit.
     pub position_max: Option<String>,
     /// Position limits by symbol, which replace `position_max` in these instruments.
+    ///
+    /// Default: none.
+    /// Example: `{ BTC-USD = "5" }`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub position_limits: BTreeMap<String, String>,
     /// Selects its fee tiers.
+    ///
+    /// Default: none.
+    /// Range: `plan` of a tier.
+    /// See docs/markets.md#fees.
     pub fee_plan: Option<String>,
-    /// Every session of the firm can use it. Absent: true in a host's file; commands set false.
+    /// Every session of its firm can use it; otherwise it is private.
+    ///
+    /// Default: true in a host's file; commands set false.
+    /// See docs/markets.md#customers.
     pub shared: Option<bool>,
-    /// Orders are accepted only if the balance covers them. Absent: true for a new account that a
-    /// command creates or that has a deposit; an existing one stays as it is.
+    /// Reject orders that the balance does not cover.
+    ///
+    /// Default: true for a new account that has a `deposit` or that a command creates; an existing
+    /// one stays as it is.
     pub funded: Option<bool>,
-    /// First deposits of a new account: decimals by asset.
+    /// First balance by asset: `{ USD = "1000" }`.
+    ///
+    /// Type: decimals by asset.
+    /// Default: none.
+    /// Range: assets of an instrument.
     #[serde(default)]
     pub deposit: BTreeMap<String, String>,
-    /// Lifecycle state; absent: active.
+    /// Lifecycle state.
+    ///
+    /// Default: `active`.
+    /// See docs/administration.md#entities.
     pub status: Option<Status>,
 }
 
@@ -400,15 +666,29 @@ pub struct Account {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FeeTier {
-    /// Applies to the accounts with this `fee_plan`; absent: to the others.
+    /// Applies to the accounts with this `fee_plan`.
+    ///
+    /// Default: the others.
+    /// Range: 1 to 16 printable characters.
     pub plan: Option<String>,
-    /// Applies to the instruments with this `fee_group`; absent: to the others.
+    /// Applies to the instruments with this `fee_group`.
+    ///
+    /// Default: the others.
+    /// Range: 1 to 16 printable characters.
     pub fee_group: Option<String>,
-    /// Notional traded in 30 days, at the assets' rates, a decimal; absent in the first tier.
+    /// Price × quantity traded in 30 days, valued at the assets' rates.
+    ///
+    /// Type: a decimal.
+    /// Default: none.
+    /// Range: not in the first tier; rises from tier to tier.
     pub volume_min: Option<String>,
-    /// Fee of the resting order, millionths of the notional; negative: a rebate.
+    /// Fee of the resting order, in millionths of price × quantity; negative: a rebate.
+    ///
+    /// Range: -100000 to 100000.
     pub maker_ppm: i32,
-    /// Fee of the arriving order, millionths of the notional.
+    /// Fee of the arriving order, in millionths of price × quantity.
+    ///
+    /// Range: -100000 to 100000.
     pub taker_ppm: i32,
 }
 
@@ -416,20 +696,36 @@ pub struct FeeTier {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleLine {
-    /// Time of day, `HH:MM` in the time zone.
+    /// Time of day in `time_zone`.
+    ///
+    /// Range: `HH:MM`.
     pub time: String,
-    /// Name in the IANA time zone database; absent: UTC.
+    /// Name in the IANA time zone database.
+    ///
+    /// Default: UTC.
+    /// Example: `America/New_York`.
     pub time_zone: Option<String>,
-    /// Days of the week on which it acts, except for holidays; absent: every day.
+    /// Days of the week on which it acts, except for `venue.holidays`.
+    ///
+    /// Default: every day, or only `dates`.
     pub days: Option<Vec<Weekday>>,
-    /// Dates, `YYYY-MM-DD`, on which it acts, holidays or not.
+    /// Dates on which it acts, holidays or not.
+    ///
+    /// Default: none.
+    /// Example: `["2026-11-27"]`.
     #[serde(default)]
     pub dates: Vec<String>,
-    /// Phase that begins then.
+    /// New phase (rulebook §4).
+    ///
+    /// See docs/rulebook.md.
     pub phase: Phase,
-    /// Symbol; absent together with `group`: all instruments.
+    /// Symbol.
+    ///
+    /// Default: all instruments.
     pub instrument: Option<String>,
-    /// One of the `groups` of instruments, instead of `instrument`.
+    /// Instead of `instrument`: those that have this name in `groups` when the line acts.
+    ///
+    /// Default: none.
     pub group: Option<String>,
 }
 

@@ -10,45 +10,89 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Venue {
-    /// CompID of the venue.
+    /// CompID of the venue: TargetCompID (56) of clients.
+    ///
+    /// Range: 1 to 24 printable characters.
     #[serde(skip_serializing)]
     #[schemars(skip)]
     pub comp_id: String,
-    /// Partition (market segment) that this process runs.
+    /// Number of the market segment that this process runs; 1 in a file with `[[partition]]`
+    /// tables.
     #[serde(skip_serializing)]
     #[schemars(skip)]
     pub partition: u32,
-    /// When DAY orders expire, `HH:MM` by the clock of `time_zone`.
+    /// When day orders expire.
+    ///
+    /// Range: `HH:MM` in `time_zone`.
     pub day_end: String,
-    /// IANA name of the place; absent: UTC.
+    /// Name in the IANA time zone database.
+    ///
+    /// Default: UTC.
+    /// Example: `America/New_York`.
     pub time_zone: Option<String>,
-    /// Smallest HeartBtInt (108).
+    /// Smallest HeartBtInt (108) accepted; a public venue would use 5.
+    ///
+    /// Range: 1 to `heartbeat_max_s`.
     pub heartbeat_min_s: u32,
-    /// Largest HeartBtInt (108).
+    /// Largest HeartBtInt (108) accepted.
+    ///
+    /// Range: up to 86400.
     pub heartbeat_max_s: u32,
-    /// Shortest dead-man timer (5023) that a client may request.
+    /// Shortest dead-man timer (5023) accepted.
+    ///
+    /// Default: 500.
+    /// Range: 100 to `dead_man_max_ms`.
     #[serde(default = "dead_man_min_ms")]
     pub dead_man_min_ms: u32,
-    /// Longest dead-man timer; 0: clients may not request one.
+    /// Longest dead-man timer accepted; 0: no client may have one.
+    ///
+    /// Default: 600000.
     #[serde(default = "dead_man_max_ms")]
     pub dead_man_max_ms: u32,
-    /// Default `[[hours]]` of sessions; absent: always open.
+    /// Name of the `[[hours]]` of sessions without their own.
+    ///
+    /// Default: always open.
     pub hours: Option<String>,
-    /// Dates, `YYYY-MM-DD`, on which lines of the timetable with `days` do not act.
+    /// Dates on which `[[schedule]]` lines with `days` do not act.
+    ///
+    /// Default: none.
+    /// Example: `["2026-12-25"]`.
     #[serde(default)]
     pub holidays: Vec<String>,
-    /// A bust needs the approval of a second key; absent: false.
+    /// A bust needs the approval of a second key.
+    ///
+    /// Default: false.
+    /// See docs/approvals.md.
     pub bust_approval: Option<bool>,
-    /// A command waits so long for its approval, 1 to 720; absent: 168.
+    /// How long a command waits for its approval.
+    ///
+    /// Default: 168.
+    /// Range: 1 to 720.
     pub approval_hours: Option<u32>,
-    /// Number of partitions. It follows from the `[[partition]]` tables; absent: there are none.
+    /// Number of partitions. It follows from the `[[partition]]` tables, or is raised by a command.
+    /// It cannot fall.
+    ///
+    /// Default: 1, or the number of `[[partition]]` tables.
+    /// See docs/partitions.md and docs/partitions.md#add-a-partition.
     pub partitions: Option<u8>,
-    /// A higher value resets the links between partitions, after a log was set back; absent: 1.
+    /// A higher value resets the links between partitions.
+    ///
+    /// Default: 1.
+    /// Range: up to 4096.
+    /// See docs/outages.md#after-a-restore.
     pub link_epoch: Option<u32>,
-    /// A partition with open orders that was silent for so long resumes with a recovery; absent: 5000.
+    /// Downtime from which a partition with open orders resumes with a recovery.
+    ///
+    /// Default: 5000.
+    /// Range: 100 to 86400000.
+    /// See docs/outages.md#recovery.
     pub outage_ms: Option<u32>,
-    /// The time for cancels in such a recovery, and the length of a reopening call; absent: 0, with a
-    /// call of 30 s.
+    /// Time for cancels in the recovery after an outage; it also sets the length of a reopening
+    /// call, which with 0 is 30 s.
+    ///
+    /// Default: 0; the package's file has 30000.
+    /// Range: up to 86400000.
+    /// See docs/rulebook.md#42-recovery.
     pub reopen_ms: Option<u32>,
 }
 
@@ -65,34 +109,83 @@ fn dead_man_max_ms() -> u32 {
 #[serde(deny_unknown_fields, default)]
 pub struct LimitsTable {
     /// Client sessions.
+    ///
+    /// Default: 64.
+    /// Range: 1 to 65536.
     pub sessions_max: u32,
     /// Instruments.
+    ///
+    /// Default: 64.
+    /// Range: 1 to 65536.
     pub instruments_max: u32,
     /// Open orders.
+    ///
+    /// Default: 262144.
+    /// Range: 1 to 100000000.
     pub orders_max: u32,
-    /// Pages of 64 neighbouring prices in all books.
+    /// Groups of 64 neighbouring prices in use, over all books.
+    ///
+    /// Default: 16384.
+    /// Range: 1 to 10000000.
     pub pages_max: u32,
-    /// Accounts of all firms.
+    /// Accounts, those that sessions create included.
+    ///
+    /// Default: 256.
+    /// Range: 1 to 20000000.
     pub accounts_max: u32,
     /// Assets in which accounts have balances.
+    ///
+    /// Default: 32.
+    /// Range: 1 to 131072.
     pub assets_max: u32,
-    /// Slices of one iceberg order.
+    /// Slices of one iceberg order: open quantity divided by displayed quantity, rounded up. Each
+    /// slice is a separate trade. Lowering it cancels resting icebergs above the new limit. It
+    /// reserves no memory.
+    ///
+    /// Default: 10000.
+    /// Range: 1 to 1000000000.
     pub iceberg_slices_max: u32,
-    /// Fills of one order on arrival.
+    /// Fills of one order on arrival. All other orders wait meanwhile.
+    ///
+    /// Default: 10000.
+    /// Range: 1 to 10000000.
+    /// See docs/rulebook.md#11-limits-on-work.
     pub fills_max: u32,
-    /// Open trailing stops.
+    /// Open trailing stops. Lowering it cancels none.
+    ///
+    /// Default: 100000.
+    /// Range: 1 to 100000000.
     pub trailing_stops_max: u32,
-    /// Share of orders, price pages and trailing stops that is kept for accounts that hold few.
+    /// Share of `orders_max`, `pages_max` and `trailing_stops_max` that one account cannot take
+    /// from the others.
+    ///
+    /// Default: 10.
+    /// Range: 0 to 50.
     pub reserve_percent: u32,
-    /// Steps of long work before other requests get their turn.
+    /// Steps of long work, about one per order, before other requests get their turn. Each slice is
+    /// one commit: fewer steps shorten their wait, more steps finish the work sooner.
+    ///
+    /// Default: 512.
+    /// Range: 1 to 1000000.
     pub slice_steps: u32,
-    /// Newest trades, which can be busted and requested.
+    /// Newest trades of the venue, which can be busted and requested by members. Set it to those of
+    /// a busy day.
+    ///
+    /// Default: 16384.
+    /// Range: 1 to 10000000.
     #[serde(skip_serializing_if = "is_default_trades_kept")]
     pub trades_kept: u32,
-    /// Reports that a partition keeps while partition 1 does not take them; absent: 256.
+    /// Reports that a partition keeps for partition 1.
+    ///
+    /// Default: 256.
+    /// Range: 1 to 2048.
+    /// See docs/outages.md#link-queues.
     pub link_queue_mib: Option<u32>,
-    /// Slots of the event ring, a power of two.
-    /// The default (512 KiB) fits in the CPU cache; a ring that does not lowers throughput.
+    /// Size of the ring between engine and gateways; more than the processor's cache holds is
+    /// slower.
+    ///
+    /// Default: 2048.
+    /// Range: a power of two, 64 to 16777216.
     #[serde(skip_serializing)]
     #[schemars(skip)]
     pub event_slots: usize,
@@ -129,17 +222,29 @@ fn is_default_trades_kept(count: &u32) -> bool {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Hours {
-    /// Name that sessions refer to.
+    /// Name that `hours` of a session or of `[venue]` refers to.
+    ///
+    /// Range: not `always`.
     pub name: String,
-    /// Days of the week on which a window begins. The first is the start of the week.
+    /// Days on which a window begins; the first one begins the week. Each day stands once.
     pub days: Vec<Weekday>,
-    /// Start of the window, `HH:MM` or `HH:MM:SS`.
+    /// Beginning of the window.
+    ///
+    /// Range: `HH:MM` or `HH:MM:SS` in the time zone.
     pub start: String,
-    /// End of the window. If it is not after `start`, the window ends on the next day.
+    /// End of the window. Before `start`: on the next day; equal: around the clock.
+    ///
+    /// Range: `HH:MM` or `HH:MM:SS` in the time zone.
     pub end: String,
     /// Name in the IANA time zone database.
+    ///
+    /// Example: `America/New_York`.
     pub time_zone: String,
-    /// When the sequence numbers of the sessions restart at 1.
+    /// When sequence numbers begin at 1 again: `daily` with every window, `weekly` with the first
+    /// of `days`. Undelivered reports are carried over.
+    ///
+    /// Default: `never`.
+    /// See docs/fix/sessions.md#reports-across-a-scheduled-reset.
     #[serde(default)]
     pub reset: Reset,
 }
