@@ -10,6 +10,7 @@ use crate::facts::table::timestamp;
 use crate::failure::Failure;
 use crate::stores::sql::{LONG_TIMEOUT, VERSION, backfill, connection, schema};
 use anyhow::{Context, ensure};
+use engine::state::sessions::session::OWN_FIRM;
 use jiff::civil::Date;
 use std::path::{Path, PathBuf};
 
@@ -141,7 +142,13 @@ fn write_sheets(
         match recipients {
             Recipients::Firms => {
                 let last = scope.day.accounts.unwrap_or(u32::MAX);
-                let sql = format!("SELECT DISTINCT firm FROM accounts WHERE account <= {last}");
+                let ends_ns = scope.day.ends_ns;
+                // A session without a firm, such as the web gateway's, is a member once it trades.
+                let sql = format!(
+                    "SELECT DISTINCT firm FROM accounts WHERE account <= {last} AND (firm < {OWN_FIRM} \
+                     OR EXISTS (SELECT 1 FROM fills WHERE fills.account = accounts.account \
+                     AND time_ns < {ends_ns}))"
+                );
                 database.each(&sql, |(firm,)| Ok(sheets.create(firm, "").map(drop)?))?;
             }
             Recipients::Accounts => {}
