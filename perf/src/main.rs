@@ -48,7 +48,7 @@ enum Command {
     /// Measure throughput and latency under open-loop or closed-loop load.
     Load(load::LoadArgs),
     /// Measure the time from the loss of the leader to the next acknowledged order, on a temporary
-    /// three-node cluster.
+    /// cluster of three hosts.
     Failover(failover::FailoverArgs),
     /// Measure this machine's baselines: TCP echo, durable write, UDP send, thread handoff, clock.
     Floor(floor::FloorArgs),

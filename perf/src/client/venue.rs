@@ -44,7 +44,7 @@ pub(crate) struct StartArgs {
     /// the system's temporary directory.
     #[arg(long, value_name = "DIR", requires = "start")]
     pub(crate) data: Option<PathBuf>,
-    /// With --start: number of cluster nodes, all on this machine. Orders are acknowledged once a
+    /// With --start: number of cluster hosts, all on this machine. Orders are acknowledged once a
     /// quorum has written them.
     #[arg(long, value_name = "N", default_value_t = 1, requires = "start", value_parser = clap::value_parser!(u8).range(1..=9))]
     pub(crate) hosts: u8,

@@ -79,7 +79,7 @@ impl<'a> Protector<'a> {
         }
         if is_place(secret) {
             return Err(
-                "send the secret itself; only `portcullis operate` reads it from a place".into()
+                "send the secret itself; only `portcullis operate` reads it from a location".into(),
             );
         }
         Ok(match (name, self.key) {

@@ -1,11 +1,11 @@
-//! `replay --check-outboxes`: compares the sessions' message stores with the reports that the log
+//! `replay --check-message-stores`: compares the sessions' message stores with the reports that the log
 //! leads to.
 //!
 //! The shadow engine writes message stores slightly later than the log, and a start writes them
 //! again from the snapshot on. So messages that are not written yet are not an error. Errors are a
 //! different message, a gap before existing messages, and a gap before a snapshot, which needs
 //! them. Two generations of a session's sequence numbers are kept
-//! (`storage/src/derived/outbox/mod.rs`).
+//! (`storage/src/derived/message_store/mod.rs`).
 
 use engine::{Engine, Event};
 use sbe_schemas::journal::SequenceSkipped;
@@ -270,7 +270,7 @@ impl MessageStoreCheck {
                 "Stop the venue, delete DATA/sessions and DATA/snapshots, and start it: it \
                  rebuilds both"
             }
-            _ => "Restore DATA/sessions from a backup: docs/operating.md",
+            _ => "Restore DATA/sessions from a backup: docs/backup.md",
         };
         for (session, generation, number) in &self.behind {
             text += &format!(

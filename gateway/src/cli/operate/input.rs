@@ -98,7 +98,9 @@ pub(super) fn read_secrets(fields: &mut Fields) -> anyhow::Result<()> {
         let secret = key_at(place, 1).ok_or_else(|| match is_place(place) {
             true => anyhow!("{name}: there is nothing at {place}"),
             false => {
-                anyhow!("{name}: give the place of the secret: env:NAME, file:PATH or text:VALUE")
+                anyhow!(
+                    "{name}: give the location of the secret: env:NAME, file:PATH or text:VALUE"
+                )
             }
         })?;
         let secret = String::from_utf8(secret)

@@ -5,6 +5,7 @@ mod import;
 mod input;
 mod parts;
 mod print;
+pub(super) mod vocabulary;
 
 use crate::cli::end_with_reader;
 use admin::envelope::{Operation, Request};
@@ -145,7 +146,8 @@ fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
     if args.json {
         println!("{response}");
     } else if is_of_engine && !is_unknown {
-        println!("refused: {}", text("result").unwrap_or_default());
+        let reader = vocabulary::Reader::of_standard_output();
+        println!("{}", reader.rejection(text("result").unwrap_or_default()));
     }
     if let Some(error) = text("error")
         && (!args.json || text("outcome") != Some("rejected"))

@@ -1,5 +1,6 @@
 //! Prints the responses of `portcullis operate` for people.
 
+use super::vocabulary::Reader;
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
 use admin::audit_entry::{AuditEntry, ValueChange};
 use admin::envelope::Operation;
@@ -185,7 +186,8 @@ pub(super) fn fields(kind: Kind) {
         list("enum").chain(schema.get("const")).filter_map(Value::as_str).chain(nested).collect()
     }
     for (name, schema) in kind.properties() {
-        let description = schema["description"].as_str().unwrap_or_default().replace('\n', " ");
+        let description = schema["description"].as_str().unwrap_or_default();
+        let description = Vec::from_iter(description.split_whitespace()).join(" ");
         let keys = schema["items"]["properties"]
             .as_object()
             .into_iter()
@@ -215,18 +217,22 @@ fn print_timings(stages: &Fields) {
 /// The rows of `show`, in columns as wide as their content.
 fn print_table(columns: &[Value], response: &Value) {
     let names: Vec<&str> = columns.iter().filter_map(|column| column.as_str()).collect();
-    let shown = |value: &Value| match value {
+    let reader = Reader::of_standard_output();
+    let headings: Vec<String> = names.iter().map(|name| reader.heading(name)).collect();
+    let shown = |column: &str, value: &Value| match value {
         Value::Null => "-".to_owned(),
         Value::Bool(yes) => if *yes { "yes" } else { "no" }.to_owned(),
-        Value::String(text) => text.clone(),
+        Value::String(text) => reader.cell(column, text),
         other => other.to_string(),
     };
     let rows = response["rows"].as_array().map_or(&[][..], Vec::as_slice);
-    let rows: Vec<Vec<String>> =
-        rows.iter().map(|row| names.iter().map(|name| shown(&row[*name])).collect()).collect();
+    let rows: Vec<Vec<String>> = rows
+        .iter()
+        .map(|row| names.iter().map(|name| shown(name, &row[*name])).collect())
+        .collect();
     let width = |at: usize| {
         let cells = rows.iter().map(|row| row[at].chars().count());
-        cells.chain([names[at].len()]).max().unwrap_or(0)
+        cells.chain([headings[at].len()]).max().unwrap_or(0)
     };
     let widths: Vec<usize> = (0..names.len()).map(width).collect();
     let print = |row: &mut dyn Iterator<Item = &str>| {
@@ -234,7 +240,7 @@ fn print_table(columns: &[Value], response: &Value) {
             row.zip(&widths).map(|(cell, width)| format!("{cell:<width$}")).collect();
         println!("{}", cells.join("  ").trim_end());
     };
-    print(&mut names.iter().copied());
+    print(&mut headings.iter().map(String::as_str));
     rows.iter().for_each(|row| print(&mut row.iter().map(String::as_str)));
     if let Some(next) = response["next"].as_str() {
         println!("… and more: add after={next}");

@@ -223,6 +223,7 @@ impl<D: Disk> Replica<D> {
             let applied = self.node.apply_conf_change(&conf_change(change));
             applied.expect("a change that was committed can be applied");
             members::apply(&mut self.node.mut_store().members, change);
+            self.host_names.learn(&self.node.store().members);
             self.changing.pop_front();
             self.report_applied();
         }

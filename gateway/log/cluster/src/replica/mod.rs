@@ -25,6 +25,7 @@ pub use fitness::FitnessLimits;
 use crate::entries::Entries;
 use crate::network::{Arrived, Network};
 use crate::old_batches::OldBatches;
+use crate::raft_log;
 use anyhow::Context;
 use engine::log::encoded_bytes_under;
 use engine::snapshot::Header;
@@ -98,6 +99,7 @@ struct LastContact {
 /// The log of one host; see the top of this file.
 pub struct Replica<D: Disk = RealDisk> {
     node: RawNode<Entries>,
+    host_names: raft_log::HostNames,
     journal: Journal<D>,
     vote: StoredVote<D>,
     network: Box<dyn Network>,
@@ -184,10 +186,13 @@ impl<D: Disk> Replica<D> {
             ..Config::default()
         };
 
-        let node = RawNode::new(&config, entries, &crate::raft_log::logger())
+        let host_names = raft_log::HostNames::default();
+        host_names.learn(&entries.members);
+        let node = RawNode::new(&config, entries, &raft_log::logger(host_names.clone()))
             .context("Raft rejects this log")?;
         let mut replica = Self {
             node,
+            host_names,
             journal,
             vote,
             network,
@@ -454,7 +459,9 @@ impl<D: Disk> Replica<D> {
             let leads = self.node.raft.state == StateRole::Leader;
             if let Some(now) = ready.ss() {
                 let term = self.node.raft.term;
-                tracing::info!("cluster: {:?} in term {term}", now.raft_state);
+                let leader = self.members().iter().find(|member| member.id == now.leader_id);
+                let leader = leader.map_or(String::new(), |it| format!("; {} leads", it.name));
+                tracing::info!("cluster: {:?} in term {term}{leader}", now.raft_state);
                 self.report();
             }
             // A leader sends entries before its own device has them.

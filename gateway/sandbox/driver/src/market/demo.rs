@@ -46,7 +46,7 @@ pub struct SimulateArgs {
 /// The key cannot be read, or a CompID or an instrument is not valid.
 pub fn run(args: &SimulateArgs) -> anyhow::Result<ExitCode> {
     let Some(key) = app::keys::key_at(&args.key, 1) else {
-        anyhow::bail!("--key: write env:NAME, file:PATH or text:KEY, with a key in that place");
+        anyhow::bail!("--key: write env:NAME, file:PATH or text:KEY, with a key at that location");
     };
     ensure!(args.maker.len().max(args.taker.len()) <= 24, "a CompID has at most 24 characters");
     let defaults = PRICES[..2].iter().map(|(symbol, price)| ((*symbol).to_owned(), *price));

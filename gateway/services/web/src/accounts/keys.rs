@@ -330,7 +330,7 @@ fn text_at(place: &str) -> anyhow::Result<String> {
     let bytes = key_at(place, 1).with_context(|| {
         // Anything else may be the secret itself.
         let is_place = matches!(place.split_once(':'), Some(("env" | "file" | "credential", _)));
-        let place = if is_place { format!("{place:?}") } else { "this place".into() };
+        let place = if is_place { format!("{place:?}") } else { "this location".into() };
         format!("nothing is at {place}: write env:NAME or file:PATH; text:SECRET is for tests")
     })?;
     String::from_utf8(bytes).context("a secret that is not text")
@@ -342,7 +342,7 @@ fn public(key: &str) -> anyhow::Result<VerifyingKey> {
         return Ok(key);
     }
     let problem =
-        "ed25519_key: neither 64 hexadecimal digits nor a place with a PEM file of a public key";
+        "ed25519_key: neither 64 hexadecimal digits nor the location of a PEM file of a public key";
     let pem = text_at(key).context(problem)?;
     let lines = pem.lines().map(str::trim).filter(|line| !line.starts_with("-----"));
     let der = STANDARD.decode(lines.collect::<String>()).context(problem)?;

@@ -5,7 +5,7 @@
 //!                  └─► kernel: all other traffic           ▲ flows.rs, path.rs
 //! kernel: links, routes, neighbours ─► watch.rs ───────────┘
 //! ```
-//! The first listener selects the interface, so a cluster node does not touch it until it leads.
+//! The first listener selects the interface, so a cluster host does not touch it until it leads.
 //! TCP advances only while the caller polls; `fence.rs` disconnects clients if it does not.
 //! Contract: `stream/transport.rs`.
 
