@@ -62,8 +62,9 @@ def latency_row(source: Path) -> list[str]:
 def throughput_row(source: Path) -> list[str]:
     cells = column(source, "fix-servers", f"requests/s, {fix_servers.DEPTH} in flight")
     rates = {name: median(cell) for name, cell in cells.items()}
-    is_burst = shadow.MARK in cells[VENUE]
-    title = "FIX requests/s of one session, without trades" + (", in a burst that we cannot sustain" if is_burst else "")
+    title = "FIX requests/s of one session, without trades"
+    if shadow.MARK in cells[VENUE]:
+        title += ", in a burst that portcullis cannot sustain"
     return [title, rates[VENUE], others(rates)]
 
 

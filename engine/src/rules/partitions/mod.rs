@@ -1,8 +1,5 @@
 //! Joins the partitions of a venue: their definition, and the commands of their links.
 //!
-//! An entry of a link takes effect only if it is the next one, and its count changes in the same
-//! command. So a second copy has no effect. The engine never waits for a link.
-//!
 //! docs/partitions.md describes their behaviour, and docs/wire/link.md the protocol between them.
 //!
 //! **A partition is a process.** `gateway/src/server/supervisor/` runs those of one file, and
@@ -33,13 +30,13 @@
 //!
 //! The engine never waits for a link, so two partitions cannot deadlock. For back pressure, the
 //! leader delays the next slice of long work by up to 250 ms (`partition/slice_pacing.rs`).
-//! `state/partitions/incarnation.rs` fences off (docs/wire/link.md#fencing) copies of a peer.
+//! `state/partitions/incarnation.rs` fences off copies of a peer (docs/wire/link.md#fencing).
 //!
 //! **Reports.** `end_event` copies the report of a *remote* session, with its details, into a
 //! `LinkReport`. Partition 1 gives it the session's next sequence number and the flag `RELAYED`, so
 //! message stores and resends need no change. Log consumers skip relayed reports, because the other
-//! log has them too. Partition 1 logs consecutive reports of a frame as one command
-//! (docs/wire/journal.md#packed-reports) (`log/packed_reports.rs`).
+//! log has them too (`reports.rs`). Partition 1 logs consecutive reports of a frame as one command
+//! (`log/packed_reports.rs`, docs/wire/journal.md#packed-reports).
 //!
 //! **Requests.** After its sequence number is checked, `rules/partitions/routing.rs` queues a
 //! routed session's command unchanged for the partition of its instrument or OrderID. There the
@@ -77,7 +74,7 @@
 //! | --- | --- |
 //! | `engine/src/state/partitions/funds.rs` | Booked balances, debts and reference claims |
 //! | `engine/src/rules/partitions/funds.rs`, `debts.rs`, `demand.rs` | Moves; sharing debts; what a command debits |
-//! | `engine/src/rules/partitions/epochs.rs` | Reconciles (docs/wire/link.md#epochs) the moves after a restore |
+//! | `engine/src/rules/partitions/epochs.rs` | Reconciles the moves after a restore (docs/wire/link.md#epochs) |
 //! | `engine/src/rules/partitions/handovers.rs`, `rerouting.rs` | Moves an instrument (docs/wire/link.md#handovers); changes a session between routed and direct |
 //! | `engine/src/rules/orders/needs.rs` | The resources that a request needs |
 //! | `engine/src/rules/partitions/shortages.rs`, `asks.rs` | Whether a request waits; fetching a resource |

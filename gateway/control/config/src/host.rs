@@ -23,7 +23,8 @@ use storage::journal::Durability;
 pub struct Host {
     /// Data directory: journal, snapshots, message stores, feed history. One process at a time.
     pub data: PathBuf,
-    /// Location of the key that encrypts HMAC secrets in the log.
+    /// Location of the key that encrypts HMAC secrets in the log. Without it, commands cannot set
+    /// any.
     ///
     /// Default: none.
     /// Range: 32 characters or more.
@@ -470,8 +471,8 @@ pub struct Feed {
     /// Default: 0.
     #[serde(default)]
     pub xdp_queue: u32,
-    /// Log batches share a packet for up to this long (pacing). Use the same value on all hosts of
-    /// a cluster.
+    /// Log batches share a packet for up to this long. Use the same value on all hosts of a
+    /// cluster.
     ///
     /// Default: 0 (at most while requests wait).
     /// Range: 0 to 1000.
@@ -574,7 +575,7 @@ pub struct FixMarketData {
     /// SecurityList (y) names unless it has their books: `{ GOLD = "10.0.0.6:9001" }`.
     ///
     /// Default: none.
-    /// See docs/partitions.md and docs/fix/market-data.md#partitions.
+    /// See docs/fix/market-data.md#partitions.
     #[serde(default)]
     pub elsewhere: BTreeMap<String, String>,
 }
@@ -672,10 +673,9 @@ pub struct LogStream {
     /// Range: 1 to 256.
     #[serde(default = "followers_max")]
     pub followers_max: usize,
-    /// Log and snapshots that are kept for named consumers that lag.
+    /// Log and snapshots that are kept for named consumers that lag; 0: none.
     ///
     /// Default: 65536.
-    /// Range: 0: none.
     /// See docs/backup.md#log-retention.
     #[serde(default = "retention_mib")]
     pub retention_mib: u64,

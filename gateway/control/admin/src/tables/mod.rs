@@ -155,7 +155,7 @@ pub struct Instrument {
     /// Range: 1 to 16 printable characters.
     /// See docs/markets.md#fees.
     pub fee_group: Option<String>,
-    /// `quote`, or `received`: buyers pay their fee in the base asset.
+    /// Asset in which fees are charged. With `received`, buyers pay in the base asset.
     ///
     /// Default: `quote`.
     pub fee_asset: Option<FeeAsset>,
@@ -257,7 +257,8 @@ pub struct Instrument {
     /// Default: none.
     #[serde(default)]
     pub groups: Vec<String>,
-    /// Set alone on a closed instrument, it frees its symbol and capacity permanently.
+    /// Frees the symbol and capacity of a closed instrument permanently. Set it without other
+    /// changes.
     ///
     /// Default: false.
     /// See docs/administration.md#archive-an-instrument.
@@ -342,7 +343,7 @@ pub struct Session {
     ///
     /// Default: the CompID, or none.
     pub username: Option<String>,
-    /// `fix` or `sbe`.
+    /// Order entry protocol of the session.
     ///
     /// Default: `fix`.
     #[serde(default)]
@@ -380,10 +381,10 @@ pub struct Session {
     /// Default: 0 (a firm of its own).
     #[serde(default)]
     pub firm: u32,
-    /// The action when an order meets one of the same owner (rulebook §6).
+    /// The action when an order meets one of the same owner, unless the order names its own.
     ///
     /// Default: `allow`.
-    /// See docs/rulebook.md.
+    /// See docs/rulebook.md#6-self-trade-prevention.
     #[serde(default)]
     pub self_trade: SelfTrade,
     /// Who counts as the same owner.
@@ -668,12 +669,12 @@ pub struct Account {
 pub struct FeeTier {
     /// Applies to the accounts with this `fee_plan`.
     ///
-    /// Default: the others.
+    /// Default: all other accounts.
     /// Range: 1 to 16 printable characters.
     pub plan: Option<String>,
     /// Applies to the instruments with this `fee_group`.
     ///
-    /// Default: the others.
+    /// Default: all other instruments.
     /// Range: 1 to 16 printable characters.
     pub fee_group: Option<String>,
     /// Price × quantity traded in 30 days, valued at the assets' rates.
@@ -715,9 +716,9 @@ pub struct ScheduleLine {
     /// Example: `["2026-11-27"]`.
     #[serde(default)]
     pub dates: Vec<String>,
-    /// New phase (rulebook §4).
+    /// Phase that begins at that time.
     ///
-    /// See docs/rulebook.md.
+    /// See docs/rulebook.md#4-phases-and-auctions.
     pub phase: Phase,
     /// Symbol.
     ///

@@ -226,7 +226,7 @@ pub struct Hours {
     ///
     /// Range: not `always`.
     pub name: String,
-    /// Days on which a window begins; the first one begins the week. Each day stands once.
+    /// Days on which a window begins; the first one begins the week. No day may be repeated.
     pub days: Vec<Weekday>,
     /// Beginning of the window.
     ///
