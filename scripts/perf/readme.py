@@ -46,7 +46,7 @@ def others(figures: dict[str, str]) -> str:
 
 def sustained_row(source: Path) -> list[str]:
     rates = column(source, "sustained-rate", "sustained requests/s")
-    title = "**Sustained FIX requests/s** of one partition, with trades, snapshots and the feed"
+    title = "**Sustained FIX requests/s** of one partition, for 30 s with trades and snapshots"
     return [title, f"**{rates['FIX, process']}**; {rates['FIX, disk']} if durable against power loss", ""]
 
 
@@ -56,7 +56,7 @@ def latency_row(source: Path) -> list[str]:
     times = {row["server"]: f"{median(row['wire p50 µs'])} / {median(row['wire p99 µs'])}" for row in rows}
     if VENUE not in times:
         fail(f"{source} has no sustained latency at {rate} requests/s", "measure it with --only fix-open-loop")
-    return [f"FIX latency at {rate} requests/s, p50 / p99 in µs", f"**{times[VENUE]}**", others(times)]
+    return [f"FIX wire latency at {rate} requests/s, p50 / p99 in µs", f"**{times[VENUE]}**", others(times)]
 
 
 def throughput_row(source: Path) -> list[str]:
@@ -88,5 +88,6 @@ def headline(source: Path) -> str:
         "Figures are medians, except for the sustained rate, which is one search.",
         "In the FIX rows portcullis logs durably against `kill -9`, checks risk, matches and publishes;",
         "the other servers only acknowledge.",
+        "Wire latency leaves out the client's own delays; each server busy-polls on a core, and nothing trades.",
     )
     return f"{tables.table(['measurement', 'portcullis', 'others'], rows)}\n\n{note}"

@@ -107,21 +107,21 @@ pub struct Host {
     /// Snapshot interval in commands, which roughly bounds the replay at startup; 0: no snapshots,
     /// regardless of `snapshot_events` and `snapshot_log_mib`.
     ///
+    /// Type: a number, or `auto`.
     /// Default: `auto`.
-    /// Range: a number, or `auto`.
     /// See docs/backup.md#snapshot-interval.
     #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_commands: u64,
     /// A snapshot is also due after this many events (reports and feed messages); 0: no limit.
     ///
+    /// Type: a number, or `auto`.
     /// Default: `auto`.
-    /// Range: a number, or `auto`.
     #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_events: u64,
     /// A snapshot is also due after this much log. A batch takes at least 512 bytes; 0: no limit.
     ///
+    /// Type: a number, or `auto`.
     /// Default: `auto`.
-    /// Range: a number, or `auto`.
     #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_log_mib: u64,
     /// Shared write budget of snapshots and the zeros of new journal files; 0: no limit.
@@ -363,6 +363,8 @@ pub struct Fix {
     /// Range: 1 or more.
     pub connections_per_address_max: Option<u16>,
     /// Logon timeout, from connection to accepted Logon.
+    ///
+    /// Range: 1 or more.
     pub logon_ms: u64,
     /// Longest message.
     ///

@@ -78,7 +78,7 @@ pub struct Venue {
     /// A higher value resets the links between partitions.
     ///
     /// Default: 1.
-    /// Range: up to 4096.
+    /// Range: 1 to 4096.
     /// See docs/outages.md#after-a-restore.
     pub link_epoch: Option<u32>,
     /// Downtime from which a partition with open orders resumes with a recovery.

@@ -180,6 +180,10 @@ impl Config {
             let fix = "set rate_soft to at least 1 and rate_hard to at least rate_soft";
             return Err(self.error("fix.rate_hard", "below rate_soft", fix));
         }
+        if self.fix.logon_ms == 0 {
+            let fix = "allow time for a logon, such as 5000";
+            return Err(self.error("fix.logon_ms", "0 closes every connection", fix));
+        }
         if !(1024..=32_768).contains(&self.fix.message_bytes_max) {
             let fix = "choose 1024 to 32768";
             return Err(self.error("fix.message_bytes_max", "out of range", fix));

@@ -223,11 +223,24 @@ impl<D: Disk> Replica<D> {
             let applied = self.node.apply_conf_change(&conf_change(change));
             applied.expect("a change that was committed can be applied");
             members::apply(&mut self.node.mut_store().members, change);
-            self.host_names.learn(&self.node.store().members);
+            let members = &self.node.store().members;
+            self.host_names.learn(members);
+            tracing::info!("cluster: the members are now {}", describe(members));
             self.changing.pop_front();
             self.report_applied();
         }
     }
+}
+
+/// For the log: `a, b, c (learner)`.
+fn describe(members: &[Member]) -> String {
+    let name = |member: &Member| match member.part {
+        Part::Voter => member.name.clone(),
+        Part::Learner => format!("{} (learner)", member.name),
+    };
+    let mut names = Vec::from_iter(members.iter().map(name));
+    names.sort();
+    names.join(", ")
 }
 
 fn learner(Hello { id, name, address, .. }: Hello) -> Member {

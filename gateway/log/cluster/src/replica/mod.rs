@@ -460,8 +460,11 @@ impl<D: Disk> Replica<D> {
             if let Some(now) = ready.ss() {
                 let term = self.node.raft.term;
                 let leader = self.members().iter().find(|member| member.id == now.leader_id);
-                let leader = leader.map_or(String::new(), |it| format!("; {} leads", it.name));
-                tracing::info!("cluster: {:?} in term {term}{leader}", now.raft_state);
+                let leader = match leader {
+                    Some(leader) => format!("{} leads", leader.name),
+                    None => "no leader is known".into(),
+                };
+                tracing::info!("cluster: {:?} in term {term}; {leader}", now.raft_state);
                 self.report();
             }
             // A leader sends entries before its own device has them.
