@@ -73,6 +73,7 @@ fn errors_name_file_key_and_fix() {
             "connections_max = 64\nconnections_per_address_max = 0",
             "fix.connections_per_address_max",
         ),
+        ("logon_ms = 10000", "logon_ms = 0", "fix.logon_ms"),
         ("[host]", "[host]\ntrusted_proxies = [\"10.0.0.1/8\"]", "host.trusted_proxies"),
         ("[host]", "[host]\ngateways = 17", "host.gateways"),
         ("[host]", "[host]\ngateway_core = [0, 2]", "host.gateway_core"),

@@ -99,13 +99,11 @@ pub struct StoreTable {
     #[serde(default)]
     pub shared_topics: bool,
     /// Not a key: set in the copy of this table that a further partition gets.
-    #[doc(hidden)]
     #[serde(skip)]
     pub further: Option<FurtherPartition>,
 }
 
 /// What the store of a partition after the first knows of the configured table.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct FurtherPartition {
     pub(crate) number: u32,

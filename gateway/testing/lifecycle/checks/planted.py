@@ -50,10 +50,14 @@ def lost_fill(world: World) -> Iterator[list[Compare]]:
 
 @contextmanager
 def deleted_record(world: World) -> Iterator[list[Compare]]:
-    trade_id, side = world.random.choice(list(world.trading.fills))
-    (row,) = records.sql(world, "DELETE FROM fills WHERE trade_id = ? AND side = ? RETURNING *", trade_id, side)
+    trade_id, _ = world.random.choice(list(world.trading.fills))
+    # A database that release 0.2.0 has begun has the compact layout, where `fills` is a view.
+    is_compact = records.sql(world, "SELECT is_compact FROM progress") == [(1,)]
+    table = "fills_stored" if is_compact else "fills"
+    one_side = f"trade_id = ?1 AND side = (SELECT MIN(side) FROM {table} WHERE trade_id = ?1)"
+    (row,) = records.sql(world, f"DELETE FROM {table} WHERE {one_side} RETURNING *", trade_id)
     yield [records.trades]
-    records.sql(world, f"INSERT INTO fills VALUES ({', '.join('?' * len(row))})", *row)
+    records.sql(world, f"INSERT INTO {table} VALUES ({', '.join('?' * len(row))})", *row)
 
 
 @contextmanager
