@@ -26,7 +26,7 @@ IMPORT_ACCOUNTS_MAX = 5000
 ACTIONS_PER_DAY, REQUESTS_PER_ACTION = 5, 40
 ACCOUNTS_PER_KEY, CUSTOMERS_PER_DAY = 10, 300
 DAYS_PER_SEGMENT = 5
-FILL_ROUNDS_MAX = 400  # Of 1000 commands: three segments of 64 MiB.
+FILL_ROUNDS_MAX = 450  # Of 2500 commands: three segments of 64 MiB.
 
 
 def configure(rig: Rig, accounts: int) -> None:
@@ -123,8 +123,8 @@ def _await_recycling(world: World) -> None:
     for _ in range(FILL_ROUNDS_MAX):
         if all(name not in host.segments() for name, host in zip(oldest, hosts, strict=True)):
             return
-        for _ in range(1000):
-            world.members[0].sbe.synchronize()
+        for _ in range(10):
+            world.members[0].sbe.send_filler(250)
         world.settle()
     raise Failure(f"the segments {oldest} are not recycled")
 

@@ -30,6 +30,7 @@ class Session(ABC):
     def __init__(self, rig: Rig, name: str, secret: str, on_report: Callable[[Report], None]) -> None:
         self.rig, self.name, self.secret, self.on_report = rig, name, secret, on_report
         self.next_in = self.next_out = 1
+        self.is_traced = True
         self.answers: dict[str, str] = {}  # By ClOrdID: ACCEPTED, or the reason for the rejection.
         self.connection: socket.socket | None = None
         self.buffer = b""
@@ -53,6 +54,17 @@ class Session(ABC):
 
     def synchronize_with(self, partition: int) -> None:
         self._request(next(_request_ids), partial(self._send_status_request, FIRST_SYMBOLS[partition]))
+
+    def send_filler(self, count: int) -> None:
+        """Sends a burst of requests that change nothing, and receives their responses. No host may fail meanwhile."""
+        self.synchronize_with(1)
+        cl_ord_id = next(_request_ids)
+        self.is_traced = False
+        for _ in range(count):
+            self._send_status_request(FIRST_SYMBOLS[1], cl_ord_id)
+        self.synchronize_with(1)
+        self.is_traced = True
+        del self.answers[cl_ord_id]
 
     def accepts(self, secret: str) -> bool:
         """Tries one logon. It logs out first, because the venue refuses any second connection."""
@@ -123,6 +135,8 @@ class Session(ABC):
         self.buffer += data
 
     def _trace(self, direction: str, message: object) -> None:
+        if not self.is_traced:
+            return
         with (self.rig.directory / f"{self.name}.messages").open("a") as file:
             print(direction, message, file=file)
 
