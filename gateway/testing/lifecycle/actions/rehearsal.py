@@ -125,6 +125,8 @@ def _await_recycling(world: World) -> None:
             return
         for _ in range(10):
             world.members[0].sbe.send_filler(250)
+        # This waits for the shadow engine, which bursts would leave far behind on a busy machine.
+        world.admin.query("get venue", "venue")
         world.settle()
     raise Failure(f"the segments {oldest} are not recycled")
 
