@@ -72,17 +72,17 @@
 //!
 //! | file | purpose |
 //! | --- | --- |
-//! | `engine/src/state/partitions/funds.rs` | Booked balances, debts and reference claims |
-//! | `engine/src/rules/partitions/funds.rs`, `debts.rs`, `demand.rs` | Moves; sharing debts; what a command debits |
-//! | `engine/src/rules/partitions/epochs.rs` | Reconciles the moves after a restore (docs/wire/link.md#epochs) |
-//! | `engine/src/rules/partitions/handovers.rs`, `rerouting.rs` | Moves an instrument (docs/wire/link.md#handovers); changes a session between routed and direct |
-//! | `engine/src/rules/orders/needs.rs` | The resources that a request needs |
-//! | `engine/src/rules/partitions/shortages.rs`, `asks.rs` | Whether a request waits; fetching a resource |
-//! | `engine/src/rules/slices/waiting.rs`, `waiting_cancels.rs` | The waiting room, and mass cancels in it |
-//! | `engine/src/rules/partitions/shares.rs`, `volumes.rs`, `balance_rows.rs` | Shares of limits; fee volumes; the balances of routed sessions |
-//! | `gateway/control/service/src/partitions/funds.rs`, `survey.rs` | The survey and the recalls before a command |
-//! | `gateway/control/service/src/partitions/reads.rs`, `sums.rs` | Reads of all partitions |
-//! | `gateway/services/web/src/admin_api/venue.rs` | The same for the routes that the web gateway serves itself |
+//! | `state/partitions/funds.rs` | Booked balances, debts and reference claims |
+//! | `funds.rs`, `debts.rs`, `demand.rs` | Moves; sharing debts; what a command debits |
+//! | `epochs.rs` | Reconciles the moves after a restore |
+//! | `handovers.rs`, `rerouting.rs` | Moves an instrument; changes a session's route |
+//! | `rules/orders/needs.rs` | The resources that a request needs |
+//! | `shortages.rs`, `asks.rs` | Whether a request waits; fetching a resource |
+//! | `rules/slices/waiting.rs`, `waiting_cancels.rs` | The waiting room, and mass cancels in it |
+//! | `shares.rs`, `volumes.rs`, `balance_rows.rs` | Limit shares; fee volumes; routed balances |
+//! | service: `partitions/funds.rs`, `survey.rs` | The survey and the recalls before a command |
+//! | service: `partitions/reads.rs`, `sums.rs` | Reads of all partitions |
+//! | web: `admin_api/venue.rs` | The same for the web gateway's own routes |
 //!
 //! **FIX market data of partition 1** has one subscriber for each partition. The others forward
 //! their packets over TCP (`fix_market_data/forward.rs`), only while a client needs them. **The
