@@ -2,6 +2,11 @@ import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +24,8 @@ import quickfix.SessionID;
 import quickfix.SessionNotFound;
 import quickfix.SessionSettings;
 import quickfix.SocketInitiator;
+import quickfix.SystemTime;
+import quickfix.SystemTimeSource;
 import quickfix.field.MDEntryType;
 import quickfix.field.MsgType;
 import quickfix.field.NoMDEntryTypes;
@@ -33,12 +40,52 @@ import quickfix.field.Username;
  * An initiator for each settings file among its arguments. Each line of standard input is a message
  * for the venue, such as {@code D|11=a|55=ACME}; SenderCompID (49) selects among several files.
  * Each received message, sent Reject, logon and logout is a line of standard output, which begins
- * with {@code data} for a market data session.
+ * with {@code data} for a market data session. The property {@code midnight} installs a {@link
+ * MidnightClock}.
  */
 public final class Trader implements Application {
     private static final String SOH = "\u0001";
+    private static final MidnightClock CLOCK = new MidnightClock();
+
+    /** Stands one second before a midnight until the logon, however long that takes. */
+    private static final class MidnightClock implements SystemTimeSource {
+        private final Instant start =
+                Instant.now().truncatedTo(ChronoUnit.DAYS).plus(Duration.ofDays(2)).minusSeconds(1);
+        private Instant releasedAt;
+
+        synchronized void release() {
+            if (releasedAt == null) {
+                releasedAt = Instant.now();
+            }
+        }
+
+        private synchronized Instant now() {
+            if (releasedAt == null) {
+                return start;
+            }
+            return start.plus(Duration.between(releasedAt, Instant.now()));
+        }
+
+        @Override
+        public long getTime() {
+            return now().toEpochMilli();
+        }
+
+        @Override
+        public long getTimeFromNanos() {
+            return getTime();
+        }
+
+        @Override
+        public LocalDateTime getNow() {
+            return LocalDateTime.ofInstant(now(), ZoneOffset.UTC);
+        }
+    }
 
     public static void main(String[] arguments) throws ConfigError, IOException, SessionNotFound {
+        if (Boolean.getBoolean("midnight")) {
+            SystemTime.setTimeSource(CLOCK);
+        }
         List<Initiator> initiators = new ArrayList<>();
         for (String path : arguments) {
             initiators.add(start(path));
@@ -114,6 +161,9 @@ public final class Trader implements Application {
 
     @Override
     public void onLogon(SessionID session) {
+        if (isOrders(session)) {
+            CLOCK.release();
+        }
         print(session, "logged on |56=" + session.getSenderCompID() + "|");
     }
 

@@ -1,6 +1,6 @@
 //! QuickFIX/J in all three FIX versions, with the published settings files, through a failover.
 
-use super::{SETTINGS, Trader, libraries};
+use super::{Clock, SETTINGS, Trader, libraries};
 use crate::server::{operate, small};
 use std::net::SocketAddr;
 use testkit::rig::{Cluster, URING};
@@ -25,7 +25,7 @@ fn quickfix_j_gets_missed_fills_from_the_new_leader_in_every_version() {
         cluster.hosts.iter().map(|host| [host.address(), host.market_data()].map(port)).collect();
     let settings = SESSIONS.map(|(comp_id, settings, _)| settings.replace("CLIENT3", comp_id));
     let folder = cluster.hosts[0].directory().join("quickfix-j");
-    let mut trader = Trader::with(libraries, &folder, &settings, &ports, 0);
+    let mut trader = Trader::with(libraries, &folder, &settings, &ports, Clock::Real);
     subscribe(&mut trader, "55=ACME");
     // Icebergs take turns, so a sale of 30 fills 10 of each.
     send_all(&mut trader, "D|11=a|21=1|55=ACME|54=1|38=50|111=10|40=2|44=5|59=1");

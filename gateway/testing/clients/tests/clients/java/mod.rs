@@ -15,7 +15,7 @@ use std::path::Path;
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, channel};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 use testkit::rig::{URING, shapes};
 use testkit::{FixClient, free_address};
 
@@ -44,6 +44,14 @@ pub fn arguments(libraries: &str, program: &str) -> [String; 4] {
         .map(String::from)
 }
 
+/// The time that QuickFIX/J sees.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Clock {
+    Real,
+    /// Tomorrow ends one second after the logon.
+    Midnight,
+}
+
 /// The initiator of `Trader.java`.
 struct Trader {
     process: Child,
@@ -53,8 +61,7 @@ struct Trader {
 }
 
 impl Trader {
-    /// `clock`: seconds by which its clock is ahead.
-    fn start(libraries: &str, server: &Server, clock: u64) -> Self {
+    fn start(libraries: &str, server: &Server, clock: Clock) -> Self {
         let folder = server.directory.join("quickfix-j");
         let ports = [server.port, server.market_data_port];
         Self::with(libraries, &folder, &[SETTINGS.into()], &[ports], clock)
@@ -66,8 +73,9 @@ impl Trader {
         folder: &Path,
         settings: &[String],
         hosts: &[[u16; 2]],
-        clock: u64,
+        clock: Clock,
     ) -> Self {
+        let is_midnight = clock == Clock::Midnight;
         let addresses = |service: usize| {
             let mut lines = vec![format!("={}", hosts[0][service])];
             for (n, ports) in hosts.iter().enumerate().skip(1) {
@@ -84,7 +92,7 @@ impl Trader {
                 .replace("ReconnectInterval=5", "ReconnectInterval=1")
                 .replace(
                     "[default]",
-                    if clock == 0 { "[default]" } else { "[default]\nCheckLatency=N" },
+                    if is_midnight { "[default]\nCheckLatency=N" } else { "[default]" },
                 )
                 .replace("=store", &format!("={}/store", folder.display()))
                 .replace("=log", &format!("={}/log", folder.display()));
@@ -92,10 +100,8 @@ impl Trader {
             std::fs::write(&file, settings).unwrap();
             file
         });
-        let mut process = Command::new(if clock == 0 { "java" } else { "faketime" });
-        if clock != 0 {
-            process.env("DONT_FAKE_MONOTONIC", "1").args(["-f", &format!("+{clock}s"), "java"]);
-        }
+        let mut process = Command::new("java");
+        process.arg(format!("-Dmidnight={is_midnight}"));
         process.args(arguments(libraries, "Trader")).args(files);
         process.current_dir(ROOT).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = process.spawn().unwrap();
@@ -156,7 +162,7 @@ fn matches(line: &str, kind: &str, fields: &str) -> bool {
 fn quickfix_j_trades_on_whatever_happens() {
     let Some(libraries) = libraries() else { return };
     let mut server = Server::start(small(URING));
-    let mut trader = Trader::start(libraries, &server, 0);
+    let mut trader = Trader::start(libraries, &server, Clock::Real);
     trader.expect("logged on", "");
 
     trader.send("D|11=a|55=ACME|54=1|38=10|40=2|44=5|59=1");
@@ -182,18 +188,13 @@ fn quickfix_j_trades_on_whatever_happens() {
     trader.finish();
 
     // Another day begins for the client, while it is connected.
-    if Command::new("faketime").arg("--version").output().is_err() {
-        return testkit::tier::skip("midnight: faketime is missing");
-    }
     server.configure(|config| config.set("fix.sending_time_tolerance_s", 2 * DAY_S));
     server.kill_9();
     server.restart();
-    let now = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
-    let clock = DAY_S - now() % DAY_S + DAY_S - 20;
-    let mut trader = Trader::start(libraries, &server, clock);
-    let midnight = now() + 20;
+    let mut trader = Trader::start(libraries, &server, Clock::Midnight);
     trader.expect("logged on", "");
-    std::thread::sleep(Duration::from_secs((midnight + 2).saturating_sub(now())));
+    // QuickFIX/J checks its schedule once a second.
+    std::thread::sleep(Duration::from_secs(4));
     trader.send("F|11=f|41=e|55=ACME|54=1|38=1");
     trader.expect("application", "35=8 150=4 11=f");
     assert!(!trader.story.iter().any(|line| line.starts_with("logged out")), "{:#?}", trader.story);
@@ -204,7 +205,7 @@ fn quickfix_j_trades_on_whatever_happens() {
 fn quickfix_j_hits_learned_shapes_with_mixed_orders() {
     let Some(libraries) = libraries() else { return };
     let server = Server::start(small(URING).set("host.ready", free_address()));
-    let mut trader = Trader::start(libraries, &server, 0);
+    let mut trader = Trader::start(libraries, &server, Clock::Real);
     trader.expect("logged on", "");
     let requests = shapes::mixed_requests();
     for (kind, fields) in &requests {
@@ -252,7 +253,7 @@ fn quickfix_j_trades_over_tls() {
         let address: SocketAddr = venue.tls_addresses()[place].parse().unwrap();
         address.port()
     });
-    let mut trader = Trader::with(libraries, &folder, &[settings], &[[orders, data]], 0);
+    let mut trader = Trader::with(libraries, &folder, &[settings], &[[orders, data]], Clock::Real);
     trader.expect("logged on", "");
     trader.send("D|11=a|55=ACME|54=1|38=10|40=2|44=5|59=1");
     trader.expect("application", "35=8 150=0 11=a");

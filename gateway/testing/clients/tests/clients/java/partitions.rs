@@ -2,7 +2,7 @@
 //! both fail over.
 
 use super::failover::{SESSIONS, expect_all, send_all};
-use super::{Trader, libraries};
+use super::{Clock, Trader, libraries};
 use crate::server::small;
 use std::net::SocketAddr;
 use testkit::rig::URING;
@@ -19,7 +19,7 @@ fn quickfix_j_trades_and_queries_two_partitions_through_their_failovers() {
         Vec::from_iter(one.hosts.iter().map(|host| [host.address(), host.market_data()].map(port)));
     let settings = SESSIONS.map(|(comp_id, settings, _)| settings.replace("CLIENT3", comp_id));
     let folder = one.hosts[0].directory().join("quickfix-j");
-    let mut trader = Trader::with(libraries, &folder, &settings, &ports, 0);
+    let mut trader = Trader::with(libraries, &folder, &settings, &ports, Clock::Real);
     expect_all(&mut trader, "logged on", "");
     for round in 1..=3 {
         await_link(&one.hosts[leaders[0]], true);
