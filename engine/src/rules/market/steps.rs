@@ -59,6 +59,7 @@ impl Engine {
             self.convert_to_steps(instrument, &steps, &define);
             self.move_bands(instrument, sink);
             self.announce_instrument(instrument, sink);
+            self.continue_handovers(sink);
             self.finish_admin_step(AdminResult::Done, 0, sink);
         } else if end == used {
             self.finish_admin_step(AdminResult::InUse, 0, sink);

@@ -23,6 +23,23 @@ use sbe_schemas::header::Message;
 use sbe_schemas::types::{AdminResult, Boolean, Decimal8Null, Phase, PhaseReason};
 use sbe_schemas::{Amount, journal as j};
 
+/// What the positions in an instrument (number minus 1) lack of the other partitions' trades, if
+/// that does not fit its lot: the quantity by index of the account. Otherwise it is empty.
+///
+/// A restore can undo trades from before the lot was raised. The positions then stay as they are,
+/// until the operator sets a lot that fits.
+pub fn unfit_positions(engine: &Engine, instrument: usize) -> Vec<(u32, Amount)> {
+    let instrument = InstrumentIndex(instrument as u32);
+    let custody = engine.partitions.handovers.custodies.get(&instrument);
+    if !custody.is_some_and(|custody| custody.has_unapplied_parts) {
+        return Vec::new();
+    }
+    // A handover that waits for an account continues by itself.
+    let Some((_, differences)) = engine.unapplied_parts(instrument) else { return Vec::new() };
+    let amount = |(account, quantity)| (account, Amount::from_mantissa(quantity));
+    differences.into_iter().map(amount).collect()
+}
+
 impl Engine {
     /// Gives an instrument another home. Every partition applies this.
     pub(crate) fn on_instrument_move(
@@ -232,10 +249,10 @@ impl Engine {
         }
     }
 
-    /// Follows the definition of an account, for which a handover may wait.
+    /// Follows the definition of an account or a change of lot, for which a handover may wait.
     pub(crate) fn continue_handovers(&mut self, sink: &mut Output<'_>) {
         let custodies = self.partitions.handovers.custodies.iter();
-        let waiting = custodies.filter(|(_, custody)| custody.awaits_account);
+        let waiting = custodies.filter(|(_, custody)| custody.has_unapplied_parts);
         for instrument in Vec::from_iter(waiting.map(|(instrument, _)| *instrument)) {
             self.apply_parts(instrument, sink);
         }
@@ -244,28 +261,18 @@ impl Engine {
     /// If this partition holds the instrument or is offered it, makes its positions include all parts.
     fn apply_parts(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
         let custody = self.custody_of(instrument);
-        custody.awaits_account = custody.is_held || custody.offer.is_some();
-        if !custody.awaits_account {
+        custody.has_unapplied_parts = custody.is_held || custody.offer.is_some();
+        if !custody.has_unapplied_parts {
             return;
         }
-        let custody = &self.partitions.handovers.custodies[&instrument];
-        let Some(sums) = self.sum_of(custody.parts.values()) else { return };
-        let mut differences = sums.clone();
-        subtract(&mut differences, &custody.included);
-        differences.retain(|_, quantity| *quantity != 0);
-        let lot_size = self.instruments[instrument].lot_size;
-        let change_of = |(account, quantity)| {
-            let Lots(lots) = Lots::of_amount(Amount::from_mantissa(quantity), lot_size)?;
-            let change = PositionMove { account, instrument: instrument.0, lots };
-            (i128::from(lots).abs() <= LOTS_MAX).then_some(change)
-        };
-        let changes = differences.into_iter().map(change_of).collect::<Option<Vec<_>>>();
-        let Some(changes) = changes else { return };
+        let Some((sums, differences)) = self.unapplied_parts(instrument) else { return };
+        // `unfit_positions` tells the operator.
+        let Some(changes) = self.in_lots(instrument, &differences) else { return };
 
         changes.into_iter().for_each(|change| self.move_position(change));
         let custody = self.custody_of(instrument);
         custody.included = sums;
-        custody.awaits_account = false;
+        custody.has_unapplied_parts = false;
         let Some(offer) = custody.offer.take() else { return };
         custody.number = offer.number.get();
         custody.is_held = true;
@@ -273,6 +280,31 @@ impl Engine {
         if !self.is_in_other_partition(instrument) {
             self.request_phase(None, None, PhaseReason::Start, sink);
         }
+    }
+
+    /// The sums of all parts, and what the positions lack of them. `None`: an account is unknown.
+    fn unapplied_parts(&self, instrument: InstrumentIndex) -> Option<(Quantities, Quantities)> {
+        let custody = &self.partitions.handovers.custodies[&instrument];
+        let sums = self.sum_of(custody.parts.values())?;
+        let mut differences = sums.clone();
+        subtract(&mut differences, &custody.included);
+        differences.retain(|_, quantity| *quantity != 0);
+        Some((sums, differences))
+    }
+
+    /// `None`: one of the quantities is no whole number of lots, or too many.
+    fn in_lots(
+        &self,
+        instrument: InstrumentIndex,
+        quantities: &Quantities,
+    ) -> Option<Vec<PositionMove>> {
+        let lot_size = self.instruments[instrument].lot_size;
+        let change_of = |(account, quantity): (&u32, &i128)| {
+            let Lots(lots) = Lots::of_amount(Amount::from_mantissa(*quantity), lot_size)?;
+            let change = PositionMove { account: *account, instrument: instrument.0, lots };
+            (i128::from(lots).abs() <= LOTS_MAX).then_some(change)
+        };
+        quantities.iter().map(change_of).collect()
     }
 
     fn take_over_prices(

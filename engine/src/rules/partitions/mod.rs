@@ -96,7 +96,7 @@ pub mod epochs;
 mod former_symbols;
 pub mod funds;
 mod gather;
-mod handovers;
+pub mod handovers;
 mod merge;
 pub(crate) mod reports;
 pub mod rerouting;

@@ -33,8 +33,8 @@ pub(crate) struct Custody {
     pub(crate) arriving: Vec<j::LinkPosition>,
     /// The end of a handover to this partition that is not applied yet.
     pub(crate) offer: Option<j::LinkHandover>,
-    /// The parts have an account that this partition does not know yet.
-    pub(crate) awaits_account: bool,
+    /// The parts have an account that this partition does not know yet, or do not fit the lot.
+    pub(crate) has_unapplied_parts: bool,
 }
 
 /// Mantissas of quantities, by the index of their account.
@@ -108,10 +108,10 @@ impl Engine {
 
 impl Custody {
     fn save(&self, w: &mut Writer<'_>) {
-        let Self { number, is_held, parts, included, arriving, offer, awaits_account } = self;
+        let Self { number, is_held, parts, included, arriving, offer, has_unapplied_parts } = self;
         w.u32(*number);
         w.flag(*is_held);
-        w.flag(*awaits_account);
+        w.flag(*has_unapplied_parts);
         w.count(parts.len());
         for Part { positions, end } in parts.values() {
             save_positions(w, positions);
@@ -131,7 +131,7 @@ impl Custody {
         let mut custody = Self {
             number: r.u32()?,
             is_held: r.flag()?,
-            awaits_account: r.flag()?,
+            has_unapplied_parts: r.flag()?,
             ..Self::default()
         };
         for _ in 0..r.u32()? {

@@ -2,11 +2,12 @@
 
 use super::rig::{DIRECT, Rig};
 use super::transfers::{ACCOUNTS, FIRM, funded, request, text};
-use super::venue::{Planted, Venue, boolean, session};
+use super::venue::{Planted, Venue, boolean, instrument, session};
 use crate::common::commands::slot_of;
 use engine::Engine;
 use engine::log::admin_request::Change;
 use engine::log::simulated::Faults;
+use engine::rules::partitions::handovers::unfit_positions;
 use engine::state::partitions::foreign_home;
 use engine::state::partitions::handovers::holds;
 use engine::state::recovery::Causes;
@@ -167,6 +168,45 @@ fn a_planted_loss_of_a_position_is_found() {
         }
     };
     assert!(play(1, Some(Box::new(erase))).unwrap_err().contains("has the positions"));
+}
+
+fn multiply_lot(venue: &mut Venue, factor: i64) {
+    let first = instrument(2, 2);
+    let lot_size = Decimal8::new(first.lot_size.get() * factor);
+    for at in 0..3 {
+        let mut step = Change::default();
+        step.push(&j::InstrumentDefine { lot_size, ..first });
+        request(venue, at, step);
+    }
+    venue.settle();
+}
+
+#[test]
+fn restored_positions_that_do_not_fit_the_lot_are_listed_and_follow_a_smaller_lot() {
+    let mut venue = funded(1, Faults::default());
+    let definition = venue.engine(1).instruments()[MOVED];
+    trade(&mut venue, 1, 7);
+    let backup = venue.back_up(1);
+    trade(&mut venue, 1, 3);
+    (0..3).for_each(|at| follow(&mut venue, at, 1, true));
+    venue.settle();
+    multiply_lot(&mut venue, 5);
+    assert_eq!(positions(venue.engine(0)), [2, -2]);
+    assert_eq!(unfit_positions(venue.engine(0), MOVED), []);
+
+    venue.restore(1, backup);
+    venue.is_cut.fill(true);
+    venue.begin_epoch(2);
+    (0..3).for_each(|at| follow(&mut venue, at, 1, true));
+    venue.settle();
+    // The new epoch has dropped the copy of the 10, and the restated 7 do not fit.
+    assert_eq!(positions(venue.engine(0)), [0, 0]);
+    let lacking = unfit_positions(venue.engine(0), MOVED).into_iter().map(|(_, amount)| amount);
+    assert_eq!(Vec::from_iter(lacking), [definition.amount(7), definition.amount(-7)]);
+
+    multiply_lot(&mut venue, 1);
+    assert_eq!(positions(venue.engine(0)), [7, -7]);
+    assert_eq!(unfit_positions(venue.engine(0), MOVED), []);
 }
 
 #[test]

@@ -3,7 +3,9 @@
 use crate::partitions::restores::Adoption;
 use config::planning::store::name_of;
 use engine::Engine;
+use engine::rules::partitions::handovers::unfit_positions;
 use engine::state::partitions::funds::BalanceKey;
+use engine::state::partitions::handovers::moved_instruments;
 use engine::state::partitions::partition_of;
 use engine::state::partitions::reconciliation::{
     corrections, last_trade_before_epoch, link_losses,
@@ -49,6 +51,23 @@ pub(crate) fn describe(engine: &Engine) -> Vec<String> {
         ));
     }
     lines
+}
+
+/// One line for each position that waits for a smaller lot.
+pub(crate) fn describe_unfit_positions(engine: &Engine) -> Vec<String> {
+    let accounts = engine.risk().accounts();
+    let lines = moved_instruments(engine).flat_map(|instrument| {
+        unfit_positions(engine, instrument).into_iter().map(move |(account, quantity)| {
+            let symbol = name_of(&engine.instruments()[instrument].symbol);
+            let firm = accounts.firm_of(account).number;
+            let name = name_of(&accounts.get(account).name);
+            format!(
+                "the position of {firm}/{name} in {symbol} is not corrected by {quantity} yet; \
+                 set a lot that divides all these corrections"
+            )
+        })
+    });
+    bounded(lines, "positions that are not corrected")
 }
 
 pub(crate) fn describe_adoption(adoption: &Adoption) -> Vec<String> {

@@ -44,6 +44,10 @@ pub(crate) fn plan_reopen(engine: &Engine) -> Result<Planned, Rejection> {
     if causes.has(Causes::OPERATOR) && has_reconciled(engine) {
         planned.warnings.extend(crate::losses::describe(engine));
     }
+    // Until the epoch is reconciled, further parts of a position can arrive.
+    if !causes.has(Causes::RESTORE) {
+        planned.warnings.extend(crate::losses::describe_unfit_positions(engine));
+    }
     Ok(planned)
 }
 

@@ -9,6 +9,7 @@ use super::{Checked, Planner};
 use admin::Key;
 use admin::entity::status_of;
 use admin::tables::Status;
+use engine::rules::partitions::handovers::unfit_positions;
 use engine::rules::partitions::rerouting::is_session_busy;
 use engine::state::indices::SessionIndex;
 use engine::state::partitions::handovers::holds;
@@ -41,6 +42,9 @@ impl Planner<'_> {
             self.error(key, "cannot move and change at once", "set partition and no other field")
         } else if self.engine.risk().has_open_orders(at as u32) {
             self.error(key, "has open orders", &format!("run `cancel {symbol}` first"))
+        } else if !unfit_positions(self.engine, at).is_empty() {
+            let fix = "set a smaller lot first; `reopen --dry-run` lists them";
+            self.error(key, "has positions that do not fit its lot", fix)
         } else if foreign_home(self.engine, at).is_none() && !holds(self.engine, at) {
             self.error(key, "has not arrived from its last move yet", "try again; see `show links`")
         } else {
