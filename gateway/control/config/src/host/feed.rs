@@ -1,0 +1,124 @@
+//! The table of the multicast feed and its replay service.
+
+use feed::channels::FeedTransport;
+use serde::Deserialize;
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
+
+/// `[feed]`
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Feed {
+    /// Multicast group and port of line A.
+    ///
+    /// Range: 224.0.0.0 to 239.255.255.255.
+    pub a: SocketAddrV4,
+    /// Line B: the same packets; in a cluster from another host.
+    ///
+    /// Range: 224.0.0.0 to 239.255.255.255.
+    pub b: SocketAddrV4,
+    /// Snapshot channel, for late joiners.
+    ///
+    /// Range: 224.0.0.0 to 239.255.255.255.
+    pub snapshot: SocketAddrV4,
+    /// Address of the interface that sends.
+    pub interface: Ipv4Addr,
+    /// Hops; 0: this host only.
+    ///
+    /// Range: 0 to 255.
+    pub ttl: u8,
+    /// Subscribers drop their books when it rises. 0: it rises by itself with every new log.
+    ///
+    /// Default: 0.
+    /// Range: 0 or more.
+    #[serde(default)]
+    pub epoch: u32,
+    /// How lines A and B are sent: `socket`; `burst`: several packets per system call; `xdp`:
+    /// kernel bypass. `xdp` needs `ttl` above 0.
+    ///
+    /// Default: `socket`.
+    /// See docs/wire/feed.md#transports.
+    #[serde(default)]
+    pub transport: FeedTransport,
+    /// Queue of the interface, for `xdp`; unicast uses the next one.
+    ///
+    /// Default: 0.
+    #[serde(default)]
+    pub xdp_queue: u32,
+    /// Log batches share a packet for up to this long. Use the same value on all hosts of a
+    /// cluster.
+    ///
+    /// Default: 0 (at most while requests wait).
+    /// Range: 0 to 1000.
+    /// See docs/wire/feed.md#pacing.
+    #[serde(default)]
+    pub pacing_us: u64,
+    /// Lines A and B are sent by a thread of their own.
+    ///
+    /// Default: if a core is free.
+    /// See docs/wire/feed.md#pacing.
+    pub own_thread: Option<bool>,
+    /// Heartbeat interval of an idle feed.
+    ///
+    /// Range: 1 or more.
+    pub heartbeat_ms: u64,
+    /// Time from one snapshot cycle to the next.
+    ///
+    /// Range: 1 or more.
+    pub snapshot_ms: u64,
+    /// Approximate size of the history on disk. Whole files are deleted, never one that a snapshot
+    /// needs.
+    ///
+    /// Default: 4096.
+    #[serde(default = "history_mib")]
+    pub history_mib: u64,
+    /// Address and port of the replay service, TCP and UDP. It is unauthenticated: let only
+    /// subscribers reach it.
+    ///
+    /// Default: off.
+    pub replay: Option<SocketAddr>,
+    /// TCP connections to the replay service.
+    ///
+    /// Default: 32.
+    /// Range: 1 to 4096.
+    #[serde(default = "replay_connections_max")]
+    pub replay_connections_max: u16,
+    /// Throughput limit of one replay connection, in MiB/s.
+    ///
+    /// Default: 64.
+    /// Range: 1 to 10000.
+    #[serde(default = "replay_mib_s")]
+    pub replay_mib_s: u32,
+    /// A subscriber that reads too slowly is disconnected after this time.
+    ///
+    /// Default: 10000.
+    /// Range: 100 to 600000.
+    #[serde(default = "replay_slow_ms")]
+    pub replay_slow_ms: u64,
+    /// Addresses that get lines and snapshots by unicast. It needs `replay`.
+    ///
+    /// Default: none.
+    #[serde(default)]
+    pub unicast: Vec<SocketAddr>,
+    /// Further subscribers that may request unicast for a limited time.
+    ///
+    /// Default: 0.
+    /// Range: 0 to 256; needs `replay`.
+    #[serde(default)]
+    pub unicast_leases_max: u16,
+}
+
+fn history_mib() -> u64 {
+    4096
+}
+
+fn replay_connections_max() -> u16 {
+    32
+}
+
+fn replay_mib_s() -> u32 {
+    64
+}
+
+fn replay_slow_ms() -> u64 {
+    10_000
+}
