@@ -78,13 +78,13 @@ def start_follower(rig: Rig) -> Process:
     return follower
 
 
-def trade_for_days(world: World, customers: list[Customer], days: int, until: float) -> resources.Usage:
+def trade_for_days(world: World, customers: list[Customer], usage: resources.Usage, days: int, until: float) -> None:
     """No process restarts, because that would hide a leak. The days are spread over the time that remains.
 
     Members join only in the first third, which is not judged: a session keeps its memory after it is closed.
     """
     steps = [step for step in steps_for(1, world.random) if not step.is_fault and step.action is not end_day]
-    usage, started = resources.Usage(world.rig), time.monotonic()
+    started = time.monotonic()
     for day in range(1, days + 1):
         if day > days // 3:
             steps = [step for step in steps if step.action is not replace_member]
@@ -105,7 +105,6 @@ def trade_for_days(world: World, customers: list[Customer], days: int, until: fl
         _await_snapshots(world)
         verify(world, everything=True)
         print(f"{time.strftime('%T', time.gmtime())} day {day}: {usage.sample()}")
-    return usage
 
 
 def _await_snapshots(world: World) -> None:
