@@ -1,7 +1,9 @@
 //! A broker of Apache Kafka. `kcat` reads the topics.
 
 use crate::partitions::{play, recorder_of};
-use crate::recorder::{Members, Recorder, fork, trade_large_amounts, venue, venue_of_partition};
+use crate::recorder::{
+    Members, Recorder, fork, last_command, trade_large_amounts, venue, venue_of_partition,
+};
 use crate::servers::{Server, kafka, restrict_kafka};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -67,6 +69,10 @@ fn rows(server: &Server, topic: &str) -> Vec<Value> {
     read(server, topic).into_iter().map(json).collect()
 }
 
+fn seq_of(row: &Value) -> u64 {
+    row["seq"].as_u64().unwrap()
+}
+
 #[test]
 #[ignore = "full tier: Kafka"]
 fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewind() {
@@ -77,7 +83,7 @@ fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewi
     Members::of(&venue).trade("sent-by-an-earlier-version");
     let mut produce = Command::new("kcat");
     let position = recorder.directory.join("position");
-    std::fs::write(&position, crate::recorder::last_command(&venue.data()).to_string()).unwrap();
+    std::fs::write(&position, last_command(&venue.data()).to_string()).unwrap();
     produce.args(["-P", "-b", &format!("127.0.0.1:{}", server.port), "-t", "portcullis.position"]);
     assert!(produce.args(["-p", "2", "-k", "old-name"]).arg(position).status().unwrap().success());
     trade_large_amounts(&venue);
@@ -109,15 +115,26 @@ fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewi
         recorder.kill();
     });
     Members::with_reset(&venue).trade_at("new", "55555");
+
+    // Another partition shares the topics. Its trades are not lost, although their numbers are higher.
+    let other = venue_of_partition(URING, 2);
+    let mut members_of_other = Members::of(&other);
+    let last_lost_seq = rows(&server, "portcullis.trades").iter().map(seq_of).max().unwrap();
+    let mut trades_of_other = 0;
+    let mut is_ahead = false;
+    while !is_ahead {
+        is_ahead = last_command(&other.data()) > last_lost_seq;
+        members_of_other.trade(&format!("n{trades_of_other}-"));
+        trades_of_other += 1;
+    }
+    let mut of_other = Recorder::new(&other, &store);
+    of_other.start();
+    of_other.await_current(&other);
+    assert!(rows(&server, "portcullis.trades").iter().any(|row| seq_of(row) > last_lost_seq));
+
     let output = recorder.run("rewind records.toml").unwrap();
     assert!(output.contains("lost trades: 1\n") && output.contains("at 77777"), "{output}");
     has("portcullis.set-aside", json!({"reason": "rewind", "partition": 1}));
-
-    // Another partition shares the topics.
-    let other = venue_of_partition(URING, 2);
-    Members::of(&other).trade("other");
-    let mut of_other = Recorder::new(&other, &store);
-    of_other.start();
     recorder.start();
     has("portcullis.trades", json!({"price": "55555", "partition": 1}));
     has("portcullis.trades", json!({"price": "60000.33", "partition": 2}));
@@ -132,7 +149,7 @@ fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewi
             .iter()
             .any(|it| it.get("status").is_some_and(|it| it.contains("another recorder")))
     });
-    assert_eq!(rows(&server, "portcullis.trades").len(), 12);
+    assert_eq!(rows(&server, "portcullis.trades").len(), 10 + 2 * trades_of_other);
 }
 
 #[test]
