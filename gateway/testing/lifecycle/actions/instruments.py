@@ -9,6 +9,7 @@ from clients import rest
 from clients.commands import Command, change, create, ledger, toml_table
 from expect import Json, eventually, same
 from model.amounts import units
+from model.trading import Order
 from world import World
 
 TERMS = {"quote": "USD", "tick": "0.01", "lot": "0.001", "quantity_max": "1000", "price_max": "1000"}
@@ -64,7 +65,12 @@ def change_tick(world: World) -> None:
     symbol, session, odd_price = world.symbol(), world.member().sbe, FAR_BID + units("0.05")
     accepted(world, bid(world, session, symbol, odd_price))
     coarser = change("instrument", symbol, tick="0.1")
-    cancels(world, coarser, lambda order: order.terms.symbol == symbol and order.terms.price % units("0.1") != 0)
+    new_tick, old_lot = units("0.1"), units(world.model.reference.entities["instrument", symbol]["lot"])
+
+    def does_not_fit(order: Order) -> bool:
+        return order.terms.price % new_tick != 0 or order.paid % (new_tick * old_lot) != 0
+
+    cancels(world, coarser, lambda order: order.terms.symbol == symbol and does_not_fit(order))
     rejected(world, bid(world, session, symbol, odd_price), "PriceIncrement")
     eventually(lambda: web.instruments(world))
     tick, lot = world.random.choice(["0.01", "0.05"]), world.random.choice(["0.001", "0.01"])

@@ -47,6 +47,7 @@ class Order:
     leaves: int
     partition: int  # Where it was entered. Its instrument may have moved since.
     filled: int = 0
+    paid: int = 0  # The sum of price times quantity of its fills, in units of 10^-16.
 
 
 @dataclass(frozen=True)
@@ -148,6 +149,7 @@ class Trading:
         funds = self.funds[order.partition]
         direction = sign if order.terms.side == "Buy" else -sign
         order.filled += sign * fill.qty
+        order.paid += sign * fill.price * fill.qty
         self.positions[order.account, fill.symbol] += direction * fill.qty
         funds.booked[order.account, base] += direction * fill.qty
         funds.booked[order.account, quote] -= direction * (fill.price * fill.qty // ONE) + sign * fill.fee
