@@ -1,4 +1,4 @@
-//! Tables of this host: threads, addresses, sizes. They are not in the log, so each host has its own.
+//! Tables of this host: threads, addresses, sizes. They are not in the log, so each has its own.
 //! This file has `[host]`.
 //!
 //! The comments of the keys are the reference: `scripts/tools/configuration-reference` copies them.
