@@ -23,11 +23,11 @@ use sbe_schemas::header::Message;
 use sbe_schemas::types::{AdminResult, Boolean, Decimal8Null, Phase, PhaseReason};
 use sbe_schemas::{Amount, journal as j};
 
-/// What the positions in an instrument (number minus 1) lack of the other partitions' trades, if
-/// that does not fit its lot: the quantity by index of the account. Otherwise it is empty.
+/// The corrections that the positions in an instrument (number minus 1) wait for, by index of the
+/// account. The list is empty unless one of them does not fit the lot.
 ///
-/// A restore can undo trades from before the lot was raised. The positions then stay as they are,
-/// until the operator sets a lot that fits.
+/// A restore can undo trades from before the lot was raised. The positions are then wrong by these
+/// quantities until the operator sets a lot that divides them.
 pub fn unfit_positions(engine: &Engine, instrument: usize) -> Vec<(u32, Amount)> {
     let instrument = InstrumentIndex(instrument as u32);
     let custody = engine.partitions.handovers.custodies.get(&instrument);
