@@ -22,7 +22,7 @@ RENAMED = {
 class Break(NamedTuple):
     path: str
     problem: str
-    # Only such a break can be an exception.
+    # Releases until 0.3.0 had some breaks of this kind.
     is_growth: bool = False
 
 
@@ -158,10 +158,3 @@ def find(old: Surface, new: Surface) -> list[Break]:
             promised = {fact for fact in promised if fact.split(" ")[0] not in ("closed", "variant")}
         found += compare(before, promised, facts_of(new, after, after, {}))
     return sorted(found)
-
-
-def exceptions(notes: str) -> set[str]:
-    """The paths in the table of exceptions, if their row gives a reason."""
-    section = notes.partition("\n### Types that have grown\n")[2].partition("\n#")[0]
-    rows = re.findall(r"(?m)^\|([^|]*)\|\s*[^|\s][^|]*\|$", section)
-    return {path for row in rows for path in re.findall(r"`([\w:]+)`", row)}

@@ -11,7 +11,7 @@ from pathlib import Path
 import surface
 
 API = Path(__file__).resolve().parent.parent / "api"
-NOTES = "# Operating\n\n### Types that have grown\n\n| item | reason |\n| --- | --- |\n"
+GROWN = "scripts/public-api/released/grown-until-0.3.0.txt"
 
 # What is released, what replaces it, and how the report begins.
 BREAKS = [
@@ -69,7 +69,6 @@ class Api(unittest.TestCase):
         self.write("Cargo.toml", '[workspace]\nresolver = "3"\nmembers = ["base", "top"]\npackage.version = "1.0.0"\n')
         self.write("base/Cargo.toml", package.format("base"))
         self.write("top/Cargo.toml", package.format("top") + '[dependencies]\nbase.path = "../base"\n')
-        self.write("docs/upgrading.md", NOTES)
         self.write("base/src/lib.rs", BASE)
         self.write("top/src/lib.rs", "")
         self.listing = self.root / "scripts/public-api/listing.txt"
@@ -119,24 +118,26 @@ class Api(unittest.TestCase):
         self.assertEqual(self.api(after), expected)
         self.assertIn("break: top::Lots is gone", self.api(before))
 
-    def test_only_growth_with_a_reason_is_an_exception(self) -> None:
+    def test_only_the_recorded_growth_since_an_early_release_passes(self) -> None:
         self.assertEqual(self.api("pub enum Kind { A } pub struct Table { pub a: u8 }", "--release"), [])
-        rows = "| `top::Kind::B` | The schema has it. |\n| `top::Kind::C` | |\n| `top::Table` | Simpler. |\n"
-        self.write("docs/upgrading.md", NOTES + rows)
+        released = self.listing.with_name("released")
+        (released / "1.0.0.txt.gz").rename(released / "0.2.0.txt.gz")
+        self.listing.write_text("")
+        self.write(GROWN, "top::Kind::B\ntop::Table\n")
+        self.write("docs/upgrading.md", "\n### Types that have grown\n\n| `top::Kind::C` | A reason. |\n")
         expected = ["break: top::Kind::C is new in a closed type", "break: top::Table is gone"]
         self.assertEqual(self.api("pub enum Kind { A, B, C }", "--update")[:-1], expected)
         self.assertEqual(self.api("pub enum Kind { A, B } pub struct Table { pub a: u8 }", "--update"), [])
 
-    def test_the_list_of_an_enum_grows_only_as_an_exception(self) -> None:
+    def test_what_has_grown_once_cannot_grow_again(self) -> None:
         def kind(length: int) -> str:
             constant = f"pub const ALL: [Self; {length}] = [Self::A; {length}];"
             return f"#[derive(Clone, Copy)] pub enum Kind {{ A }} impl Kind {{ {constant} }}"
 
         self.assertEqual(self.api(kind(2), "--release"), [])
+        self.write(GROWN, "top::Kind::ALL\n")
         self.assertEqual(self.api(kind(3), "--update")[:-1], ["break: top::Kind::ALL has grown"])
-        self.write("docs/upgrading.md", NOTES + "| `top::Kind::ALL` | The schema has it. |\n")
         self.assertEqual(self.api(kind(1), "--update")[:-1], ["break: top::Kind lost `const ALL: [Self; 2]`"])
-        self.assertEqual(self.api(kind(3), "--update"), [])
 
     def test_a_hidden_crate_keeps_its_released_items_and_promises_no_new_ones(self) -> None:
         library = "pub fn take(_: base::Shared) {}"
