@@ -4,11 +4,13 @@ on:
   push:
     branches: [main]
   pull_request:
-  # For a tag, release.yml runs these jobs and publishes their artifacts.
+  # nightly.yml and release.yml run these jobs with every check. The second publishes their artifacts.
   workflow_call:
-  # New advisories appear without a commit.
-  schedule:
-    - cron: "17 5 * * 1"
+    inputs:
+      full:
+        description: Also run the checks of scripts/tools/nightly-checks.txt
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -43,7 +45,10 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
           generate-run-shell: false
-      - run: .ci/run
+      - if: ${{ !inputs.full }}
+        run: .ci/run
+      - if: inputs.full
+        run: scripts/tools/system-packages --check && scripts/test --full
 
   # The fixtures were written on x86-64, and must replay to the same bytes and hashes.
   aarch64:

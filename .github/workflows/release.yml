@@ -25,6 +25,8 @@ jobs:
   ci:
     needs: version
     uses: ./.github/workflows/ci.yml
+    with:
+      full: true
 
   publish:
     needs: ci

@@ -2,18 +2,14 @@
 # The parts of scripts/test that are not test binaries.
 
 default_checks=(examples features)
+static_checks=(rustfmt clippy public-api)
 # These share the lock of target/debug.
-compiler_checks=(doc-tests rustfmt clippy subscriber public-api public-api-checker fuzz-targets)
+compiler_checks=("${static_checks[@]}" doc-tests subscriber public-api-checker fuzz-targets)
 computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions-growth instructions)
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
 program_checks+=(perf-hosts lifecycle-partitions tutorial manual)
 full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}")
-
-run_checks() { # NAMES...
-    local name
-    for name in "$@"; do run_check "$name"; done
-}
 
 run_check() { # NAME
     case $1 in

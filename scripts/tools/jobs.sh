@@ -154,7 +154,7 @@ has_failed() { [ -s "$logs/failed" ] || has_forbidden_skips; }
 summarise() {
     local name status=0
     # .ci/run prints the table after a success. After a failure it must precede the causes.
-    if is_ci && has_failed; then print_cpu_times; fi
+    if is_ci && has_failed && [[ $logs != *.static ]]; then print_cpu_times; fi
     while read -r name; do
         step "output of $name"
         sed -E '/^test .* \.\.\. (ok|ignored.*)$/d' "$logs/$name.log"
@@ -173,8 +173,8 @@ summarise() {
         grep -a -m3 -A2 ' panicked at ' "$logs/$name.log" | cut -c1-400 || tail -5 "$logs/$name.log"
         grep -a '^still running: ' "$logs/$name.log" || true
     done <"$logs/failed"
-    awk '/^test result:/ { passed += $4; failed += $6; ignored += $8 }
-        END { printf "%d passed, %d failed, %d skipped\n", passed, failed, ignored }' "$logs"/*.log
+    awk '/^test result:/ { has_tests = 1; passed += $4; failed += $6; ignored += $8 }
+        END { if (has_tests) printf "%d passed, %d failed, %d skipped\n", passed, failed, ignored }' "$logs"/*.log
     return $status
 }
 

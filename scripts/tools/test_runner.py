@@ -29,10 +29,12 @@ STUBS = {
     "python3": f'[ "$1" = -c ] || exec "{sys.executable}" -S "$@"',
     "cargo": "case $1 in metadata | test) cat $1.json ;; esac",
 }
+RUN_CHECK = """compiler_checks=("${static_checks[@]}" loom)
+run_check() { if [[ $1 =~ rustfmt|clippy|loom ]]; then job "$1" "$1"; fi; }"""
 
 
 class Checkout(unittest.TestCase):
-    """A workspace with one test binary, `engine-lib`, and no checks, on a host with every tool."""
+    """A workspace with one test binary, `engine-lib`, and three checks, on a host with every tool."""
 
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -40,12 +42,14 @@ class Checkout(unittest.TestCase):
         shutil.copytree(ROOT / ".ci", self.root / ".ci")
         shutil.copytree(ROOT / "scripts/tools", self.root / "scripts/tools")
         shutil.copy(ROOT / "scripts/test", self.root / "scripts")
-        self.write("scripts/tools/checks.sh", "run_checks() { :; }")
+        self.write("scripts/tools/checks.sh", "static_checks=(rustfmt clippy)\n" + RUN_CHECK)
+        self.write("scripts/tools/nightly-checks.txt", "# header")
         self.write("scripts/tools/cpu-times.txt", "# header")
         self.write("scripts/public-api/surface.py", "FORMAT_VERSION = 57")
 
-        for name in [*SILENT_STUBS, *STUBS, "engine-lib"]:
+        for name in [*SILENT_STUBS, *STUBS, "rustfmt", "clippy", "loom"]:
             self.stub(name, STUBS.get(name, ""))
+        self.stub_tests("")
         for name in REAL_PROGRAMS:
             (self.root / "bin" / name).symlink_to(shutil.which(name) or self.fail(f"{name} is missing"))
 
@@ -68,6 +72,11 @@ class Checkout(unittest.TestCase):
 
     def stub(self, program: str, script: str) -> None:
         self.write(f"bin/{program}", f"#!/usr/bin/env bash\n{script}").chmod(0o755)
+
+    def stub_tests(self, script: str, names: str = "book", result: str = "ok") -> None:
+        """Each test runs the script, with its name in `$name`."""
+        listing = f"if [[ $* = *--list* ]]; then printf '%s: test\\n' {names}; exit; fi"
+        self.stub("engine-lib", f'{listing}\nname=${{!#}}\n{script}\necho "test $name ... {result}"')
 
     def uninstall(self, *programs: str) -> None:
         for program in programs:
@@ -119,7 +128,7 @@ class Requirements(Checkout):
 class Skips(Checkout):
     def skip_at_run_time(self, *lines: str) -> None:
         self.write("skips", "\n".join(f"SKIPPED {line}" for line in lines))
-        self.stub("engine-lib", 'cat skips >>"$PORTCULLIS_SKIPS"')
+        self.stub_tests('cat skips >>"$PORTCULLIS_SKIPS"')
 
     def summary(self) -> list[str]:
         output = self.output_of("scripts/test")
@@ -127,7 +136,7 @@ class Skips(Checkout):
         return [line for line in output.splitlines() if line.startswith("SKIPPED")]
 
     def test_the_full_tier_is_one_reason_and_the_names_are_in_a_file(self) -> None:
-        self.stub("engine-lib", 'for n in {1..210}; do echo "test kill::case_$n ... ignored, full tier: $n"; done')
+        self.stub_tests("", names="kill::case_{1..210}", result="ignored, full tier: $name")
         self.assertEqual(self.summary(), ["SKIPPED (full tier) 210 tests: add --full"])
         self.assertEqual((self.logs / "skipped-tests.txt").read_text().count("engine-lib kill::case_"), 210)
 
@@ -153,14 +162,69 @@ class Skips(Checkout):
         self.assertIn("FAILED: CI may skip only", self.output_of(".ci/run", status=1))
 
 
+class Gate(Checkout):
+    def setUp(self) -> None:
+        super().setUp()
+        for check in ["rustfmt", "clippy", "loom"]:
+            self.stub(check, f"echo {check} >>ran")
+        ignore = '[[ $name = book || $* = *--include-ignored* ]] || { echo "test $name ... ignored"; exit; }'
+        self.stub_tests(f"{ignore}\necho $name >>ran", names="book kafka::one postgres::one")
+        self.write("scripts/tools/nightly-checks.txt", "loom | rings\nengine-lib kafka:: | stores .ci")
+
+    def ran(self) -> list[str]:
+        return (self.root / "ran").read_text().split()
+
+    def test_the_static_checks_come_first_and_nothing_runs_twice(self) -> None:
+        self.output_of(".ci/run")
+        self.assertEqual(self.ran(), ["rustfmt", "clippy", "book", "postgres::one"])
+
+    def test_nothing_follows_a_failed_static_check(self) -> None:
+        self.stub("rustfmt", "echo rustfmt >>ran; echo Diff in book.rs; exit 1")
+        self.assertRegex(self.output_of(".ci/run", status=1), "FAILED: rustfmt\nDiff in book.rs$")
+        self.assertEqual(self.ran(), ["rustfmt"])
+
+    def test_the_full_tier_has_the_nightly_checks(self) -> None:
+        self.output_of("scripts/test", "--full")
+        self.assertCountEqual(self.ran(), ["rustfmt", "clippy", "loom", "book", "kafka::one", "postgres::one"])
+
+    def test_a_filter_without_a_test_fails(self) -> None:
+        self.write("scripts/tools/nightly-checks.txt", "engine-lib renamed:: | .ci")
+        self.assertIn("no test matches 'renamed::'", self.output_of(".ci/run", status=1))
+
+    def test_a_test_that_exits_without_a_result_fails(self) -> None:
+        self.stub_tests("exit 0")
+        self.assertIn("0 passed, 1 failed", self.output_of("scripts/test", status=1))
+
+    def test_committed_and_new_files_make_their_checks_due(self) -> None:
+        self.uninstall("git")
+        (self.root / "bin/git").symlink_to(shutil.which("git") or self.fail("git is missing"))
+        commit = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-am", "change"]
+        self.write("rings/ring.rs", "")
+        self.write("stores/sql.rs", "")
+        for command in [["git", "init"], ["git", "add", "."], commit, ["git", "branch", "origin/main"]]:
+            self.output_of(*command)
+        self.assertIn("no nightly check", self.output_of("scripts/tools/due-checks"))
+        self.write("rings/ring.rs", "changed")
+        self.output_of(*commit)
+        self.assertRegex(self.output_of("scripts/tools/due-checks"), ":\n  scripts/test --full loom$")
+        self.write("stores/kafka.rs", "")
+        self.assertRegex(self.output_of("scripts/tools/due-checks", "HEAD"), ":\n.* --full engine-lib kafka::$")
+        shutil.rmtree(self.root / "rings")
+        self.assertIn("rings, which does not exist", self.output_of("scripts/tools/due-checks", status=1))
+
+
 class CpuTimes(Checkout):
     def test_ci_ends_with_the_times_of_builds_and_tests(self) -> None:
-        self.stub("engine-lib", f"'{sys.executable}' -c 'import time\nwhile time.process_time() < 0.2: pass'")
+        self.stub_tests(f"'{sys.executable}' -c 'import time\nwhile time.process_time() < 0.2: pass'")
         table = self.output_of(".ci/run").partition("== CPU time of both tiers\n")[2]
-        rows = [line.split() for line in table.splitlines()[1:-1]]
+        slowest, jobs = table.split("\n\n")
+        rows = [line.split() for line in jobs.splitlines()[1:-1]]
         cpu_s = {row[0]: float(row[1]) for row in rows}
-        self.assertEqual(set(cpu_s), {"engine-lib", "build-default", "build-full", "build-programs", "total"})
-        self.assertGreaterEqual(cpu_s["engine-lib"], 0.4)
+        builds = {"build-default", "build-full", "build-programs"}
+        self.assertEqual(set(cpu_s), {"engine-lib", "rustfmt", "clippy", "loom", "total", *builds})
+        test_cpu_s, _, name = slowest.splitlines()[1].split()
+        self.assertEqual(name, "engine-lib/book")
+        self.assertTrue(0.2 <= float(test_cpu_s) <= cpu_s["engine-lib"], table)
 
     def test_times_are_summed_sorted_and_compared_with_the_record(self) -> None:
         self.write("target/test-logs/cpu-times.txt", "build-full 4 2\nengine-lib 3 1")
@@ -173,13 +237,13 @@ class CpuTimes(Checkout):
         self.assertEqual(rows[1:], expected)
 
     def test_the_cause_of_a_failure_follows_the_table(self) -> None:
-        self.stub("engine-lib", "echo 'thread panicked at book.rs' >&2; exit 101")
+        self.stub_tests("echo 'thread panicked at book.rs' >&2; exit 101")
         output = self.output_of(".ci/run", status=1)
         self.assertIn("\ntotal ", output)
-        self.assertEqual(output.splitlines()[-3:-1], ["FAILED: engine-lib", "thread panicked at book.rs"])
+        self.assertIn("FAILED: engine-lib\nthread panicked at book.rs\n", output.partition("\ntotal ")[2])
 
     def test_a_killed_job_fails_and_has_a_row(self) -> None:
-        self.stub("engine-lib", "kill -KILL $$")
+        self.stub_tests("kill -KILL $$")
         self.assertIn("signal 9", self.output_of("scripts/test", "engine", status=1))
         self.assertIn("engine-lib", self.output_of("scripts/tools/cpu-times"))
 

@@ -35,11 +35,17 @@ pub fn program() -> &'static Path {
 
 /// The path of a current `binary` of `package`. Cargo builds only those of the package under test,
 /// and a whole tier of `scripts/test` builds all (`PORTCULLIS_BUILT`). Any other is built here, with
-/// the features of the tier if `scripts/test` has given them (`PORTCULLIS_BUILD_OPTIONS`).
+/// the features of the tier if `scripts/test` has given them (`PORTCULLIS_BUILD_OPTIONS`). A file
+/// in `PORTCULLIS_BUILD_MARKS` then spares the run's other tests the call of Cargo.
 pub fn built(package: &str, binary: &str) -> PathBuf {
     let is_under_test = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == package);
     let profile = profile();
-    if !is_under_test && std::env::var_os("PORTCULLIS_BUILT").is_none() {
+    let marks = std::env::var_os("PORTCULLIS_BUILD_MARKS").map(PathBuf::from);
+    let mark = marks.map(|directory| directory.join(format!("{binary}.built")));
+    let is_built = is_under_test
+        || std::env::var_os("PORTCULLIS_BUILT").is_some()
+        || mark.as_deref().is_some_and(Path::exists);
+    if !is_built {
         let mut build = Command::new(env!("CARGO"));
         let options = std::env::var("PORTCULLIS_BUILD_OPTIONS");
         let options = options.unwrap_or_else(|_| format!("--package {package}"));
@@ -50,6 +56,9 @@ pub fn built(package: &str, binary: &str) -> PathBuf {
         }
         let status = build.current_dir(env!("CARGO_MANIFEST_DIR")).status().unwrap();
         assert!(status.success(), "{package} does not build");
+        if let Some(mark) = mark {
+            File::create(mark).unwrap();
+        }
     }
     profile.join(binary)
 }
