@@ -49,9 +49,9 @@ fn a_cluster_of_e73eab6_elects_a_leader_and_moves_to_the_newest_rules() {
         assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
     }
     cluster.hosts.iter_mut().for_each(Venue::spawn);
-    let leader = cluster.leader();
+    wait_until("every host has the newest rules", || cluster.hosts.iter().all(has_newest_rules));
+    let leader = cluster.elected_leader();
     let hosts = &mut cluster.hosts;
-    wait_until("every host has the newest rules", || hosts.iter().all(has_newest_rules));
     trade_with_the_old_order(hosts[leader].address());
     hosts.iter_mut().for_each(Venue::kill_9);
     hosts.iter().for_each(assert_replays_agree);

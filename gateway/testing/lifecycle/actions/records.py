@@ -152,9 +152,9 @@ def _reconcile(world: World) -> None:
     world.execute(change("venue", link_epoch=epoch + 1))
 
     def has_reconciled() -> bool:
-        rows = [rig.operate(rig.leader(number), "status")["rows"][0] for number in rig.partitions]
+        rows = [rig.operate(rig.leader(number), "status").get("rows", [{}])[0] for number in rig.partitions]
         is_linked = all(rig.links(number) == [True] for number in rig.partitions)
-        return is_linked and all(row["recovery"] == "operator" for row in rows)
+        return is_linked and all(row.get("recovery") == "operator" for row in rows)
 
     wait_for("the reconciliation", has_reconciled)
     response = world.execute(market("reopen"))

@@ -65,7 +65,7 @@ fn a_cluster_begins_with_the_data_of_a_single_host() {
     std::fs::rename(single.data(), cluster.hosts[0].data()).unwrap();
     cluster.start_all();
     for is_first in [true, false] {
-        let leader = cluster.leader();
+        let leader = if is_first { cluster.leader() } else { cluster.elected_leader() };
         let mut client = cluster.hosts[leader].connect("CLIENT1");
         client.next_out = next_out;
         client.log_on_after_gap();
@@ -135,7 +135,7 @@ fn a_cluster_is_rebuilt_from_one_truncated_host() {
     assert_eq!([epoch(1), epoch(2)], [epoch(0); 2]);
 
     cluster.hosts[0].kill_9();
-    let leader = cluster.leader();
+    let leader = cluster.elected_leader();
     let mut client = cluster.hosts[leader].connect("CLIENT1");
     client.log_on_with("141=Y|");
     truncate::rest_orders(&mut client, "new", 1);

@@ -258,15 +258,13 @@ fn a_running_venue_gains_two_partitions_and_keeps_its_orders_and_blocks() {
 fn the_copy_follows_a_failover_of_each_partition() {
     let [mut one, mut two] = clusters(&Setup::on(URING));
     two.start_all();
-    let mut leaders = [one.settle(), two.settle()];
-    for (round, cluster) in [(0, &mut one), (1, &mut two)] {
-        cluster.hosts[leaders[round]].kill_9();
-        leaders[round] = cluster.successor(leaders[round]);
-    }
-    [&one.hosts[leaders[0]], &two.hosts[leaders[1]]]
-        .into_iter()
-        .for_each(|it| await_link(it, true));
-    let follower = one.running().find(|host| *host != leaders[0]).unwrap();
+    one.settle();
+    two.settle();
+    let leader = one.fail_over();
+    two.fail_over();
+    await_link(one.leading_host(), true);
+    await_link(two.leading_host(), true);
+    let follower = one.running().find(|host| *host != leader).unwrap();
     apply(&one.hosts[follower], NEW_SESSION, &[1, 2]);
     apply(&one.hosts[follower], "reference ACME 10", &[2]);
     enter(&mut one.log_on("NEW"), "a", "ACME", "150=0");

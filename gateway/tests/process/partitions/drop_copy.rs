@@ -86,16 +86,15 @@ fn the_link_follows_a_failover_of_the_first_partition() {
         linked(Setup::on(URING).set("fix.rate_soft", 100_000).set("fix.rate_hard", 100_000));
     let [mut cluster, _] = clusters(&setup);
     let hosts = Vec::from_iter(cluster.hosts.iter().map(|host| host.log_stream().to_owned()));
-    let leader = cluster.settle();
+    cluster.settle();
     let mut two = second(&setup, &hosts);
     two.launch();
     let copy = cluster.log_on("CLIENT8");
     await_link(&two, true);
     let trader = begin_burst(&two, 0);
-    cluster.hosts[leader].kill_9();
-    let successor = cluster.successor(leader);
+    cluster.fail_over();
     drop(trader);
-    assert_all_copies(&two, cluster.hosts[successor].reconnect(&copy));
+    assert_all_copies(&two, cluster.leading_host().reconnect(&copy));
 }
 
 #[test]

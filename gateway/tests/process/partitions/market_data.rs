@@ -56,21 +56,22 @@ fn await_books(client: &mut FixClient, known: &mut Bids, engines: [&Venue; 2]) {
 fn the_books_equal_both_engines_after_a_failover_of_the_second_partition() {
     let [mut one, mut two] = clusters(&setup());
     two.start_all();
-    let (first, mut second) = (one.settle(), two.settle());
-    await_link(&one.hosts[first], true);
+    one.settle();
+    two.settle();
+    await_link(one.leading_host(), true);
     let mut trader = one.log_on("CLIENT1");
-    let (mut client, mut known) = (subscribe(&one.hosts[first], "267=1|269=0"), Bids::new());
+    let (mut client, mut known) = (subscribe(one.leading_host(), "267=1|269=0"), Bids::new());
     for round in 0..2 {
         for (symbol, price) in
             SYMBOLS.into_iter().flat_map(|it| (10..15).map(move |price| (it, price)))
         {
             enter(&mut trader, symbol, 1, price + 10 * round);
         }
-        await_books(&mut client, &mut known, [&one.hosts[first], &two.hosts[second]]);
+        await_books(&mut client, &mut known, [one.leading_host(), two.leading_host()]);
         if round == 0 {
-            two.hosts[second].kill_9();
-            second = two.successor(second);
-            [&two.hosts[second], &one.hosts[first]].into_iter().for_each(|it| await_link(it, true));
+            two.fail_over();
+            await_link(two.leading_host(), true);
+            await_link(one.leading_host(), true);
         }
     }
 }

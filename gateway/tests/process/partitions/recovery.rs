@@ -36,35 +36,27 @@ fn a_failover_of_either_partition_logs_no_recovery() {
     let setup = Setup::on(URING).set("venue.outage_ms", 100).set("venue.reopen_ms", 3_600_000);
     let [mut one, mut two] = clusters(&setup);
     two.start_all();
-    let leaders = [one.settle(), two.settle()];
-    await_link(&one.hosts[leaders[0]], true);
+    one.settle();
+    two.settle();
+    await_link(one.leading_host(), true);
     let mut client = one.log_on("CLIENT1");
     for symbol in ["ACME", "BTC-USD"] {
         client.send("D", &bid(symbol, symbol));
         client.expect("35=8 150=0");
     }
-    for (cluster, leader) in [(&mut two, leaders[1]), (&mut one, leaders[0])] {
+    for cluster in [&mut two, &mut one] {
         // An idle log is older than the threshold, but its followers still hear the leader.
         std::thread::sleep(std::time::Duration::from_millis(200));
-        cluster.hosts[leader].kill_9();
-        let successor = cluster.successor(leader);
-        await_link(&cluster.hosts[successor], true);
-        // A busy machine can cause a further election.
-        let mut status = Value::Null;
-        wait_until("a leader responds", || {
-            let leader = cluster.leader();
-            status = cluster.hosts[leader].operate("status");
-            status["ok"] == true
-        });
-        assert_eq!(status["rows"][0]["recovery"], Value::Null);
+        cluster.fail_over();
+        await_link(cluster.leading_host(), true);
+        assert_eq!(cluster.ask_leader("status")["rows"][0]["recovery"], Value::Null);
     }
 
     // The same settings do halt a cluster that was down as a whole.
     one.hosts.iter_mut().filter(|host| host.is_running()).for_each(Venue::kill_9);
     std::thread::sleep(std::time::Duration::from_millis(200));
     one.start_all();
-    let leader = one.leader();
-    wait_until("it is in recovery", || recovery_of(&one.hosts[leader]) == "outage");
+    wait_until("it is in recovery", || one.ask_leader("status")["rows"][0]["recovery"] == "outage");
 }
 
 #[test]

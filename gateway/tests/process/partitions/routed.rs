@@ -107,12 +107,13 @@ fn assert_one_response_each(client: &mut FixClient, orders: usize) {
 fn the_sbe_library_trades_and_queries_through_a_failover_of_each_partition() {
     let [mut one, mut two] = clusters(&Setup::on(URING));
     two.start_all();
-    let mut leaders = [one.settle(), two.settle()];
+    one.settle();
+    two.settle();
     let key = Key::Hmac(b"binary1".to_vec());
     let session = Session::new("BINARY1", key, Width::Narrow, Wants::default(), Memory::default());
-    let mut driver = connect(&one.hosts[leaders[0]], session);
+    let mut driver = connect(one.leading_host(), session);
     for round in 1..=3 {
-        await_link(&one.hosts[leaders[0]], true);
+        await_link(one.leading_host(), true);
         for instrument in [1, 3] {
             driver.send(order(&format!("{round}-{instrument}"), instrument)).unwrap();
             let new = *report(&mut driver).get::<oe::ExecutionReportNew>().unwrap();
@@ -137,13 +138,11 @@ fn the_sbe_library_trades_and_queries_through_a_failover_of_each_partition() {
             assert_eq!(position.open_buy_qty.get(), round * 100_000_000);
         }
         if round == 1 {
-            two.hosts[leaders[1]].kill_9();
-            leaders[1] = two.successor(leaders[1]);
-            await_link(&two.hosts[leaders[1]], true);
+            two.fail_over();
+            await_link(two.leading_host(), true);
         } else if round == 2 {
-            one.hosts[leaders[0]].kill_9();
-            leaders[0] = one.successor(leaders[0]);
-            driver = connect(&one.hosts[leaders[0]], driver.into_session());
+            one.fail_over();
+            driver = connect(one.leading_host(), driver.into_session());
         }
     }
 }

@@ -178,5 +178,6 @@ fn a_host_with_a_wrong_clock_does_not_lead() {
     rig.kill("a");
     rig.start("c", "");
     rig.trade();
-    assert_eq!(rig["c"].operate_ok("status")["rows"][0]["logAheadOfClockSeconds"], 0);
+    assert_eq!(rig.leader(), Cluster::number("c"));
+    assert_eq!(rig.ask_leader("status")["rows"][0]["logAheadOfClockSeconds"], 0);
 }

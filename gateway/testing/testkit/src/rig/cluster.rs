@@ -209,10 +209,47 @@ impl Cluster {
         }
     }
 
+    /// The response to a query, from whichever host leads by then. A host does not forward
+    /// `status` or `timings`, and a busy machine can cause an election at any time.
+    #[track_caller]
+    pub fn ask_leader(&mut self, query: &str) -> Value {
+        let mut response = Value::Null;
+        wait_until("a leader responds", || {
+            let leader = self.leader();
+            response = self.hosts[leader].operate(query);
+            !response.is_null() && response["result"] != "Unavailable"
+        });
+        assert_eq!(response["ok"], true, "{query}: {response}");
+        response
+    }
+
+    /// Waits until the running hosts agree on a leader that accepts clients. None may be paused.
+    pub fn elected_leader(&mut self) -> usize {
+        let mut leader = 0;
+        wait_until("the running hosts follow one leader", || {
+            leader = self.leader();
+            let mut views = self.running().map(|n| self.hosts[n].operate("cluster"));
+            views.all(|view| view["cluster"]["leader"] == NAMES[leader])
+        });
+        leader
+    }
+
+    /// Kills the host that leads now, and returns its elected successor.
+    pub fn fail_over(&mut self) -> usize {
+        let leader = self.leader();
+        self.hosts[leader].kill_9();
+        self.elected_leader()
+    }
+
+    /// The host that leads now.
+    pub fn leading_host(&mut self) -> &Venue {
+        let leader = self.leader();
+        &self.hosts[leader]
+    }
+
     /// A new FIX session with the leader.
     pub fn log_on(&mut self, comp_id: &str) -> FixClient {
-        let leader = self.leader();
-        self.hosts[leader].log_on(comp_id)
+        self.leading_host().log_on(comp_id)
     }
 
     /// The value of a key on every host, such as the addresses of `log_stream.listen`.

@@ -13,7 +13,8 @@ fn quickfix_j_trades_and_queries_two_partitions_through_their_failovers() {
     let Some(libraries) = libraries() else { return };
     let [mut one, mut two] = clusters(&small(URING));
     two.start_all();
-    let mut leaders = [one.settle(), two.settle()];
+    one.settle();
+    two.settle();
     let port = |address: &str| address.parse::<SocketAddr>().unwrap().port();
     let ports =
         Vec::from_iter(one.hosts.iter().map(|host| [host.address(), host.market_data()].map(port)));
@@ -22,7 +23,7 @@ fn quickfix_j_trades_and_queries_two_partitions_through_their_failovers() {
     let mut trader = Trader::with(libraries, &folder, &settings, &ports, Clock::Real);
     expect_all(&mut trader, "logged on", "");
     for round in 1..=3 {
-        await_link(&one.hosts[leaders[0]], true);
+        await_link(one.leading_host(), true);
         for symbol in ["BTC-USD", "ACME"] {
             let name = format!("11={symbol}{round}");
             send_all(&mut trader, &format!("D|{name}|21=1|55={symbol}|54=1|38=1|40=2|44=10|59=1"));
@@ -38,12 +39,10 @@ fn quickfix_j_trades_and_queries_two_partitions_through_their_failovers() {
         }
         trader.story.clear();
         if round == 1 {
-            two.hosts[leaders[1]].kill_9();
-            leaders[1] = two.successor(leaders[1]);
-            await_link(&two.hosts[leaders[1]], true);
+            two.fail_over();
+            await_link(two.leading_host(), true);
         } else if round == 2 {
-            one.hosts[leaders[0]].kill_9();
-            leaders[0] = one.successor(leaders[0]);
+            one.fail_over();
             expect_all(&mut trader, "logged on", "");
         }
     }
