@@ -300,6 +300,21 @@ fn a_crate_is_a_documented_library_or_hidden_as_a_whole() {
     }
 }
 
+/// Cargo would skip such a test without a word.
+#[test]
+fn a_library_without_a_test_binary_has_no_unit_test() {
+    for (file, _) in ["sbe-schemas", "gateway", "perf"].into_iter().flat_map(sources) {
+        let Some(folder) = file.strip_suffix("/src/lib.rs") else { continue };
+        let manifest = fs::read_to_string(root().join(folder).join("Cargo.toml")).expect("text");
+        let manifest: toml::Table = manifest.parse().expect("TOML");
+        if manifest.get("lib").and_then(|library| library.get("test")) == Some(&false.into()) {
+            for (name, text) in sources(&format!("{folder}/src")) {
+                assert!(!text.contains("#[test]"), "the test in {name} never runs");
+            }
+        }
+    }
+}
+
 #[test]
 fn every_file_opens_with_a_map() {
     for folder in ["sbe-schemas/src", "engine/src", "marketdata/src", "perf/src", "perf/micro/src"]

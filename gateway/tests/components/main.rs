@@ -7,6 +7,8 @@
     reason = "a test"
 )]
 
+mod app_input;
+mod cluster_parts;
 mod fix_codec;
 mod fix_no_alloc;
 mod fuzz;
@@ -14,6 +16,7 @@ mod health;
 mod layers;
 mod no_alloc;
 mod pages;
+mod sbe_client_names;
 mod transport;
 
 #[global_allocator]

@@ -1,6 +1,7 @@
-//! Tests of the generated codecs, in one binary. `../golden` has the reference bytes.
+//! Tests of the generator and its codecs, in one binary. `../golden` has the reference bytes.
 #![allow(clippy::unwrap_used, reason = "helpers of tests, outside of a #[test] function")]
 
+mod faults;
 mod generated;
 mod golden;
 mod tail;

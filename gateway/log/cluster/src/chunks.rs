@@ -7,7 +7,7 @@ use bytes::{Bytes, BytesMut};
 use std::collections::VecDeque;
 use sys::populate::allocations_of;
 
-pub(super) struct Chunks {
+pub struct Chunks {
     chunk_bytes: usize,
     filling: BytesMut,
     next: BytesMut,
@@ -17,13 +17,13 @@ pub(super) struct Chunks {
 
 impl Chunks {
     /// No batch may exceed `chunk_bytes`.
-    pub(super) fn new(chunk_bytes: usize) -> Self {
+    pub fn new(chunk_bytes: usize) -> Self {
         let filling = allocate(chunk_bytes);
         let next = allocate(chunk_bytes);
         Self { chunk_bytes, filling, next, full: VecDeque::new() }
     }
 
-    pub(super) fn copy(&mut self, batch: &[u8]) -> Bytes {
+    pub fn copy(&mut self, batch: &[u8]) -> Bytes {
         if self.filling.capacity() < batch.len() {
             let is_free = self.full.front_mut().is_some_and(|it| it.try_reclaim(self.chunk_bytes));
             let reused = if is_free { self.full.pop_front() } else { None };
@@ -34,26 +34,13 @@ impl Chunks {
         self.filling.extend_from_slice(batch);
         self.filling.split().freeze()
     }
+
+    /// The number of chunks that wait for their batches to go.
+    pub fn full_count(&self) -> usize {
+        self.full.len()
+    }
 }
 
 fn allocate(bytes: usize) -> BytesMut {
     allocations_of(|| BytesMut::with_capacity(bytes))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_chunk_is_reused_only_when_its_batches_are_gone() {
-        let mut chunks = Chunks::new(1000);
-        let mut window = VecDeque::new();
-        for n in 0..10_000_usize {
-            window.push_back(chunks.copy(&[n as u8; 300]));
-            if let Some(gone) = n.checked_sub(30) {
-                assert_eq!(window.pop_front().unwrap(), [gone as u8; 300][..]);
-            }
-        }
-        assert!((10..=11).contains(&chunks.full.len()), "{}", chunks.full.len());
-    }
 }

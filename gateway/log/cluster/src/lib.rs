@@ -61,7 +61,7 @@
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 
-mod chunks;
+pub mod chunks;
 mod conf_change;
 pub mod entries;
 pub mod network;

@@ -23,7 +23,8 @@ pub fn key_at(place: &str, least: usize) -> Option<Vec<u8>> {
     key.map(without_line_end).filter(|key| key.len() >= least)
 }
 
-fn without_line_end(key: Vec<u8>) -> Vec<u8> {
+/// Removes the white space after a key that is text.
+pub fn without_line_end(key: Vec<u8>) -> Vec<u8> {
     if is_text(&key) { key.trim_ascii_end().to_vec() } else { key }
 }
 
@@ -77,15 +78,4 @@ pub fn public_key(hexadecimal: &str) -> Option<ed25519_dalek::VerifyingKey> {
         *byte = u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok()?;
     }
     ed25519_dalek::VerifyingKey::from_bytes(&bytes).ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::without_line_end;
-
-    #[test]
-    fn a_key_of_random_bytes_keeps_its_last_one() {
-        assert_eq!(without_line_end(b"secret key \r\n".to_vec()), b"secret key");
-        assert_eq!(without_line_end(b"\x80secret \n".to_vec()), b"\x80secret \n");
-    }
 }

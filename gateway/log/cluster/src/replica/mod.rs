@@ -12,7 +12,7 @@
 //! its log, `fitness.rs` whether it may lead, and `requests.rs` what the operator requests.
 
 mod catching_up;
-mod contact;
+pub mod contact;
 mod elections;
 mod fitness;
 mod history;

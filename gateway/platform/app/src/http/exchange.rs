@@ -89,7 +89,11 @@ impl Exchange {
 }
 
 /// `None`: the request is incomplete.
-fn parse(received: &[u8], local: SocketAddr, peer: SocketAddr) -> anyhow::Result<Option<Request>> {
+pub fn parse(
+    received: &[u8],
+    local: SocketAddr,
+    peer: SocketAddr,
+) -> anyhow::Result<Option<Request>> {
     ensure!(received.len() <= REQUEST_BYTES_MAX, "the request is too long");
     // A load balancer sends its header with health checks too.
     let received = match ProxyHeader::parse(received) {
@@ -123,21 +127,4 @@ fn parse(received: &[u8], local: SocketAddr, peer: SocketAddr) -> anyhow::Result
     let Some(body) = received[head_bytes..].get(..length) else { return Ok(None) };
     request.body = body.into();
     Ok(Some(request))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_request_is_complete_with_the_last_byte_of_its_body() {
-        let end = SocketAddr::from(([127, 0, 0, 1], 1));
-        let bytes = b"POST /gap?a=1 HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}";
-        for length in 1..bytes.len() {
-            assert!(parse(&bytes[..length], end, end).unwrap().is_none(), "{length}");
-        }
-        let request = parse(bytes, end, end).unwrap().unwrap();
-        assert_eq!((&*request.path, request.query.as_deref()), ("/gap", Some("a=1")));
-        assert_eq!((request.header("content-length"), &*request.body), (Some("2"), &b"{}"[..]));
-    }
 }

@@ -7,7 +7,7 @@
 //! - `exchange.rs`: one request and its response (`httparse`)
 
 mod event_loop;
-mod exchange;
+pub mod exchange;
 
 use event_loop::EventLoop;
 use mio::{Token, Waker};

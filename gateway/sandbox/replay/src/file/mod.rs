@@ -24,7 +24,7 @@ mod itch;
 mod ladder;
 mod level_csv;
 mod lobster;
-mod name;
+pub mod name;
 pub(crate) mod plausibility;
 mod reference;
 mod row;

@@ -7,7 +7,7 @@ use jiff::civil::Date;
 pub(super) const DEFAULT_DATE: Date = Date::constant(2020, 1, 6);
 
 /// The date in a name such as `AAPL_2012-06-21_…`, `20101224.…`, `01302019.…` or `S013019-v50.txt`.
-pub(super) fn date(name: &str) -> Option<Date> {
+pub fn date(name: &str) -> Option<Date> {
     let formats = |word: &str| match word.len() {
         10 => &["%Y-%m-%d"][..],
         8 => &["%Y%m%d", "%m%d%Y"],
@@ -22,14 +22,14 @@ pub(super) fn date(name: &str) -> Option<Date> {
 }
 
 /// The word before the date in a LOBSTER name.
-pub(super) fn symbol(name: &str) -> Option<&str> {
+pub fn symbol(name: &str) -> Option<&str> {
     let words: Vec<&str> = base(name).split(['_', ' ']).collect();
     let pair = words.windows(2).rfind(|pair| pair[1].len() >= 10 && date(pair[1]).is_some())?;
     Some(pair[0]).filter(|word| !word.is_empty())
 }
 
 /// Midnight in New York on the file's day, in nanoseconds since 1970 UTC.
-pub(super) fn midnight_ns(name: &str) -> anyhow::Result<u64> {
+pub fn midnight_ns(name: &str) -> anyhow::Result<u64> {
     let midnight = date(name).unwrap_or(DEFAULT_DATE).in_tz("America/New_York")?;
     midnight.timestamp().as_nanosecond().try_into().context("a date before 1970")
 }
@@ -42,24 +42,4 @@ pub(super) fn day_at(time_ns: u64) -> Option<Date> {
 
 fn base(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_names_of_the_vendors_give_date_and_symbol() {
-        for (name, day) in [
-            ("2001-01-01/AAPL_2012-06-21_34200000_57600000_message_10.csv", "2012-06-21"),
-            ("01302019.NASDAQ_ITCH50.gz", "2019-01-30"),
-            ("20101224.BX_ITCH_50", "2010-12-24"),
-            ("S071321-v50.txt.gz", "2021-07-13"),
-        ] {
-            assert_eq!(date(name), day.parse().ok(), "{name}");
-        }
-        assert_eq!(date("message_50.csv"), None);
-        assert_eq!(symbol("a.zip: BRK.B_2012-06-21_34200000_message_1.csv"), Some("BRK.B"));
-        assert_eq!(midnight_ns("X_2012-06-21").unwrap(), 1_340_251_200_000_000_000);
-    }
 }

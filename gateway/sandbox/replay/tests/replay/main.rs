@@ -3,6 +3,7 @@
 
 mod containers;
 mod files;
+mod names;
 mod properties;
 mod reading;
 mod tables;

@@ -3,11 +3,9 @@
 //! Each case puts one fault into `quotes-v1.xml`: the text to replace, its replacement, and a part
 //! of the expected message.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests, outside of a #[test] function")]
-
 use sbe_generator::generate;
 
-const SOUND: &str = include_str!("quotes-v1.xml");
+const SOUND: &str = include_str!("../../generator/tests/quotes-v1.xml");
 
 /// The error message for the valid schema with the first `from` replaced by `to`.
 fn error_of(from: &str, to: &str) -> String {

@@ -1,4 +1,4 @@
-//! Every public name that the crate ever had must stay usable.
+//! Every public name that `sbe-client` ever had must stay usable.
 //!
 //! Names are never removed from this list. If one disappears from the crate, this file stops
 //! compiling.
