@@ -63,7 +63,8 @@ const SBE_SEEN: &[Mutant] = &[
     ("logon", "timestamp = time.time_ns()", "timestamp = time.time_ns() // 1000", "reason=Timestamp"),
     ("logon", "HEARTBEAT_S * 1000", "HEARTBEAT_S", "reason=KeepaliveInterval"),
     ("logout", "client.log_out()", "client.log_out(); sys.exit()", "before the venue confirmed"),
-    ("venue-logout", "\"<QIIBI\", len(self.sent) + 1", "\"<QIIBI\", len(self.sent) + 2", "reason=100"),
+    // A query that crosses the Terminate is sent again, which would use up a single skipped number.
+    ("venue-logout", "\"<QIIBI\", len(self.sent) + 1", "\"<QIIBI\", len(self.sent) + 10", "reason=100"),
     ("order-lifecycle", "terms = mantissa(price), mantissa(quantity)", "terms = mantissa(quantity), mantissa(price)", "wrong quantity"),
     ("order-lifecycle", "int(Decimal(decimal).scaleb(8))", "int(float(decimal) * 1e8)", "`buy C 1 ACME 70.10`"),
     ("order-lifecycle", "1), order.id,", "1), 0,", "wrong order"),
