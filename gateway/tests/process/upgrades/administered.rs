@@ -25,7 +25,15 @@ fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
 fn a_cluster_of_bebad70d_also_keeps_its_renames_reversals_and_pending_approvals() {
     continue_cluster("cluster-bebad70d", "127.77.2.1:19000", |leader| {
         trade_under_the_new_symbols(leader);
-        continue_reversals_and_approvals(leader);
+        continue_reversals_and_approvals(leader, [402, 454]);
+    });
+}
+
+#[test]
+fn a_cluster_of_84a04c31_keeps_the_same() {
+    continue_cluster("cluster-84a04c31", "127.77.2.1:19000", |leader| {
+        trade_under_the_new_symbols(leader);
+        continue_reversals_and_approvals(leader, [402, 468]);
     });
 }
 
@@ -42,9 +50,10 @@ fn continue_cluster(fixture: &str, lock: &str, check_more: impl FnOnce(&Venue)) 
         assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
         host.configure(|config| config.set("sbe.listen", free_address()));
     }
-    let leader = cluster.settle();
+    cluster.settle();
+    wait_until("every host has the newest rules", || cluster.hosts.iter().all(has_newest_rules));
+    let leader = cluster.elected_leader();
     let hosts = &mut cluster.hosts;
-    wait_until("every host has the newest rules", || hosts.iter().all(has_newest_rules));
     let leader = &hosts[leader];
 
     assert_eq!(funds(leader, "70/DESK"), [format!("{SHARE} 490 90"), "USD 100 0".into()]);
@@ -170,7 +179,7 @@ fn trade_under_the_new_symbols(host: &Venue) {
     }
 }
 
-fn continue_reversals_and_approvals(host: &Venue) {
+fn continue_reversals_and_approvals(host: &Venue, pending_ids: [u64; 2]) {
     for (amount, reference) in [(200, "card-early"), (30, "card-late")] {
         let again = format!("reverse deposit {amount} EUR to=70/BOB reference={reference}");
         assert_eq!(host.operate_ok(&again)["result"], "AlreadyBooked");
@@ -178,7 +187,7 @@ fn continue_reversals_and_approvals(host: &Venue) {
     assert_eq!(funds(host, "70/BOB"), ["EUR 900 0"]);
     let pending = || host.operate_ok("show approvals")["rows"].as_array().unwrap().clone();
     let ids: Vec<_> = pending().iter().map(|row| row["approval"].as_u64().unwrap()).collect();
-    assert_eq!(ids, [402, 454]);
+    assert_eq!(ids, pending_ids);
     ids.iter().for_each(|id| drop(host.operate_ok(&format!("approve {id}"))));
     assert_eq!((funds(host, "70/BOB"), pending()), (vec!["EUR 45900 0".into()], vec![]));
 }

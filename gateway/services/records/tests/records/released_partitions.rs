@@ -1,5 +1,5 @@
-//! Continues the two partitions that release 0.2.0 left with transfers in transit, and their
-//! databases and archives: `gateway/tests/fixtures/README.md`.
+//! Continues the two partitions that releases 0.2.0 and 0.3.0 left with transfers in transit, and
+//! their databases and archives: `gateway/tests/fixtures/README.md`.
 
 use crate::books::Books;
 use crate::recorder::{Recorder, hashes, last_command};
@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use testkit::rig::{Setup, URING};
 use testkit::{Venue, unpack_fixture, wait_until};
 
-const FIXTURE: &str = "partitions-caca6806";
+const OF_0_2_0: &str = "partitions-caca6806";
+const OF_0_3_0: &str = "partitions-84a04c31";
 
 fn logs([one, two]: &[Venue; 2]) -> [PathBuf; 2] {
     [one.data(), two.data().join("partition-2")]
@@ -25,10 +26,10 @@ fn transfers_in_transit(venue: &Venue) -> usize {
 }
 
 /// Starts both partitions, and waits until the transfers have arrived.
-fn start_venue() -> [Venue; 2] {
+fn start_venue(fixture: &str) -> [Venue; 2] {
     let mut venues = [1, 2].map(|number| {
         let mut venue = Setup::on(URING).options(&format!("--only {number}")).prepare();
-        unpack_fixture(FIXTURE, &format!("partition-{number}"), venue.directory());
+        unpack_fixture(fixture, &format!("partition-{number}"), venue.directory());
         venue.configure(|config| config.with_long_timeouts());
         venue
     });
@@ -38,8 +39,11 @@ fn start_venue() -> [Venue; 2] {
     let [one, two] = &mut venues;
     one.launch();
     assert_eq!(transfers_in_transit(one), 2);
-    let deposit = one.operate("ledger deposit 1 USD to=3/CLIENT3 reference=perhaps-booked-there");
-    assert_eq!(deposit["outcome"], "unavailable");
+    if fixture == OF_0_2_0 {
+        let deposit =
+            one.operate("ledger deposit 1 USD to=3/CLIENT3 reference=perhaps-booked-there");
+        assert_eq!(deposit["outcome"], "unavailable");
+    }
     let link = format!("[log_stream]\nfirst_partition = [\"{}\"]", one.log_stream());
     two.configure(|config| config.merge(&link));
     two.launch();
@@ -49,11 +53,11 @@ fn start_venue() -> [Venue; 2] {
     venues
 }
 
-fn unpack_recorder([one, two]: &[Venue; 2], name: &str, store: &str) -> Recorder {
+fn unpack_recorder(fixture: &str, [one, two]: &[Venue; 2], name: &str, store: &str) -> Recorder {
     let recorder = Recorder::named(one, name, store);
     let table = format!("[[partition]]\nnumber = 2\nhosts = [\"{}\"]", two.log_stream());
     recorder.configure(|config| config.merge(&table));
-    unpack_fixture(FIXTURE, "records", &recorder.directory);
+    unpack_fixture(fixture, "records", &recorder.directory);
     recorder
 }
 
@@ -76,10 +80,10 @@ fn trade_and_record(venues: &[Venue; 2], recorder: &mut Recorder) {
 
 #[test]
 fn transfers_in_transit_arrive_once_and_the_databases_continue() {
-    let venues = start_venue();
+    let venues = start_venue(OF_0_2_0);
     let retry = "ledger transfer 400 USD from=3/CLIENT3 to_partition=2 reference=early-from-1";
     assert_eq!(venues[0].operate_ok(retry)["repeated"], true);
-    let mut recorder = unpack_recorder(&venues, "sqlite", "sqlite = \"records.db\"");
+    let mut recorder = unpack_recorder(OF_0_2_0, &venues, "sqlite", "sqlite = \"records.db\"");
     trade_and_record(&venues, &mut recorder);
     let databases = ["records.db", "records-p2.db"].map(|file| Books::sqlite(&recorder, file));
     let in_each = |sql| databases.each_ref().map(|books| books.rows(sql).join(", "));
@@ -94,12 +98,58 @@ fn transfers_in_transit_arrive_once_and_the_databases_continue() {
     assert_eq!(in_each("SELECT COUNT(*) FROM trades"), ["1", "2"]);
 }
 
+/// The USD of an account in a partition: `BALANCE RESERVED`.
+fn placed_usd(partition: &Venue, options: &str, account: &str) -> String {
+    let table = partition.operate_ok(&format!("{options} show balances {account}"));
+    let row = table["rows"].as_array().unwrap().iter().find(|row| row["asset"] == "USD").unwrap();
+    ["balance", "reserved"].map(|column| row[column].as_str().unwrap()).join(" ")
+}
+
+#[test]
+fn moved_funds_stay_where_they_are_and_in_no_statement() {
+    let venues = start_venue(OF_0_3_0);
+    let [one, two] = &venues;
+    let retry = "ledger transfer 400 USD from=3/CLIENT3 to_partition=2 reference=early-from-1";
+    assert_eq!(one.operate_ok(retry)["repeated"], true);
+    let mut recorder = unpack_recorder(OF_0_3_0, &venues, "sqlite", "sqlite = \"records.db\"");
+    trade_and_record(&venues, &mut recorder);
+    let placed =
+        |account| [placed_usd(one, "--partition 1", account), placed_usd(two, "", account)];
+    assert_eq!(placed("3/CLIENT3"), ["99951571 0", "47928.5 0"]);
+    assert_eq!(placed("6/CLIENT6"), ["49999899.8 0", "50000100.2 200.4"]);
+
+    let databases = ["records.db", "records-p2.db"].map(|file| Books::sqlite(&recorder, file));
+    let in_each = |sql| databases.each_ref().map(|books| books.rows(sql).join(", "));
+    assert_eq!(
+        in_each("SELECT balance FROM account_balances WHERE firm = 3 AND asset = 'USD'"),
+        ["100000000", "-500.5"]
+    );
+    assert_eq!(in_each("SELECT COUNT(*) FROM trades"), ["1", "2"]);
+
+    // A withdrawal fetches back all that the open bid leaves free.
+    one.operate_ok("withdraw 99999799.6 USD 6/CLIENT6");
+    assert_eq!(placed_usd(two, "", "6/CLIENT6"), "200.4 200.4");
+}
+
 #[cfg(feature = "archive")]
 #[test]
-fn the_archives_restore_as_recorded_and_continue() {
-    let venues = start_venue();
-    let mut recorder = unpack_recorder(&venues, "archive", "archive = \"archive\"\nevery_s = 1");
-    let archives = ["archive", "archive-p2"];
+fn the_archives_of_0_2_0_restore_as_recorded_and_continue() {
+    continue_archives(OF_0_2_0, "archive-p2", "archive/partition-2");
+}
+
+#[cfg(feature = "archive")]
+#[test]
+fn the_archives_of_0_3_0_restore_as_recorded_and_continue() {
+    continue_archives(OF_0_3_0, "archive/partition-2", "archive-p2");
+}
+
+/// Partition 2 must stay in `second_archive`, and not begin another one in `unused`.
+#[cfg(feature = "archive")]
+fn continue_archives(fixture: &str, second_archive: &str, unused: &str) {
+    let venues = start_venue(fixture);
+    let mut recorder =
+        unpack_recorder(fixture, &venues, "archive", "archive = \"archive\"\nevery_s = 1");
+    let archives = ["archive", second_archive];
     for (venue, archive) in venues.iter().zip(archives) {
         recorder.run(&format!("restore {archive} --data of-{archive}")).unwrap();
         assert_recorded_hashes(venue, &recorder.directory.join(format!("of-{archive}")));
@@ -109,7 +159,7 @@ fn the_archives_restore_as_recorded_and_continue() {
     for archive in archives {
         recorder.run(&format!("verify {archive}")).unwrap();
     }
-    assert!(!recorder.directory.join("archive/partition-2").exists());
+    assert!(!recorder.directory.join(unused).exists());
     let verified = recorder.run("verify archive --partition 2").unwrap();
-    assert!(verified.starts_with("archive-p2: "), "{verified}");
+    assert!(verified.starts_with(&format!("{second_archive}: ")), "{verified}");
 }

@@ -1,4 +1,4 @@
-//! Upgrades the databases of both releases, with what users have built on them.
+//! Upgrades the databases of all releases, with what users have built on them.
 
 use crate::books::Books;
 use crate::recorder::{Members, Recorder, from_fixture};
@@ -7,8 +7,8 @@ use std::process::Command;
 use testkit::rig::MIO;
 use testkit::{Venue, wait_until};
 
-/// The fixtures with the tables of 0.1.0 and of 0.2.0. Each has three trades.
-const RELEASES: [&str; 2] = ["135b187a", "caca6806"];
+/// The fixtures with the tables of 0.1.0, 0.2.0 and 0.3.0. Each has three trades.
+const RELEASES: [&str; 3] = ["135b187a", "caca6806", "84a04c31"];
 const NAMES: &str = "('orders', 'fills', 'executions', 'ledger', 'trading_days')";
 
 /// The running venue of a release, its stopped recorder and its database.
