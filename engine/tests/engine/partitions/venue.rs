@@ -304,6 +304,7 @@ impl Venue {
     }
 
     /// Ends all faults, and runs until no link has anything to send.
+    #[track_caller]
     pub(super) fn settle(&mut self) {
         self.faults = Faults::default();
         self.is_cut.fill(false);
@@ -322,6 +323,8 @@ impl Venue {
                 return;
             }
         }
+        let settled = Vec::from_iter(self.hosts.iter().map(is_settled));
+        panic!("the partitions do not settle: {settled:?}");
     }
 
     pub(super) fn run(&mut self, steps: u32) {
