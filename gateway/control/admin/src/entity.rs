@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::fmt;
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 
 /// The fields of an entity.
 pub type Fields = Map<String, Value>;
@@ -127,6 +127,15 @@ impl Kind {
 
     /// The schema of each such field, without references.
     pub fn properties(self) -> Fields {
+        self.cached_properties().clone()
+    }
+
+    fn cached_properties(self) -> &'static Fields {
+        static PROPERTIES: [OnceLock<Fields>; Kind::ALL.len()] = [const { OnceLock::new() }; _];
+        PROPERTIES[self as usize].get_or_init(|| self.generate_properties())
+    }
+
+    fn generate_properties(self) -> Fields {
         let settings =
             schemars::generate::SchemaSettings::default().with(|s| s.inline_subschemas = true);
         let schema = self.schema(&mut settings.into_generator());
@@ -135,10 +144,8 @@ impl Kind {
 
     /// The fields without the id, and without those that have their default value.
     pub fn without_defaults(self, fields: &Fields) -> Fields {
-        static PROPERTIES: LazyLock<Vec<Fields>> =
-            LazyLock::new(|| Kind::ALL.iter().map(|kind| kind.properties()).collect());
-        let default =
-            |name: &str| PROPERTIES[self as usize].get(name).map(|schema| &schema["default"]);
+        let properties = self.cached_properties();
+        let default = |name: &str| properties.get(name).map(|schema| &schema["default"]);
         let mut fields = fields.clone();
         fields.retain(|name, value| {
             default(name) != Some(value) && !self.id_fields().contains(&name.as_str())
