@@ -14,9 +14,9 @@ REAL_PROGRAMS = """
     touch tr
 """.split()
 SILENT_STUBS = """
-    apt-get c++ cc chromium cmake curl dpkg-deb ethtool faketime git gzip haproxy ip jq kcat kill make micromamba
+    apt-get c++ cc cmake curl dpkg-deb ethtool faketime git gzip haproxy ip jq kcat kill make micromamba
     mmdebstrap mount mvn nft nginx npm openssl pkg-config prlimit prometheus promtool psql redis-server setpriv sqlite3
-    strip systemd-nspawn tar tshark valgrind zstd
+    strip systemd-nspawn tar tshark valgrind zstd chromium-headless-shell
 """.split()
 STUBS = {
     "id": "echo 0",

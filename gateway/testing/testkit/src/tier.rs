@@ -30,6 +30,14 @@ pub fn sample<I: Iterator>(all: I) -> impl Iterator<Item = I::Item> {
     all.step_by(if is_full() { 1 } else { 11 })
 }
 
+/// Whether a seed up to `last` finds a planted fault. `likely` has found it before, and is tried
+/// first. If the search becomes slow, replace it with the seed that this prints.
+pub fn some_seed_finds(likely: u64, last: u64, mut finds: impl FnMut(u64) -> bool) -> bool {
+    let found = std::iter::once(likely).chain(1..=last).find(|seed| finds(*seed));
+    println!("found by seed {found:?}");
+    found.is_some()
+}
+
 /// Whether `program` is installed. If not, reports that the calling test is skipped.
 pub fn has_program(program: &str) -> bool {
     let path = std::env::var_os("PATH").unwrap_or_default();

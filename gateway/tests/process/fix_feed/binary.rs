@@ -65,10 +65,10 @@ fn a_venue_that_was_killed_tells_the_same_book() {
 }
 
 /// Enters so many orders of one share at 20.
-fn enter_many(venue: &Venue, comp_id: &str, side: u8, count: usize) {
-    let mut client = venue.log_on(comp_id);
+fn enter_bids(venue: &Venue, count: usize) {
+    let mut client = venue.log_on("CLIENT1");
     let order =
-        |n| client.message("D", &format!("11={n}|55=ACME|54={side}|60=NOW|38=1|40=2|44=20|59=1|"));
+        |n| client.message("D", &format!("11={n}|55=ACME|54=1|60=NOW|38=1|40=2|44=20|59=1|"));
     let mut bytes: Vec<u8> = (0..count).flat_map(order).collect();
     bytes.extend(client.message("1", "112=end|"));
     let reader = client.read_in_background("end");
@@ -78,11 +78,14 @@ fn enter_many(venue: &Venue, comp_id: &str, side: u8, count: usize) {
 
 /// Returns the number of trades that a subscriber of an auction gets in updates.
 fn trades_of_an_auction(count: usize, pause: bool) -> usize {
-    let setup = Setup::on(MIO_SPLIT).set("limits.orders_max", 3 * count);
+    let setup = Setup::on(MIO_SPLIT).set("limits.orders_max", 2 * count);
     let venue = setup.set("fix.rate_soft", 100_000_000).set("fix.rate_hard", 100_000_000).start();
     venue.operate_ok("phase ACME opening-auction");
-    enter_many(&venue, "CLIENT1", 1, count);
-    enter_many(&venue, "CLIENT2", 2, count);
+    enter_bids(&venue, count);
+    let mut seller = venue.log_on("CLIENT2");
+    seller.send("D", &format!("11=all|55=ACME|54=2|60=NOW|38={count}|40=2|44=20|59=1|"));
+    seller.expect("35=8 150=0");
+    drop(seller);
     let mut data = market_data(&venue, "CLIENT3");
     data.send("V", "262=r|263=1|264=0|265=1|267=2|269=2|269=4|146=1|55=ACME|");
     while data.expect_skipping("35=W 262=r").has("5024=2") {}

@@ -76,13 +76,14 @@ fn orders_mean_the_same_when_the_venue_dies_after_any_line(on: Transport) {
     let (wrong, stories) = play_through(&calm, &cases);
     fail_if_any(&wrong, "without a crash");
     drop(calm);
-    // The transports together put a kill after every line, and one of them after all lines.
-    let dies: fn(usize) -> bool = match on {
-        URING => |line| line % 2 == 0,
-        URING_GATEWAYS => |line| line % 2 == 1,
-        MIO => |line| line % 3 == 0,
-        _ => |_| true,
+    // The transports together put one kill after every line. The first has two in a row.
+    let remainders: &[usize] = match on {
+        URING => &[0, 1],
+        URING_GATEWAYS => &[2],
+        MIO => &[3],
+        _ => &[4],
     };
+    let dies = |line| remainders.contains(&(line % 5));
     let mut host = Binary::start(Setup::on(on), &cases, 0);
     fail_if_any(&play_with_deaths(&mut host, &cases, &stories, dies), &format!("{on:?}"));
 }

@@ -41,9 +41,11 @@ fn sandboxes_are_small_share_nothing_and_leave_nothing() {
 #[test]
 #[ignore = "full tier: a long load"]
 fn a_new_log_is_small_and_grows_without_losing_an_order() {
+    // The smallest segment that a new log does not allocate whole.
+    const SEGMENT_BYTES: u64 = 16 << 20;
     for durability in ["disk", "process"] {
-        let mut venue =
-            Setup::on(URING).remove("host.segment_kib").set("host.durability", durability).start();
+        let setup = Setup::on(URING).set("host.segment_kib", SEGMENT_BYTES >> 10);
+        let mut venue = setup.set("host.durability", durability).start();
         let journal = venue.data().join("journal");
         assert!(disk_bytes(&journal) < 9 << 20, "{}", disk_bytes(&journal));
         let mut client = venue.log_on("CLIENT1");
@@ -56,11 +58,11 @@ fn a_new_log_is_small_and_grows_without_losing_an_order() {
         let mut client = venue.reconnect(&client);
         // Every round trip takes at least a sector, so this passes the part that was allocated.
         // A young log is allocated up to eight times its length, which then covers three segments.
-        for n in 0..3 * (64 << 20) / 8 / 512 {
+        for n in 0..(9 << 20) / 512 {
             client.send("1", &format!("112={n}|"));
             client.expect_skipping(&format!("35=0 112={n}"));
         }
-        wait_until("the next segments exist", || disk_bytes(&journal) >= 3 * (64 << 20));
+        wait_until("the next segments exist", || disk_bytes(&journal) >= 3 * SEGMENT_BYTES);
         venue.kill_9();
         venue.launch();
         let mut client = venue.reconnect(&client);

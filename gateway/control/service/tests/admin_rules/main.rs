@@ -46,15 +46,19 @@ fn any_sequence_keeps_the_rules_of_administration() {
 
 #[test]
 fn planted_faults_are_found() {
-    for (fault, symptom) in [
-        (Fault::CopiedState, "is blocked"),
-        (Fault::CopiedState, "has the phase"),
-        (Fault::UngatedDeposit, "has a balance"),
-        (Fault::RevalidatedFields, "cannot be suspended"),
-        (Fault::ExportedDefaults, "in the rebuilt venue"),
+    for (fault, symptom, likely_seed) in [
+        (Fault::CopiedState, "is blocked", 2),
+        (Fault::CopiedState, "has the phase", 5),
+        (Fault::UngatedDeposit, "has a balance", 133),
+        (Fault::RevalidatedFields, "cannot be suspended", 6),
+        (Fault::ExportedDefaults, "in the rebuilt venue", 1),
     ] {
-        let mut errors = (1..=200).filter_map(|seed| run(seed, Some(fault), |_| ()).err());
-        assert!(errors.any(|error| error.contains(symptom)), "{fault:?}: no seed {symptom}");
+        let finds =
+            |seed| run(seed, Some(fault), |_| ()).is_err_and(|error| error.contains(symptom));
+        assert!(
+            testkit::tier::some_seed_finds(likely_seed, 200, finds),
+            "{fault:?}: no seed {symptom}"
+        );
     }
 }
 

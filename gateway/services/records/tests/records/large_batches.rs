@@ -5,7 +5,8 @@ use crate::recorder::Recorder;
 use testkit::rig::Transport;
 use testkit::wait_until;
 
-const TRADES: i64 = 30_000;
+/// Each has about ten rows, and a part has 30 000.
+const TRADES: i64 = 15_000;
 
 /// `request` returns the number that a query selects, and `written` the bytes that the store has
 /// got, committed or not.

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use testkit::{free_port, scratch, wait_until};
 
-/// Turns off the optimising JIT, which costs more than it saves in a short test.
-const QUICK_JIT: &str = "-XX:TieredStopAtLevel=1";
+/// The optimising JIT and a concurrent collector cost more than they save in a short test.
+const SHORT_RUN: [&str; 2] = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 
 /// A process that listens on `port`.
 pub struct Server {
@@ -166,6 +166,7 @@ pub fn kafka(tls: Option<u16>) -> Option<Server> {
          log.dirs={}/log\noffsets.topic.replication.factor=1\n\
          transaction.state.log.replication.factor=1\ntransaction.state.log.min.isr=1\n\
          group.initial.rebalance.delay.ms=0\noffsets.topic.num.partitions=1\n\
+         log.cleaner.dedupe.buffer.size=2097152\n\
          transaction.state.log.num.partitions=1\nauto.create.topics.enable=false\ncompression.type=zstd\n\
          authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n\
          allow.everyone.if.no.acl.found=true\n",
@@ -174,7 +175,8 @@ pub fn kafka(tls: Option<u16>) -> Option<Server> {
     std::fs::write(&settings, text).unwrap();
     let java = move |class: &str| {
         let mut command = Command::new("java");
-        command.args(["-Xmx512m", QUICK_JIT, "-cp", &format!("{}/*", libraries.display()), class]);
+        command.args(SHORT_RUN);
+        command.args(["-Xmx512m", "-cp", &format!("{}/*", libraries.display()), class]);
         command
     };
     let mut format = java("kafka.tools.StorageTool");
@@ -193,8 +195,7 @@ pub fn restrict_kafka(server: &Server) {
     let here = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/records");
     let libraries = format!("{}/*", testkit::install(&["maven", here]).unwrap().display());
     let mut java = Command::new("java");
-    java.args([
-        QUICK_JIT,
+    java.args(SHORT_RUN).args([
         "-cp",
         &libraries,
         &format!("{here}/Restrict.java"),

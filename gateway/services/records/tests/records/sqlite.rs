@@ -184,7 +184,7 @@ fn large_amounts_are_exact_in_a_migrated_database() {
 }
 
 #[test]
-#[ignore = "full tier: 60 000 orders"]
+#[ignore = "full tier: 30 000 orders"]
 fn a_large_uncross_is_written_once_in_bounded_memory() {
     let written = |recorder: &Recorder| {
         let io = std::fs::read_to_string(format!("/proc/{}/io", recorder.pid())).unwrap();

@@ -25,7 +25,9 @@ impl Browser {
     /// `None`: this host lacks Playwright or Chromium, and the test has reported that.
     fn find() -> Option<Self> {
         let python = python(&["playwright"])?;
-        let found = Command::new("sh").args(["-c", "command -v chromium"]).output().unwrap();
+        // The shell has the same engine, and does not draw a browser's window around each page.
+        let search = "command -v chromium-headless-shell || command -v chromium";
+        let found = Command::new("sh").args(["-c", search]).output().unwrap();
         let chromium = String::from_utf8(found.stdout).unwrap().trim().to_owned();
         if chromium.is_empty() {
             testkit::tier::skip("there is no chromium");

@@ -32,7 +32,7 @@ fn clients_from_the_registries_need_only_another_address() {
             order(&mut buyer, &format!("b{n}"), 1, "0.01", &format!("{}", 49_990 - n % 11));
             order(&mut seller, &format!("s{n}"), 2, "0.02", &price);
             order(&mut buyer, &format!("t{n}"), 1, "0.01", &price);
-            std::thread::sleep(Duration::from_millis(20));
+            std::thread::sleep(Duration::from_millis(50));
         }
     });
     let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/scripts");

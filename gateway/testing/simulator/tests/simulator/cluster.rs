@@ -116,22 +116,19 @@ fn a_wrong_clock_never_gets_into_the_log() {
 #[ignore = "full tier: searches many seeds"]
 fn planted_faults_are_found() {
     let with = [
-        (Planted::ForgetsVote, Durability::Disk),
-        (Planted::ConfirmsEarly, Durability::Disk),
-        (Planted::DisksLie, Durability::Disk),
-        (Planted::ForgetsOldPrograms, Durability::Disk),
-        (Planted::ForgetsPower, Durability::Process),
+        (Planted::ForgetsVote, Durability::Disk, 1),
+        (Planted::ConfirmsEarly, Durability::Disk, 1),
+        (Planted::DisksLie, Durability::Disk, 1),
+        (Planted::ForgetsOldPrograms, Durability::Disk, 11),
+        (Planted::ForgetsPower, Durability::Process, 45),
     ];
-    for (fault, durability) in with {
-        let found = (1..=200).find_map(|seed| {
+    for (fault, durability, likely_seed) in with {
+        let is_found = testkit::tier::some_seed_finds(likely_seed, 200, |seed| {
             let random = Plan::random(seed, durability);
             let often = Plan { crash: 200, cut: 200, loses_disk: true, ..random };
             let plan = Plan { planted: Some(fault), ..often };
-            World::new(seed, plan).run().err()
+            World::new(seed, plan).run().is_err()
         });
-        println!(
-            "{fault:?}: {}",
-            found.expect("200 runs have not found it").lines().next().unwrap()
-        );
+        assert!(is_found, "200 runs have not found {fault:?}");
     }
 }

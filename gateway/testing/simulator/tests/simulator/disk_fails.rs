@@ -116,23 +116,26 @@ const SEEDS_MAX: u64 = 10_000;
 /// Usually a start or the shadow engine detects the fault. Here one must pass both, and a check
 /// must detect it.
 #[track_caller]
-fn is_found(trouble: Trouble) {
-    let mut found = (1..=SEEDS_MAX).filter_map(|seed| try_to_play(seed, DAY, trouble).err());
-    assert!(found.any(|why| why.starts_with("I1 ")), "{SEEDS_MAX} seeds lose nothing");
+fn is_found(trouble: Trouble, likely_seed: u64) {
+    let loses = |seed| try_to_play(seed, DAY, trouble).is_err_and(|why| why.starts_with("I1 "));
+    assert!(
+        testkit::tier::some_seed_finds(likely_seed, SEEDS_MAX, loses),
+        "{SEEDS_MAX} seeds lose nothing"
+    );
 }
 
 #[test]
 #[ignore = "full tier: searches many seeds"]
 fn a_disk_that_does_not_sync_is_found() {
-    is_found(Trouble { lie: Some(Lie::Sync), ..BAD_DAY });
+    is_found(Trouble { lie: Some(Lie::Sync), ..BAD_DAY }, 88);
 }
 
 #[test]
 fn a_disk_that_forgets_names_is_found() {
-    is_found(Trouble { lie: Some(Lie::SyncDir), ..BAD_DAY });
+    is_found(Trouble { lie: Some(Lie::SyncDir), ..BAD_DAY }, 139);
 }
 
 #[test]
 fn a_journal_that_acknowledges_what_only_the_kernel_has_is_found() {
-    is_found(Trouble { early_ack: true, ..BAD_DAY });
+    is_found(Trouble { early_ack: true, ..BAD_DAY }, 14);
 }

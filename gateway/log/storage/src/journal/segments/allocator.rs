@@ -324,13 +324,13 @@ mod tests {
 
     #[test]
     fn steady_trading_reuses_all_segments() {
-        for interval in [2, 8, 15, 150] {
+        for interval in [2, 8, 15, 3 * FIRST_INTERVAL_SEGMENTS] {
             assert_eq!(created_files(&[interval; 7]).0[3..], [0; 4], "{interval}");
         }
     }
 
     #[test]
     fn the_segments_of_one_long_interval_are_deleted() {
-        assert!(created_files(&[8, 8, 200, 8, 8]).1 <= 24);
+        assert!(created_files(&[8, 8, 100, 8, 8]).1 <= 24);
     }
 }

@@ -43,7 +43,7 @@ fn quickfix_j_gets_missed_fills_from_the_new_leader_in_every_version() {
         operate(&cluster.hosts[leader], &format!("disconnect {comp_id}")).unwrap();
     }
     sell(&mut cluster, "CLIENT2");
-    cluster.hosts[leader].kill_9();
+    cluster.fail_over();
     sell(&mut cluster, "CLIENT6");
     trader.story.clear();
     trader.signal("CONT");

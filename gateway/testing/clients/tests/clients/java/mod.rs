@@ -22,6 +22,8 @@ use testkit::{FixClient, free_address};
 const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 const SETTINGS: &str = include_str!("../../../../../../docs/examples/quickfix-j.cfg");
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients/java");
+/// No run gains from the optimising JIT or a concurrent collector.
+const SHORT_RUN: [&str; 2] = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 const DAY_S: u64 = 86_400;
 
 /// The libraries of `pom.xml`, as a class path. `None`: Java, Maven or its repository is missing.
@@ -38,10 +40,12 @@ pub fn libraries() -> Option<&'static str> {
     libraries.as_deref()
 }
 
-/// The arguments of `java` for a program of this folder. No run gains from the optimising JIT.
-pub fn arguments(libraries: &str, program: &str) -> [String; 4] {
-    ["-XX:TieredStopAtLevel=1", "-cp", libraries, &format!("{HERE}/{program}.java")]
-        .map(String::from)
+/// The arguments of `java` for a program of this folder, which is compiled once for all tests.
+pub fn arguments(libraries: &str, program: &str) -> Vec<String> {
+    let source = format!("{HERE}/{program}.java");
+    let classes = testkit::install(&["java", &source]).expect("the program compiles");
+    let class_path = format!("{}:{libraries}", classes.display());
+    SHORT_RUN.into_iter().chain(["-cp", &class_path, program]).map(String::from).collect()
 }
 
 /// The time that QuickFIX/J sees.
@@ -290,30 +294,27 @@ fn the_official_sbe_tool_takes_all_schemas_for_every_language() {
     let Some(libraries) = libraries() else { return };
     let schemas = Path::new(ROOT).join("sbe-schemas/schemas");
     let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("sbe-tool");
-    for schema in [
+    let names = [
         "order-entry",
         "market-data",
         "journal",
         "published/order-entry-0",
         "published/order-entry-1",
-    ] {
-        let csharp = "uk.co.real_logic.sbe.generation.csharp.CSharp";
-        for language in ["Java", "Cpp", "Golang", "Rust", csharp] {
-            let ran = Command::new("java")
-                .arg("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED")
-                .args([
-                    "-Dsbe.validation.warnings.fatal=true",
-                    "-Dsbe.validation.stop.on.error=true",
-                ])
-                .arg(format!("-Dsbe.output.dir={}", out.display()))
-                .arg(format!("-Dsbe.target.language={language}"))
-                .args(["-cp", libraries, "uk.co.real_logic.sbe.SbeTool"])
-                .arg(schemas.join(schema).with_extension("xml"))
-                .output()
-                .unwrap();
-            let errors = String::from_utf8_lossy(&ran.stderr);
-            assert!(ran.status.success(), "{schema}, {language}: {errors}");
-        }
+    ];
+    let files = names.map(|name| schemas.join(name).with_extension("xml"));
+    let csharp = "uk.co.real_logic.sbe.generation.csharp.CSharp";
+    for language in ["Java", "Cpp", "Golang", "Rust", csharp] {
+        let ran = Command::new("java")
+            .args(SHORT_RUN)
+            .arg("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED")
+            .args(["-Dsbe.validation.warnings.fatal=true", "-Dsbe.validation.stop.on.error=true"])
+            .arg(format!("-Dsbe.output.dir={}", out.display()))
+            .arg(format!("-Dsbe.target.language={language}"))
+            .args(["-cp", libraries, "uk.co.real_logic.sbe.SbeTool"])
+            .args(&files)
+            .output()
+            .unwrap();
+        assert!(ran.status.success(), "{language}: {}", String::from_utf8_lossy(&ran.stderr));
     }
     std::fs::remove_dir_all(out).unwrap();
 }
