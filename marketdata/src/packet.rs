@@ -53,6 +53,7 @@ impl PacketBuffer {
     }
 
     /// Appends a message that fits. The first one sets the packet's sequence and time.
+    #[inline]
     pub fn push(&mut self, message: &[u8], sequence: u64, time: u64) {
         assert!(self.fits(message.len()));
         if self.is_empty() {
@@ -70,6 +71,7 @@ impl PacketBuffer {
     }
 
     /// Returns the complete packet. [`Self::clear`] empties it for the next one.
+    #[inline]
     pub fn finish(&mut self) -> &[u8] {
         self.bytes[..HEADER_BYTES].copy_from_slice(self.header.as_bytes());
         &self.bytes[..self.len]

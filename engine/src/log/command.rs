@@ -31,6 +31,7 @@ pub const fn slot_bytes<M: Message>() -> usize {
 }
 
 /// The head of a command.
+#[inline]
 pub fn head(command: &[u8]) -> Option<&CommandHead> {
     CommandHead::ref_from_prefix(command.get(HEADER_BYTES..)?).ok().map(|(head, _)| head)
 }

@@ -67,6 +67,7 @@ impl Residency {
     }
 }
 
+#[inline]
 fn wanted_bytes(table: Extent) -> usize {
     let margin = (table.used_bytes / 2).clamp(MARGIN_BYTES_MIN, MARGIN_BYTES_MAX);
     (table.used_bytes + margin).next_multiple_of(HUGE_PAGE_BYTES).min(table.capacity_bytes)

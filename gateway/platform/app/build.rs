@@ -9,7 +9,9 @@ fn main() {
     // Other profiles are for development. With the commit in them, each commit would compile this
     // crate and its tests again.
     let out = std::env::var("OUT_DIR").expect("set by Cargo");
-    if Path::new(&out).ancestors().any(|folder| folder.ends_with("release/build"))
+    if Path::new(&out)
+        .ancestors()
+        .any(|folder| folder.ends_with("release/build") || folder.ends_with("packaged/build"))
         && let Some(commit) = git(&["rev-parse", "--short=10", "HEAD"])
     {
         version += &format!(" ({commit})");

@@ -553,6 +553,7 @@ struct Progress<'a> {
 
 impl Progress<'_> {
     /// Applies the rest of `batch`. `More`: the sink is full, call again with the same batch.
+    #[inline]
     fn apply(
         &mut self,
         batch: &BatchRef<'_>,

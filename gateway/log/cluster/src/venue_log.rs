@@ -61,6 +61,7 @@ impl VenueLog {
 }
 
 impl Log for VenueLog {
+    #[inline]
     fn append(&mut self, commands: &CommandBuffer, time: u64) -> Result<(), AppendError> {
         match self {
             Self::Alone(journal) => journal.append(commands, time),
@@ -68,6 +69,7 @@ impl Log for VenueLog {
         }
     }
 
+    #[inline]
     fn poll(&mut self) -> LogEvent<'_> {
         let event = match self {
             Self::Alone(journal) => journal.poll(),
@@ -79,6 +81,7 @@ impl Log for VenueLog {
         event
     }
 
+    #[inline]
     fn release(&mut self) {
         applying::set_hot(None);
         match self {
@@ -91,6 +94,7 @@ impl Log for VenueLog {
         self.journal_mut().snapshot_taken(seq);
     }
 
+    #[inline]
     fn turn(&mut self, now: u64) -> usize {
         applying::set_hot(None); // The engine may have paused in a batch.
         match self {

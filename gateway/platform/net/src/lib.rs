@@ -4,10 +4,14 @@
 //! it, and `stream/tls/` adds TLS to any of them. Datagrams: `multicast/datagram.rs` is the trait
 //! of the feed's transports, which use sockets (`burst.rs`) or AF_XDP (`af_xdp.rs`).
 #![doc(hidden)]
+#![cfg_attr(counted, allow(dead_code, reason = "helpers of TLS and AF_XDP"))]
 
+#[cfg(not(counted))]
 mod compat;
+#[cfg(not(counted))]
 mod links;
 pub mod multicast;
+#[cfg(not(counted))]
 mod next_hops;
 mod socket_option;
 pub mod stream;
@@ -53,6 +57,9 @@ pub fn open(
         // io_uring would bypass the stack, and miss the connections that it accepts.
         TransportKind::Auto if preloaded.is_some() => preloaded,
         TransportKind::Mio => None,
+        #[cfg(counted)]
+        TransportKind::Xdp => return Err(std::io::Error::other("this build has no AF_XDP")),
+        #[cfg(not(counted))]
         TransportKind::Xdp => return Ok((Box::new(stream::xdp::XdpTransport::new(limits)?), None)),
         TransportKind::Uring => return Ok((open_uring(limits)?, None)),
         TransportKind::Auto => match open_uring(limits) {

@@ -153,6 +153,7 @@ impl StallWatch {
     }
 
     /// Updates the health once a turn. `waits`: commands wait for their commit.
+    #[inline]
     pub fn look(&mut self, now: u64, committed_seq: u64, waits: bool, health: &Health) {
         if now >= self.next_liveness_ns || now + LIVENESS_INTERVAL_NS < self.next_liveness_ns {
             self.next_liveness_ns = now + LIVENESS_INTERVAL_NS;

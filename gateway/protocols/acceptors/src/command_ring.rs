@@ -196,6 +196,7 @@ impl CommandReceivers {
     }
 
     /// Whether commands wait in any ring.
+    #[inline]
     pub fn has_commands(&self) -> bool {
         self.rings.iter().any(|ring| !ring.is_empty())
             || self.links.as_deref().is_some_and(Links::has_commands)

@@ -128,7 +128,16 @@ impl Directory {
     }
 
     /// Adds the instrument, session or third party of a definition; ignores other events.
+    #[inline]
     pub fn learn(&mut self, event: &Event) {
+        // Most events are reports, which define nothing.
+        let (schema, _) = event.template();
+        if schema != sbe_schemas::order_entry::SCHEMA_ID {
+            self.learn_definition(event);
+        }
+    }
+
+    fn learn_definition(&mut self, event: &Event) {
         if let Some(defined) = event.get::<SessionDefined>() {
             let session = defined.session.get();
             put(&mut self.comp_ids, session, defined.comp_id);

@@ -19,4 +19,5 @@ pub mod replay;
 pub mod sending_thread;
 pub mod tap;
 pub mod unicast;
+#[cfg(not(counted))]
 pub mod unicast_port;

@@ -614,6 +614,7 @@ impl<D: Disk> Journal<D> {
 }
 
 /// A batch of this process, or one whose CRC was checked just before.
+#[inline]
 fn trusted_batch(bytes: &[u8]) -> BatchRef<'_> {
     BatchRef::trusted(bytes).expect("written here")
 }

@@ -4,6 +4,7 @@
 //! Every group gets identical bytes from every implementation. Sending never blocks: packets that
 //! cannot be sent are dropped and counted, as on the network.
 
+#[cfg(not(counted))]
 use crate::multicast::af_xdp::XdpSender;
 use crate::multicast::burst::SocketSender;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -64,6 +65,9 @@ pub fn open_datagrams(
     let rejected = match kind {
         DatagramKind::Socket => None,
         DatagramKind::Burst => return Ok((Box::new(SocketSender::open(route)?.in_bursts()), None)),
+        #[cfg(counted)]
+        DatagramKind::Xdp { .. } => Some("this build has no AF_XDP".into()),
+        #[cfg(not(counted))]
         DatagramKind::Xdp { queue } => match XdpSender::open(route, queue) {
             Ok(sender) => return Ok((Box::new(sender), None)),
             Err(rejected) => Some(rejected.to_string()),

@@ -8,7 +8,9 @@ pub mod mio;
 pub mod proxied;
 pub mod sim;
 pub mod timestamps;
+#[cfg(not(counted))]
 pub mod tls;
 pub mod transport;
 pub mod uring;
+#[cfg(not(counted))]
 pub mod xdp;

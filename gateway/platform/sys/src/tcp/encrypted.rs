@@ -11,8 +11,7 @@
 //! Everything here blocks, so each connection has a thread of its own; `inbox.rs` reads several on
 //! one thread.
 
-use super::noise_crypto::{AwsLcResolver, TAG_BYTES};
-use super::records::{RECORD_HEAD_BYTES, RECORD_OVERHEAD_BYTES, RecordCipher};
+use super::records::{RECORD_HEAD_BYTES, RECORD_OVERHEAD_BYTES, RecordCipher, TAG_BYTES};
 use crate::interrupts::uninterrupted;
 use crate::threads::poll;
 use crate::timeouts::with_slack;
@@ -190,9 +189,15 @@ fn prepare(stream: &TcpStream) -> io::Result<()> {
     stream.set_write_timeout(Some(WRITE_TIMEOUT))
 }
 
+#[cfg(counted)]
+fn builder<'k>(_pattern: &str, _secret: &'k [u8; 32]) -> io::Result<Builder<'k>> {
+    Err(io::Error::other("this build has no encryption"))
+}
+
+#[cfg(not(counted))]
 fn builder<'k>(pattern: &str, secret: &'k [u8; 32]) -> io::Result<Builder<'k>> {
     let pattern = pattern.parse().map_err(io::Error::other)?;
-    Builder::with_resolver(pattern, Box::new(AwsLcResolver))
+    Builder::with_resolver(pattern, Box::new(super::noise_crypto::AwsLcResolver))
         .psk(0, secret)
         .map_err(io::Error::other)
 }

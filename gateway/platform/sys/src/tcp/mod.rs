@@ -6,6 +6,7 @@ pub mod encrypted;
 pub mod fence;
 pub mod inbox;
 mod listener;
+#[cfg(not(counted))]
 mod noise_crypto;
 pub mod proxy_header;
 pub mod readiness;

@@ -4,6 +4,7 @@
 //! X25519, SHA-256, AES-256-GCM and ChaCha20-Poly1305. A message is encrypted or decrypted from one
 //! buffer of the caller into another, without an allocation or a copy.
 
+use super::records::TAG_BYTES;
 use aws_lc_rs::aead::{self, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::agreement::{self, PrivateKey, UnparsedPublicKey};
 use aws_lc_rs::digest::{self, SHA256};
@@ -14,8 +15,6 @@ use snow::types::{Cipher, Dh, Hash, Random};
 
 /// Length of a cipher key, and of a private or public X25519 key.
 const KEY_BYTES: usize = 32;
-/// Length of the authentication tag that follows each ciphertext.
-pub(super) const TAG_BYTES: usize = 16;
 
 /// Provides `snow` with the primitives of AWS-LC.
 pub(super) struct AwsLcResolver;

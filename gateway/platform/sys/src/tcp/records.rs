@@ -2,12 +2,13 @@
 //! handshake and the format.
 
 use super::encrypted::MESSAGE_BYTES_MAX;
-use super::noise_crypto::TAG_BYTES;
 use snow::StatelessTransportState;
 use std::io::{self, ErrorKind};
 use std::sync::Arc;
 
 pub(super) const RECORD_HEAD_BYTES: usize = 3;
+/// Length of the authentication tag that follows each ciphertext.
+pub(super) const TAG_BYTES: usize = 16;
 /// By this much a record is longer than its content.
 pub const RECORD_OVERHEAD_BYTES: usize = RECORD_HEAD_BYTES + TAG_BYTES;
 

@@ -85,6 +85,7 @@ impl Idle {
     /// Called after a turn without work: spins or yields once. `true`: the thread should sleep.
     /// `is_writing`: the thread waits for a device, whose completion the kernel handles on this
     /// core. Then it yields, because spinning would delay the kernel.
+    #[inline]
     pub fn should_sleep(&mut self, now_ns: u64, is_writing: bool) -> bool {
         if is_writing && now_ns - self.worked_ns < AWAKE_FOR_DEVICE_NS {
             // The kernel may need this core to report the completion of a write.

@@ -145,6 +145,7 @@ impl AuthClient {
     }
 
     /// [`Self::next_result`], with the session's access if the secret is right.
+    #[inline(always)]
     pub(crate) fn next_result_with_grant(&mut self) -> Option<(CheckResult, Option<Grant>)> {
         let (response, grant) = self.results.try_recv().ok()?;
         let network = network(response.address);

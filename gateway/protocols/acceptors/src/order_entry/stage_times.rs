@@ -246,6 +246,7 @@ impl StageClock {
     }
 
     /// Records the stage `write`, once the kernel has everything that this turn has written.
+    #[inline(always)]
     pub fn end_turn(&mut self) {
         if self.reports > 0 {
             let now = self.now();

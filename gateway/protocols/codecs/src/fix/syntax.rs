@@ -76,6 +76,7 @@ pub(super) fn split_tag(bytes: &[u8]) -> Option<(u16, usize)> {
 }
 
 /// MsgType (35), the first field of a body.
+#[inline]
 pub fn msg_type_of(body: &[u8]) -> &[u8] {
     let value = body.get(3..).unwrap_or(&[]);
     if let [one, crate::fix::SOH, ..] = value {
