@@ -5,8 +5,9 @@ use crate::former_symbols::FormerSymbols;
 use crate::trading_day::TradingDay;
 use engine::{Event, Rules};
 use sbe_schemas::description::Description;
+use sbe_schemas::header::Message;
 use sbe_schemas::journal::{RulesActive, SessionDefined, ThirdPartyDefined, ThirdPartyRouted};
-use sbe_schemas::market_data::{InstrumentDefinition, InstrumentDescription, TickBand};
+use sbe_schemas::market_data::{self as md, InstrumentDefinition, InstrumentDescription, TickBand};
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -130,9 +131,18 @@ impl Directory {
     /// Adds the instrument, session or third party of a definition; ignores other events.
     #[inline]
     pub fn learn(&mut self, event: &Event) {
-        // Most events are reports, which define nothing.
-        let (schema, _) = event.template();
-        if schema != sbe_schemas::order_entry::SCHEMA_ID {
+        // Nearly all events are about orders in a book, and define nothing.
+        let is_about_order = matches!(
+            event.template(),
+            (
+                md::SCHEMA_ID,
+                md::OrderAdd::TEMPLATE_ID
+                    | md::OrderReduce::TEMPLATE_ID
+                    | md::OrderDelete::TEMPLATE_ID
+                    | md::OrderExecute::TEMPLATE_ID
+            )
+        );
+        if !is_about_order {
             self.learn_definition(event);
         }
     }

@@ -147,6 +147,9 @@ impl AuthClient {
     /// [`Self::next_result`], with the session's access if the secret is right.
     #[inline(always)]
     pub(crate) fn next_result_with_grant(&mut self) -> Option<(CheckResult, Option<Grant>)> {
+        if self.pending_checks.is_empty() {
+            return None;
+        }
         let (response, grant) = self.results.try_recv().ok()?;
         let network = network(response.address);
         if let Some(index) = self.pending_checks.iter().position(|(other, _)| *other == network)
