@@ -245,8 +245,9 @@ impl Process {
         let others = market_data.chain([started.replay]).flatten();
         let ports = started.addresses.iter().copied().chain(others).map(|address| address.port());
         let _ = self.flags.client_ports.set(ports.collect());
-        announce(out, config, started)?;
+        // Whoever has read the line `ready` must get the same response from `/ready`.
         let _ = self.known.venue.set(metrics);
+        announce(out, config, started)?;
         Ok(())
     }
 }
