@@ -10,6 +10,7 @@ mod agree;
 mod bounded;
 mod calendar;
 mod common;
+mod comparison;
 mod earlier_names;
 mod edges;
 mod extremes;

@@ -15,8 +15,10 @@
 //! mass M kill user | session | account=MAIN | firm        (`play/operator.rs`)
 //! operator: phase ACME closing            instrument ACME static=500
 //! ~ 10s                                   time passes; the next command shows the effects
+//! wait 5m                                 time passes, and each timer fires when it is due
 //! days 30                                 30 times: 24 hours pass, then a tick
-//! tick | disconnect | logout | heartbeat | logon [cod] [keep] [dead=5s]
+//! for FUND buy A 10 @ 100                 as a hub: an order, cancel or replace with tag 115
+//! tick | restart | disconnect | logout | heartbeat | logon [cod] [keep] [dead=5s] [anew]
 //! book | book all            -> buy 5 @ 100 A, …          best first, oldest first
 //! balance MAIN USD           -> 90 of 100
 //! positions as Q | balances MAIN as Q     what a client asks; also watch-positions, unwatch-balances

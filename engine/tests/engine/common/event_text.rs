@@ -24,6 +24,7 @@
 //! ```
 
 use engine::Event;
+use engine::log::event::RELAYED;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
@@ -62,7 +63,9 @@ pub(crate) fn lines_of(events: &[Event]) -> Vec<(String, &Event)> {
         if event.kind() == Some(EventKind::Market) {
             continue;
         }
-        if let Some(text) = copy_text(event) {
+        if event.head.flags.has(RELAYED) {
+            all.push(("carried".into(), event));
+        } else if let Some(text) = copy_text(event) {
             all.push((text, event));
         } else if let Some(r) = event.get::<oe::ExecutionReportTrade>() {
             match first.take() {

@@ -5,6 +5,7 @@
 
 use super::event_text::copy_text;
 use engine::collections::hash::order_sum;
+use engine::log::event::RELAYED;
 use engine::{Engine, Event, SUMMARY_MESSAGES_MAX};
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
@@ -134,8 +135,8 @@ impl Watch {
         assert!(generation == last.0 || generation == last.0 + 1);
         assert_eq!(number, next, "a session's numbers have no gap");
         *last = (generation, number);
-        if copy_text(event).is_some() {
-            return; // A drop copy: the original report has been checked.
+        if copy_text(event).is_some() || event.head.flags.has(RELAYED) {
+            return; // A drop copy, or carried over a reset: the original report has been checked.
         }
 
         if let Some(r) = event.get::<oe::ExecutionReportNew>() {

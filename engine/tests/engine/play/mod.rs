@@ -11,8 +11,8 @@ mod terms;
 pub(crate) use setup::Setup;
 
 use crate::common::commands::{
-    cancel, conn, disconnected, head, list_entry, logon, mass_quote, name, order, order_list,
-    replace,
+    cancel, conn, disconnected, head, list_entry, logon, mass_quote, name, on_behalf_of, order,
+    order_list, replace, slot_of,
 };
 use crate::common::event_text::{auction_text, book_text, decimal, lines_of, mantissa, string};
 use crate::common::{Rig, instruments};
@@ -34,28 +34,40 @@ pub(crate) struct Play {
     pub(crate) rig: Rig,
     /// Reasons and causes in the events so far: `OrdRejReason Halted`.
     pub(crate) reasons: BTreeSet<String>,
+    /// The events of the last line.
+    pub(crate) events: Vec<Event>,
     instruments: Vec<j::InstrumentDefine>,
     clients: Vec<Client>,
     /// Side, instrument and OrderID of each client's orders by name.
     orders: BTreeMap<(usize, String), (Side, u32, u64)>,
     names: BTreeMap<u64, String>,
     feed: bool,
+    /// OnBehalfOfCompID (115) of the current line.
+    hub_firm: Option<String>,
 }
 
 #[derive(Clone, Copy)]
 struct Client {
+    define: j::SessionDefine,
     connection: u32,
     number: u64,
 }
 
 impl Play {
     pub(crate) fn new(setup: &Setup) -> Self {
-        let clients = vec![Client { connection: 0, number: 1 }; setup.clients.len()];
-        let (orders, names) = (BTreeMap::new(), BTreeMap::new());
-        let rig = Rig::new(setup.limits, &setup.clients);
-        let (feed, reasons) = (setup.feed, BTreeSet::new());
-        let instruments = instruments();
-        let mut play = Self { rig, reasons, instruments, clients, orders, names, feed };
+        let new_client =
+            |define: &j::SessionDefine| Client { define: *define, connection: 0, number: 1 };
+        let mut play = Self {
+            rig: Rig::under(&setup.rules, setup.limits, &setup.clients),
+            reasons: BTreeSet::new(),
+            events: Vec::new(),
+            instruments: instruments(),
+            clients: setup.clients.iter().map(new_client).collect(),
+            orders: BTreeMap::new(),
+            names: BTreeMap::new(),
+            feed: setup.feed,
+            hub_firm: None,
+        };
         for client in 0..setup.clients.len() {
             let events = play.log_on(client, &[]);
             assert_eq!(play.output(&events), ["logon hb=30"]);
@@ -82,6 +94,8 @@ impl Play {
                         let days = arguments[1].parse().unwrap();
                         (0..days).flat_map(|_| self.next_day()).collect()
                     }
+                    "wait" => self.wait(ns(arguments[1])),
+                    "restart" => self.restart(),
                     "book" => return self.book(&arguments[1..]),
                     "balance" => return vec![self.balance(arguments[1], arguments[2])],
                     "instrument" => self.instrument(&arguments[1..]),
@@ -91,7 +105,26 @@ impl Play {
             }
         };
         assert!(self.rig.engine.risk().sums_to_zero(), "money came from nowhere");
-        self.output(&events)
+        let words = self.output(&events);
+        self.events = events;
+        words
+    }
+
+    /// Lets time pass as in a running venue, whose timers fire on time.
+    fn wait(&mut self, duration_ns: u64) -> Vec<Event> {
+        let end = self.rig.now + duration_ns;
+        let mut events = Vec::new();
+        while self.rig.now < end {
+            self.rig.now = self.rig.engine.next_due().clamp(self.rig.now + 1, end);
+            events.extend(self.rig.send(&j::Tick::ZERO));
+        }
+        events
+    }
+
+    /// Begins a new term, which has none of the connections.
+    fn restart(&mut self) -> Vec<Event> {
+        let term = (self.rig.engine.term() + 1).into();
+        self.rig.send(&j::TermStarted { term, ..j::TermStarted::ZERO })
     }
 
     fn next_day(&mut self) -> Vec<Event> {
@@ -100,6 +133,9 @@ impl Play {
     }
 
     fn client_acts(&mut self, client: usize, line: &str) -> Vec<Event> {
+        let routed = line.strip_prefix("for ").and_then(|line| line.split_once(' '));
+        self.hub_firm = routed.map(|(firm, _)| firm.to_owned());
+        let line = routed.map_or(line, |(_, line)| line);
         let (flags, line) = match line.strip_prefix("resend ") {
             Some(line) => (CommandFlags::POSS_RESEND, line),
             None => (CommandFlags::EMPTY, line),
@@ -167,7 +203,9 @@ impl Play {
     }
 
     fn head(&self, client: usize, flags: CommandFlags) -> CommandHead {
-        let Client { connection, number } = self.clients[client];
+        let Client { connection, number, .. } = self.clients[client];
+        let flags =
+            if self.hub_firm.is_some() { flags.with(CommandFlags::ON_BEHALF_OF) } else { flags };
         CommandHead { flags, ..head(client as u32 + 1, conn(client as u16, connection), number) }
     }
 
@@ -178,9 +216,21 @@ impl Play {
         head
     }
 
-    /// `cod keep dead=5s`
+    /// Sends an order, cancel or replace, for the firm behind a hub if the line names one.
+    fn send_routed(&mut self, message: &impl Message) -> Vec<Event> {
+        let slot = slot_of(message);
+        match &self.hub_firm {
+            Some(firm) => self.rig.send_slot(&on_behalf_of(slot, firm)),
+            None => self.rig.send_slot(&slot),
+        }
+    }
+
+    /// `cod keep dead=5s`; `anew`: after a scheduled reset of the sequence numbers.
     fn log_on(&mut self, client: usize, arguments: &[&str]) -> Vec<Event> {
         self.clients[client].connection += 1;
+        if arguments.contains(&"anew") {
+            self.clients[client].number = 1;
+        }
         let mut logon = logon(self.next_head(client, CommandFlags::EMPTY), 30);
         let flag = |word| if arguments.contains(&word) { Boolean::True } else { Boolean::False };
         logon.cancel_on_disconnect = flag("cod").into();
@@ -200,7 +250,7 @@ impl Play {
     ) -> Vec<Event> {
         let head = self.next_head(client, flags);
         let new = self.order(head, side, rest);
-        self.rig.send(&new)
+        self.send_routed(&new)
     }
 
     /// `oco sell A 10 @ 110 | sell B 10 stop=90`, `oto` with the entry first.
@@ -282,7 +332,7 @@ impl Play {
         }
         let mut message = cancel(self.next_head(client, flags), rest[2], &orig, side);
         (message.instrument, message.order_id) = (instrument.into(), order_id.into());
-        self.rig.send(&message)
+        self.send_routed(&message)
     }
 
     /// `A as A2 5 @ 100`
@@ -298,7 +348,7 @@ impl Play {
         message.unsupported = terms.unsupported.into();
         (message.price, message.stop_px) = (terms.price, terms.stop_px);
         message.display_qty = terms.display_qty;
-        self.rig.send(&message)
+        self.send_routed(&message)
     }
 
     /// `7 10@99/8@101 1@9/-:BTC post`

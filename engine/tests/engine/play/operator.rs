@@ -6,6 +6,7 @@
 //! instrument NEW tick=0.5 lot=1 qty=1000 max=200 reference=100 phase=preopen …      a new one
 //! operator: phase ACME closing | reference ACME 100
 //! operator: schedule 0 at 17:30 closed [of ACME] | schedule 0 once at … | schedule 0 out
+//! operator: hours 1 08:00 18:00                           of session 1, with a daily reset
 //! operator: firm 7 orders=3 notional=1000 position=10
 //! operator: account 7/MAIN orders=3 notional=1000 position=10 funded
 //! operator: fees tier=1 volume=1000 maker=-10 taker=20
@@ -93,6 +94,7 @@ impl Play {
             "recover" => self.rig.send(&Causes::OUTAGE.begin()),
             "reopen" => self.rig.send(&Causes::OUTAGE.end()),
             "schedule" => self.schedule(&arguments[1..]),
+            "hours" => self.set_hours(&arguments[1..]),
             "firm" => self.limit_firm(&arguments[1..]),
             "account" => self.limit_account(&arguments[1..]),
             "protect" => {
@@ -150,6 +152,25 @@ impl Play {
             assert_eq!(arguments[1], "out");
         }
         self.rig.send(&line)
+    }
+
+    /// Defines the session's windows of today and tomorrow.
+    fn set_hours(&mut self, arguments: &[&str]) -> Vec<Event> {
+        let today = self.rig.now / ns("24h") * ns("24h");
+        let mut events = Vec::new();
+        for day in [today, today + ns("24h")] {
+            let opens = (day + time_of_day_ns(arguments[1])).into();
+            events.extend(self.rig.send(&j::SessionWindow {
+                hours: 1.into(),
+                opens,
+                closes: (day + time_of_day_ns(arguments[2])).into(),
+                numbers_from: opens,
+                ..Message::ZERO
+            }));
+        }
+        let define = self.clients[number(arguments[0]) as usize - 1].define;
+        events.extend(self.rig.send(&j::SessionDefine { hours: 1.into(), ..define }));
+        events
     }
 
     fn limit_firm(&mut self, arguments: &[&str]) -> Vec<Event> {

@@ -1,19 +1,20 @@
 //! The initial venue of a script: its limits and its clients.
 //!
 //! ```text
-//! venue orders=2 pages=1 kept=3 sessions=3 accounts=4 assets=2 feed cod grace=10s
+//! venue orders=2 pages=1 kept=3 sessions=3 accounts=4 assets=2 rules=17 feed cod grace=10s
 //! client 1 firm=7 user=9 account=MAIN self=oldest scope=firm cod grace=10s
 //! ```
 //! With `feed`, the events of every line include the public messages about the book.
 
 use super::terms::{ns, self_trade_of};
-use crate::common::{limits, session};
+use crate::common::{limits, newest_rules, session};
 use engine::Limits;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, CancelOnDisconnect, SelfTradeScope};
 
 pub(crate) struct Setup {
+    pub(crate) rules: j::RulesBegin,
     pub(crate) limits: Limits,
     pub(crate) clients: Vec<j::SessionDefine>,
     pub(crate) feed: bool,
@@ -22,7 +23,8 @@ pub(crate) struct Setup {
 impl Setup {
     /// The words after `venue`. Without any: two clients, and limits that no script reaches.
     pub(crate) fn venue(options: &str) -> Self {
-        let mut setup = Self { limits: limits(), clients: Vec::new(), feed: false };
+        let mut setup =
+            Self { rules: newest_rules(), limits: limits(), clients: Vec::new(), feed: false };
         let (mut sessions, mut policy) = (2, Vec::new());
         for option in options.split_whitespace() {
             let (key, value) = option.split_once('=').unwrap_or((option, ""));
@@ -34,6 +36,7 @@ impl Setup {
                 "accounts" => limits.accounts_max = value.parse().unwrap(),
                 "assets" => limits.assets_max = value.parse().unwrap(),
                 "sessions" => sessions = value.parse().unwrap(),
+                "rules" => setup.rules.rules.set(value.parse().unwrap()),
                 "feed" => setup.feed = true,
                 _ => policy.push(option),
             }

@@ -1,0 +1,110 @@
+//! Plays the script of a day, and records the events of each line with the market around it.
+
+use crate::play::{Play, Setup};
+use engine::Engine;
+use engine::state::book::Kind;
+use sbe_schemas::types::{EventKind, Phase, Side};
+use zerocopy::IntoBytes;
+
+/// Index of the one instrument that a day trades.
+const ACME: u32 = 0;
+
+/// A line of a script, as one rules version has played it.
+pub(super) struct Line {
+    pub(super) text: String,
+    pub(super) words: Vec<String>,
+    /// The bytes of its reports and market data.
+    pub(super) events: Vec<u8>,
+    pub(super) before: Market,
+    pub(super) after: Market,
+}
+
+/// The state of ACME and of the accounts. Prices are in ticks.
+#[derive(Clone)]
+pub(super) struct Market {
+    pub(super) phase: Phase,
+    pub(super) is_extended: bool,
+    pub(super) price: i64,
+    pub(super) book: Vec<BookOrder>,
+    /// By account: its firm's.
+    pub(super) credit: Vec<Credit>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct BookOrder {
+    pub(super) side: Side,
+    pub(super) limit: i64,
+    pub(super) is_market: bool,
+}
+
+/// Open notional and its limit, in ticks × lots.
+#[derive(Clone, Copy)]
+pub(super) struct Credit {
+    pub(super) used: i128,
+    pub(super) limit: i128,
+}
+
+impl Line {
+    /// Whether the words of an event begin with this text.
+    pub(super) fn has_event(&self, start: &str) -> bool {
+        self.words.iter().any(|word| word.starts_with(start))
+    }
+}
+
+impl Market {
+    fn of(engine: &Engine) -> Self {
+        let instrument = &engine.instruments()[ACME as usize];
+        let mut book = Vec::new();
+        for kind in [Kind::Shown, Kind::Hidden, Kind::Waiting] {
+            let slots =
+                Side::ALL.into_iter().flat_map(|side| engine.books().walk(ACME, kind, side));
+            book.extend(slots.map(|slot| engine.order(slot)).map(|order| BookOrder {
+                side: order.side,
+                limit: order.ticks,
+                is_market: order.is_market(),
+            }));
+        }
+        let unit = i128::from(instrument.tick_size) * i128::from(instrument.lot_size);
+        let accounts = engine.risk().accounts();
+        let credit_of = |account| {
+            let firm = &accounts.firm_of(account).party;
+            Credit { used: firm.open_notional / unit, limit: firm.limits.open_notional_max / unit }
+        };
+        Self {
+            phase: instrument.phase,
+            is_extended: instrument.is_extended(),
+            price: instrument.market_price(),
+            book,
+            credit: (0..accounts.count()).map(credit_of).collect(),
+        }
+    }
+
+    pub(super) fn has_market_order(&self) -> bool {
+        self.book.iter().any(|order| order.is_market)
+    }
+
+    pub(super) fn exceeds_credit(&self) -> bool {
+        self.credit.iter().any(|credit| credit.used > credit.limit)
+    }
+}
+
+/// The first line of the script is `venue`. Each of its clients is a firm of its own.
+pub(super) fn play(script: &[String], rules: u16) -> Vec<Line> {
+    let options = script[0].strip_prefix("venue").unwrap();
+    let mut setup = Setup::venue(&format!("{options} rules={rules}"));
+    for (firm, client) in (1..).zip(&mut setup.clients) {
+        client.firm.set(firm);
+    }
+    let mut play = Play::new(&setup);
+    let mut before = Market::of(&play.rig.engine);
+    let mut lines = Vec::new();
+    for text in &script[1..] {
+        let words = play.act(text);
+        let visible = play.events.iter().filter(|event| event.kind() != Some(EventKind::Control));
+        let events = visible.flat_map(IntoBytes::as_bytes).copied().collect();
+        let after = Market::of(&play.rig.engine);
+        let before = std::mem::replace(&mut before, after.clone());
+        lines.push(Line { text: text.clone(), words, events, before, after });
+    }
+    lines
+}
