@@ -73,20 +73,32 @@ impl<T: Item> Forest<T> {
     }
 
     /// The first item with this key or a larger one, with all pending updates applied.
-    pub(crate) fn first_from(&self, mut tree: Tree, key: T::Key) -> Option<T> {
+    pub(crate) fn first_from(&self, tree: Tree, key: T::Key) -> Option<T> {
+        self.nearest(tree, key, Ordering::Greater)
+    }
+
+    /// The item with this key, or else with the next lower one.
+    pub(crate) fn last_until(&self, tree: Tree, key: T::Key) -> Option<T> {
+        self.nearest(tree, key, Ordering::Less)
+    }
+
+    /// The item with this key, or else the nearest one that compares to it as `side`.
+    #[inline(always)]
+    fn nearest(&self, mut tree: Tree, key: T::Key, side: Ordering) -> Option<T> {
         let mut found = None;
         let mut parent = None::<T>;
         while let Some((&(mut item), children)) = self.root(tree) {
             if let Some(parent) = parent.as_ref() {
                 parent.push_down(&mut item);
             }
-            match item.key().cmp(&key) {
+            let ordering = item.key().cmp(&key);
+            match ordering {
                 Ordering::Equal => return Some(item),
-                Ordering::Greater => {
-                    found = Some(item);
-                    tree = children[0];
-                }
+                Ordering::Greater => tree = children[0],
                 Ordering::Less => tree = children[1],
+            }
+            if ordering == side {
+                found = Some(item);
             }
             parent = Some(item);
         }

@@ -276,4 +276,11 @@ conditions! {
     reconciles_epochs: 17,
     /// A session can change between routed and direct, and an instrument its partition.
     rebalances_partitions: 17,
+
+    /// No quote or replace raises the open notional above its limit.
+    keeps_use_within_limits: 18,
+    /// The end of a halt publishes an AuctionResult only if something trades.
+    keeps_result_over_halts: 18,
+    /// After a bust, a trailing stop follows the trades that remain.
+    trails_remaining_trades: 18,
 }

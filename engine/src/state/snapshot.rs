@@ -136,6 +136,9 @@ impl Engine {
         if self.rules.shares_funds() && self.partitions.are_defined() {
             self.save_shared_funds(w);
         }
+        if self.rules.trails_remaining_trades() {
+            self.trailing.save_beginnings(w);
+        }
     }
 
     /// Restores the engine that [`Engine::save`] was called on. Memory is allocated for `limits`,
@@ -318,6 +321,9 @@ impl Engine {
             }
             if self.rules.shares_funds() && self.partitions.are_defined() {
                 self.load_shared_funds(r)?;
+            }
+            if self.rules.trails_remaining_trades() {
+                self.trailing.load_beginnings(r)?;
             }
             Ok(())
         })?;

@@ -125,6 +125,8 @@ rules! {
     a_recovery_takes_only_cancels
     an_auction_trades_within_its_range
     a_seller_counts_at_the_market
+    no_request_raises_a_use_above_its_limit
+    a_trailing_stop_follows_the_trades_that_a_bust_leaves
     the_market_price_follows_the_operator_and_busts
     a_trade_that_is_busted_is_undone_for_both
     a_quote_is_what_its_session_says_last

@@ -5,14 +5,13 @@
 
 use crate::log::output::Output;
 use crate::rules::admin::audit::Unit;
-use crate::rules::orders::matching::trailing::stop_behind;
 use crate::state::admin::requests::Observed;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::trades::{Kept, Prices};
 use crate::state::units::Ticks;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AdminResult, Side};
+use sbe_schemas::types::AdminResult;
 
 impl Engine {
     /// Operator command: sets the reference price, and with it the market price.
@@ -84,19 +83,6 @@ impl Engine {
         self.restart_trailing_stops(instrument, ticks);
         self.move_bands(instrument, sink);
         self.renew_auction_limits(instrument);
-    }
-
-    /// Lets the stops that trail a busted price trail the market price instead.
-    fn restart_trailing_stops(&mut self, instrument: InstrumentIndex, busted: Ticks) {
-        let definition = &self.instruments[instrument];
-        if definition.market == 0 || definition.market == busted {
-            return;
-        }
-        for side in Side::ALL {
-            self.trailing.waiting.restart(instrument, side, busted, definition.market, |slot| {
-                stop_behind(definition, side, definition.market, self.orders.get(slot).distance)
-            });
-        }
     }
 
     /// Derives the market prices when rules 17 begin. Of the prices before a trade, earlier snapshots have

@@ -11,7 +11,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::orders::table::Order;
 use crate::state::risk::exposure::{Exposure, RiskReject};
-use crate::state::units::Ticks;
+use crate::state::units::{Lots, TickPrice, Ticks};
 use sbe_schemas::types::{Phase, Side, TimeInForce};
 
 /// What decides the prices of an order's trades, besides its limit.
@@ -96,6 +96,21 @@ impl Engine {
         self.rules.counts_orders_at_market()
             && new.lots <= order.open_lots()
             && notional(new) <= notional(&self.counted_now(order))
+    }
+
+    /// [`Order::counted_ticks`] after a replace, which would give `new` at the current market. A seller
+    /// that changes no price goes on counting as before, so that a higher market price cannot get its
+    /// reduction rejected.
+    pub(super) fn counted_ticks_of_reduction(&self, order: &Order, new: &Order) -> Ticks {
+        let definition = &self.instruments[order.instrument];
+        let value =
+            |of: &Order| definition.notional(TickPrice(of.booked_ticks()), Lots(of.open_lots()));
+        let keeps_prices = (order.is_market() || new.ticks == order.ticks)
+            && new.stop_ticks == self.stop_ticks(order);
+        if !keeps_prices || value(new) <= value(order) {
+            return new.counted_ticks;
+        }
+        if order.booked_ticks() == new.ticks { 0 } else { order.booked_ticks() }
     }
 
     /// Whether an order of the fast path is within the limits on notional at the price at which it counts.

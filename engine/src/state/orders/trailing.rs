@@ -58,6 +58,8 @@ pub(crate) struct Trailing {
     by_age: OrderedMap<u64, OrderId>,
     /// By slot: its key in `by_age`.
     serials: Vec<u64>,
+    /// By slot: the partition's newest TradeID when the order began to trail.
+    pub(crate) began_after: Vec<u64>,
     last_serial: u64,
     count: usize,
     by_account: Vec<u32>,
@@ -72,6 +74,7 @@ impl Trailing {
         self.by_age.visit_tables(visit);
         self.by_account.visit_tables(visit);
         visit(Extent::prefix(&self.serials, slots));
+        visit(Extent::prefix(&self.began_after, slots));
     }
 }
 
@@ -80,6 +83,7 @@ impl Trailing {
         self.waiting.resize(limits);
         self.by_age.reserve(limits.orders_max);
         grow_zeroed(&mut self.serials, limits.orders_max);
+        grow_zeroed(&mut self.began_after, limits.orders_max);
         grow_zeroed(&mut self.by_account, limits.accounts_max);
         self.settled.resize(limits.instruments_max.max(self.settled.len()), None);
     }
@@ -134,6 +138,28 @@ impl Trailing {
             }
             w.ticks(order.reference);
         }
+    }
+
+    /// Lets every order begin after this trade, because earlier rules have not saved the true one.
+    pub(crate) fn adopt_beginnings(&mut self, trade_id: u64) {
+        let mut next = self.after(None);
+        while let Some(slot) = next {
+            self.began_after[slot.0 as usize] = trade_id;
+            next = self.after(Some(slot));
+        }
+    }
+
+    pub(crate) fn save_beginnings(&self, w: &mut Writer<'_>) {
+        self.ids().for_each(|id| w.u64(self.began_after[id.slot().0 as usize]));
+    }
+
+    pub(crate) fn load_beginnings(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
+        let mut next = self.after(None);
+        while let Some(slot) = next {
+            self.began_after[slot.0 as usize] = r.u64()?;
+            next = self.after(Some(slot));
+        }
+        Ok(())
     }
 
     /// Loads them after the orders.

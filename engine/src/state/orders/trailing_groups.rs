@@ -167,25 +167,24 @@ impl TrailingGroups {
         }
     }
 
-    /// Lets the orders of a group that trail the price `from` trail `to`. They keep their age. An order
-    /// for which `stop_of` has no StopPx is unchanged.
+    /// Gives the orders of a group that trail the price `from` the prices of `restarted`, if it has
+    /// any. It is called for the youngest order first. They keep their age.
     pub(crate) fn restart(
         &mut self,
         at: InstrumentIndex,
         side: Side,
         from: Ticks,
-        to: Ticks,
-        stop_of: impl Fn(Slot) -> Option<Ticks>,
+        mut restarted: impl FnMut(Slot) -> Option<TrailingStop>,
     ) {
         let tree = &mut self.trees[group(at, side)];
-        let mut serial = 0;
-        while let Some(mut entry) = self.forest.first_from(*tree, serial) {
-            serial = entry.serial + 1;
+        let mut serial = u64::MAX;
+        while let Some(mut entry) = self.forest.last_until(*tree, serial) {
+            serial = entry.serial - 1;
             if entry.reference == height(side, from)
-                && let Some(stop_ticks) = stop_of(entry.slot)
+                && let Some(stop) = restarted(entry.slot)
             {
-                entry.reference = height(side, to);
-                entry.own.stop = height(side, stop_ticks);
+                entry.reference = height(side, stop.reference);
+                entry.own.stop = height(side, stop.stop_ticks);
                 entry.summarise([None, None]);
                 *tree = self.forest.remove(*tree, entry.serial);
                 *tree = self.forest.insert(*tree, entry);

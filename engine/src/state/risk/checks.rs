@@ -179,6 +179,34 @@ impl Risk {
         Ok(())
     }
 
+    /// Checks only the limits on open notional, and only if `new` has more of it than `old`.
+    pub(crate) fn check_rise_of_notional(
+        &self,
+        old: &Exposure,
+        new: &Exposure,
+    ) -> Result<(), RiskReject> {
+        let terms = &self.instruments[At(new.instrument)];
+        match terms.notional_of(new) - terms.notional_of(old) {
+            ..=0 => Ok(()),
+            more => self.check_open_notional(new, more),
+        }
+    }
+
+    /// Checks that the account and the firm of an order may have `more` open notional.
+    #[inline(always)]
+    fn check_open_notional(&self, order: &Exposure, more: i128) -> Result<(), RiskReject> {
+        let terms = &self.instruments[At(order.instrument)];
+        let account = self.accounts.get(order.account);
+        let firm = &self.accounts.firm(account.firm).party;
+        if !self.may_hold(Blocked::Account(order.account), &account.party, terms, more) {
+            return Err(RiskReject::AccountOpenNotional);
+        }
+        if !self.may_hold(Blocked::Firm(account.firm), firm, terms, more) {
+            return Err(RiskReject::FirmOpenNotional);
+        }
+        Ok(())
+    }
+
     /// Whether one more order with this notional would pass [`Self::enter`].
     #[inline]
     pub(crate) fn has_room_for_notional(&self, order: &Exposure) -> bool {
@@ -211,15 +239,9 @@ impl Risk {
         let terms = &self.instruments[At(new.instrument)];
         let account = self.accounts.get(new.account);
         let firm = &self.accounts.firm(account.firm).party;
-        let more = notional - terms.notional_of(old);
+        self.check_open_notional(new, notional - terms.notional_of(old))?;
         let own = Blocked::Account(new.account);
         let of_firm = Blocked::Firm(account.firm);
-        if !self.may_hold(own, &account.party, terms, more) {
-            return Err(RiskReject::AccountOpenNotional);
-        }
-        if !self.may_hold(of_firm, firm, terms, more) {
-            return Err(RiskReject::FirmOpenNotional);
-        }
         let exceeds_position = |position: Position, at, party: &Party| {
             let max = self.position_max(at, party.limits.position_max, new.instrument);
             let change = Change { side: new.side, old: old.qty(), new: new.qty() };

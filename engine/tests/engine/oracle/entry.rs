@@ -225,6 +225,7 @@ impl Oracle {
             stop,
             distance,
             reference,
+            began_after: self.trade_id,
             lots: lots + unspent,
             unspent,
             display,
@@ -388,6 +389,7 @@ impl Oracle {
             depends: Depends::default(),
             distance: None,
             reference: 0,
+            began_after: 0,
             outputs: None,
         }
     }

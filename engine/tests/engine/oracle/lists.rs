@@ -160,7 +160,10 @@ impl Oracle {
             let slots: Vec<u32> =
                 [Some(id), other].into_iter().flatten().map(|id| id as u32).collect();
             if let Some(last) = self.instruments[at].market {
-                slots.iter().for_each(|slot| self.trail_from(*slot, last));
+                for slot in &slots {
+                    self.trail_from(*slot, last);
+                    self.order_mut(*slot).began_after = self.trade_id;
+                }
             }
             for slot in &slots {
                 self.order_mut(*slot).counted = self.kept_price(self.order(*slot));

@@ -79,6 +79,8 @@ pub(crate) struct Order {
     pub(crate) distance: Option<(i64, bool)>,
     /// The price that it has followed to.
     pub(crate) reference: i64,
+    /// The newest TradeID when it began to trail.
+    pub(crate) began_after: u64,
     /// What was said of it at its last trade, without what was busted since.
     pub(crate) outputs: Option<Report>,
 }

@@ -31,18 +31,23 @@ impl Oracle {
             let set =
                 |oracle: &mut Self, side| oracle.set_side(session, &c.block, entry, side, crossed);
             let ended = entry.offer_price.get().is_none().then(|| set(self, Side::Sell));
-            // The old offer counts for nothing while the bid is checked.
+            // While the bid is checked, the old offer counts only as far as the entry keeps it.
             let old = self.quote_of(session, entry.instrument.get(), Side::Sell).map(|slot| {
-                let Order { instrument, limit, lots, filled, .. } = *self.order(slot);
+                let Order { instrument, limit, .. } = *self.order(slot);
                 if entry.offer_price.get() != Some(limit * self.instruments[instrument].tick) {
                     self.unrest(slot);
                 }
-                self.order_mut(slot).lots = filled;
-                (slot, lots)
+                let old = self.order(slot).clone();
+                let kept = self.reduced_offer(&old, &c.block, entry);
+                let order = self.order_mut(slot);
+                (order.lots, order.counted) =
+                    kept.map_or((old.filled, None), |kept| (kept.lots, Some(kept.value())));
+                old
             });
             let bid = set(self, Side::Buy);
-            if let Some((slot, lots)) = old {
-                self.order_mut(slot).lots = lots;
+            if let Some(old) = old {
+                let order = self.order_mut(old.slot());
+                (order.lots, order.counted) = (old.lots, old.counted);
             }
             let offer = ended.unwrap_or_else(|| set(self, Side::Sell));
             self.emit(Output::QuoteAck {
@@ -60,6 +65,26 @@ impl Oracle {
                 self.look_at_stops(entry.instrument.get() as usize - 1);
             }
         }
+    }
+
+    /// The new offer, if it is a reduction of the old one.
+    fn reduced_offer(
+        &self,
+        old: &Order,
+        block: &j::MassQuote,
+        entry: &j::MassQuoteQuotes,
+    ) -> Option<Order> {
+        let i = &self.instruments[old.instrument];
+        let own = self.sessions[old.session].account;
+        let account = if block.account == [0; 16] { own } else { block.account };
+        let limit = i.ticks(entry.offer_price.get()?).filter(|limit| *limit <= i.price_max)?;
+        let mut new =
+            Order { limit, lots: old.filled + i.lots(entry.offer_qty.get())?, ..old.clone() };
+        if account != self.accounts[old.account].name || !self.is_reduction(old, &new) {
+            return None;
+        }
+        new.counted = self.kept_price_of_reduction(old, &new);
+        (new.value() * new.open() <= old.value() * old.open()).then_some(new)
     }
 
     pub(crate) fn define_protection(&mut self, d: &j::QuoteProtectionDefine) {

@@ -284,7 +284,7 @@ impl Oracle {
             return Err(No::NotionalTooSmall);
         }
         let changed = Order { limit, stop, lots, ..order.clone() };
-        let counted = self.kept_price(&changed);
+        let mut counted = self.kept_price(&changed);
         if is_exit {
             return Ok(Terms {
                 limit,
@@ -305,8 +305,13 @@ impl Oracle {
             open: lots - order.filled,
             instead_of: Some(slot),
         };
-        let value = |o: &Order| self.counted_price(o) * o.open();
-        if lots <= order.lots && value(&changed) <= value(order) {
+        if self.is_reduction(order, &changed) {
+            counted = self.kept_price_of_reduction(order, &changed);
+            let other = other.unwrap_or(0);
+            let limit = counted.unwrap_or(limit).max(other);
+            if limit * query.open > order.value().max(other) * order.open() {
+                self.check_open_notional(RiskQuery { limit, ..query }).map_err(reason)?;
+            }
             self.check_balance(query, self.rates(order.account)).map_err(reason)?;
         } else {
             self.check_risk(query).map_err(reason)?;

@@ -125,6 +125,42 @@ impl Oracle {
         Some(self.counted_price(order)).filter(|price| waits && *price != order.limit)
     }
 
+    /// §7: whether a replace adds neither quantity nor value.
+    pub(crate) fn is_reduction(&self, order: &Order, changed: &Order) -> bool {
+        let value = |o: &Order| self.counted_price(o) * o.open();
+        changed.lots <= order.lots && value(changed) <= value(order)
+    }
+
+    /// §7: a reduction that changes no price does not raise the open notional.
+    pub(crate) fn kept_price_of_reduction(&self, order: &Order, changed: &Order) -> Option<i64> {
+        let kept = self.kept_price(changed);
+        let keeps_prices =
+            (order.is_market() || changed.limit == order.limit) && changed.stop == order.stop;
+        let rises = kept.unwrap_or(changed.limit) * changed.open() > order.value() * order.open();
+        if keeps_prices && rises {
+            Some(order.value()).filter(|price| *price != changed.limit)
+        } else {
+            kept
+        }
+    }
+
+    pub(crate) fn check_open_notional(&self, request: RiskQuery) -> Result<(), Risk> {
+        let notional = self.instruments[request.instrument].notional(request.limit, request.open);
+        let account = &self.accounts[request.account];
+        let firm = self.firms.get(&account.firm).copied().unwrap_or_default();
+        let others = self.orders.values().filter(|o| !self.is_replaced(o, request.instead_of));
+        let mut orders: Vec<&Order> = others.filter(|o| self.is_of(o, account.firm)).collect();
+        let of_firm = self.notional_of(&orders);
+        orders.retain(|o| o.account == request.account);
+        if above(notional + self.notional_of(&orders), account.limits.open_notional_max) {
+            return Err(Risk::AccountOpenNotional);
+        }
+        if above(notional + of_firm, firm.open_notional_max) {
+            return Err(Risk::FirmOpenNotional);
+        }
+        Ok(())
+    }
+
     /// Checks the limits in the order of the text.
     pub(crate) fn check_risk(&self, request: RiskQuery) -> Result<(), Risk> {
         self.check_risk_with(request, None)
@@ -167,12 +203,7 @@ impl Oracle {
         if request.instead_of.is_none() {
             self.check_open_orders(request.account, 1)?;
         }
-        if above(notional + self.notional_of(&of_account), account.open_notional_max) {
-            return Err(Risk::AccountOpenNotional);
-        }
-        if above(notional + self.notional_of(&of_firm), firm.open_notional_max) {
-            return Err(Risk::FirmOpenNotional);
-        }
+        self.check_open_notional(request)?;
         let net = |at: usize| *self.accounts[at].positions.get(&request.instrument).unwrap_or(&0);
         if self.breaks_position(request, net(request.account), &of_account, account) {
             return Err(Risk::AccountPosition);

@@ -195,10 +195,11 @@ impl Oracle {
         for order in self.orders.values_mut() {
             if (order.instrument, order.place, order.reference * i.tick)
                 == (at, Place::Trigger, busted)
-                && let (Some(market), Some(distance)) = (i.market, order.distance)
-                && let Some(stop) = behind(i, order.side, market, distance)
+                && let Some(distance) = order.distance
+                && let Some(reference) = remaining_reference(i, order)
+                && let Some(stop) = behind(i, order.side, reference, distance)
             {
-                order.reference = market;
+                order.reference = reference;
                 order.stop = Some(stop);
             }
         }
@@ -212,6 +213,22 @@ impl Oracle {
         let (high, low) = i.unseen.unwrap_or((price, price));
         i.unseen = Some((high.max(price), low.min(price)));
     }
+}
+
+/// §10: the best price that remains for a trailing stop, and no better one than it had.
+fn remaining_reference(i: &Instrument, order: &Order) -> Option<i64> {
+    let is_later = |source: &PriceSource| match *source {
+        PriceSource::Trade(id) | PriceSource::Auction(id) => id > order.began_after,
+        PriceSource::Operator => false,
+    };
+    let later = i.prices.iter().filter(|(source, _)| is_later(source));
+    let earlier = i.prices.iter().rfind(|(source, _)| !is_later(source));
+    let earlier = earlier.filter(|(source, _)| *source != PriceSource::Operator);
+    let prices = later.chain(earlier).map(|(_, price)| *price);
+    Some(match order.side {
+        Side::Sell => prices.fold(i.market?, i64::max).min(order.reference),
+        Side::Buy => prices.fold(i.market?, i64::min).max(order.reference),
+    })
 }
 
 /// StopPx at this distance from `reference`: below it for a seller, above it for a buyer. `None`:

@@ -124,6 +124,9 @@ impl Oracle {
             }
         }
         let i = &self.instruments[at];
+        if price.is_none() && i.phase == Phase::Halted {
+            return;
+        }
         let (price, qty) = (price.map(|price| price * i.tick), lots * i.lot);
         self.emit(Output::AuctionResult { instrument: at as u32 + 1, price, qty });
     }

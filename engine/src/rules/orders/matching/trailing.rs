@@ -99,6 +99,7 @@ impl Engine {
 
         let stop = stop_behind(definition, order.side, definition.market, order.distance);
         self.orders.get_mut(slot).reference = definition.market;
+        self.trailing.began_after[slot.0 as usize] = self.trade_id;
         self.set_stop_px(slot, stop.unwrap_or(order.stop_ticks));
         self.trailing.settled[order.instrument.place()] = None;
     }

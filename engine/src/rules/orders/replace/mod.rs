@@ -223,7 +223,8 @@ impl Engine {
                 Pricing::Market { stop_ticks }
             };
         let counted = self.counted_exposure(&new, pricing);
-        let counted_ticks = self.counted_ticks_to_keep(&Order { ticks, ..*order }, counted.ticks);
+        let mut after = Order { ticks, stop_ticks, lots, ..*order };
+        after.counted_ticks = self.counted_ticks_to_keep(&Order { ticks, ..*order }, counted.ticks);
         let (old, new) = if order.role.has_other() {
             self.exposures_of_pair(order, counted)
         } else {
@@ -232,7 +233,7 @@ impl Engine {
         if !is_exit {
             before_risk_checks(&old, &new);
             let checked = if self.lowers_exposure(before, &counted) {
-                self.risk.check_reduction(&old, &new)
+                self.check_reduction(before, &mut after, &old, &new)
             } else {
                 self.risk.check_replace(&old, &new)
             };
@@ -248,13 +249,33 @@ impl Engine {
         }
         Ok(Replacement {
             ticks,
-            counted_ticks,
+            counted_ticks: after.counted_ticks,
             stop_ticks,
             lots,
             display_lots,
             keeps_priority,
             terms,
         })
+    }
+
+    /// Checks a replace that does not raise an order's value at the market, and sets the price at which
+    /// it counts `after`. A seller below the market counts at its limit, so its open notional can rise.
+    fn check_reduction(
+        &self,
+        before: &Order,
+        after: &mut Order,
+        old: &Exposure,
+        new: &Exposure,
+    ) -> Result<(), RiskReject> {
+        if self.rules.keeps_use_within_limits() {
+            after.counted_ticks = self.counted_ticks_of_reduction(before, after);
+            let mut booked = Exposure { ticks: after.booked_ticks(), ..*new };
+            if before.role.has_other() {
+                (_, booked) = self.exposures_of_pair(before, booked);
+            }
+            self.risk.check_rise_of_notional(old, &booked)?;
+        }
+        self.risk.check_reduction(old, new)
     }
 
     /// Price and StopPx after a replace. If a stop order has no price, it follows from the StopPx.
