@@ -1357,6 +1357,10 @@
     <field name="toPartition" id="8" type="uint8"/>
     <field name="isRelayed" id="9" type="Boolean" description="A later holder passes it on, so it gives no custody"/>
   </sbe:message>
+  <sbe:message name="AuctionRulesDefine" id="171" description="Since rules 18: how extended auctions end">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="waitsForOperator" id="2" type="Boolean" description="No extension widens the price range"/>
+  </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>
   </sbe:message>

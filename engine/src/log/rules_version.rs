@@ -279,8 +279,14 @@ conditions! {
 
     /// No quote or replace raises the open notional above its limit.
     keeps_use_within_limits: 18,
+    /// A QuoteID that is used again names the newer order, also after both have ended.
+    names_newest_quote: 18,
     /// The end of a halt publishes an AuctionResult only if something trades.
     keeps_result_over_halts: 18,
     /// After a bust, a trailing stop follows the trades that remain.
     trails_remaining_trades: 18,
+    /// In a call, a market order has an edge wherever there is a market price, and keeps its protection.
+    has_market_edges: 18,
+    /// Extensions widen an auction and end by themselves, unless the venue waits for its operator.
+    ends_extensions: 18,
 }

@@ -3,7 +3,10 @@
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
-use crate::state::market::instrument::Extension;
+use crate::state::indices::InstrumentIndex;
+use crate::state::lookups::EndsWith;
+use crate::state::market::auction_bounds::{Extension, Widening};
+use crate::state::orders::table::ProtectedLimit;
 use sbe_schemas::types::PhaseCode;
 
 impl Engine {
@@ -48,6 +51,41 @@ impl Engine {
                 order.counted_ticks <= self.instruments[order.instrument].ticks_max,
                 "a price out of range",
             )?;
+        }
+        Ok(())
+    }
+
+    /// What rules 18 add for auctions.
+    pub(crate) fn save_auction_bounds(&self, w: &mut Writer<'_>) {
+        w.flag(self.auctions_wait_for_operator);
+        for instrument in &self.instruments {
+            let Widening { extensions, range_steps, edge_steps } = instrument.widening;
+            w.bytes(&[extensions, range_steps, edge_steps]);
+        }
+        for instrument in (0..self.instruments.len() as u32).map(InstrumentIndex) {
+            let group = (instrument, EndsWith::AnyAuctionAsMarketOrder);
+            for slot in self.lookups.auction_orders.members(group) {
+                if let Some(ticks) = self.orders.get(Slot(slot)).protected_limit.get() {
+                    w.u32(slot);
+                    w.ticks(ticks);
+                }
+            }
+        }
+        w.u32(Slot::NONE.0);
+    }
+
+    pub(crate) fn load_auction_bounds(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
+        self.auctions_wait_for_operator = r.flag()?;
+        for instrument in &mut self.instruments {
+            instrument.widening =
+                Widening { extensions: r.u8()?, range_steps: r.u8()?, edge_steps: r.u8()? };
+        }
+        while let Some(slot) = Slot(r.u32()?).some() {
+            r.check(self.books.lives(slot), "a price without an order")?;
+            let order = self.orders.get_mut(slot);
+            let ticks = r.ticks()?;
+            r.check(ticks <= self.instruments[order.instrument].ticks_max, "a price out of range")?;
+            order.protected_limit = ProtectedLimit::of(ticks);
         }
         Ok(())
     }

@@ -29,6 +29,7 @@ impl Engine {
             limits: _,
             rules: _,
             venue: _,
+            auctions_wait_for_operator: _,
             sessions,
             reorder_buffer: _,
             permissions: _,
@@ -138,6 +139,9 @@ impl Engine {
         }
         if self.rules.trails_remaining_trades() {
             self.trailing.save_beginnings(w);
+        }
+        if self.rules.ends_extensions() {
+            self.save_auction_bounds(w);
         }
     }
 
@@ -324,6 +328,9 @@ impl Engine {
             }
             if self.rules.trails_remaining_trades() {
                 self.trailing.load_beginnings(r)?;
+            }
+            if self.rules.ends_extensions() {
+                self.load_auction_bounds(r)?;
             }
             Ok(())
         })?;

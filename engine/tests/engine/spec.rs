@@ -124,6 +124,10 @@ rules! {
     who_is_one_and_the_same
     a_recovery_takes_only_cancels
     an_auction_trades_within_its_range
+    a_market_order_has_an_edge_in_a_call
+    an_extension_widens_the_range
+    a_close_has_two_extensions_at_most
+    a_venue_may_wait_for_its_operator
     a_seller_counts_at_the_market
     no_request_raises_a_use_above_its_limit
     a_trailing_stop_follows_the_trades_that_a_bust_leaves

@@ -22,7 +22,7 @@ pub fn run() -> anyhow::Result<ExitCode> {
         config.cluster.is_none() && !config.host.data.exists(),
         "a sandbox runs alone, in a new data directory"
     );
-    startup::serve_simulated(&config, start.clock)?;
+    startup::serve_simulated(&config::ConfigFile::of(config, &start.config), start.clock)?;
     start.clean_up();
     Ok(ExitCode::SUCCESS)
 }

@@ -99,7 +99,8 @@ pub(crate) mod in_startup {
     #[deprecated(note = "use `run`")]
     pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
         let gateways = config::compat::gateway_count(&config.host);
-        run(config, Start { is_first, is_halted: false, gateways, simulated: None }, out)
+        let options = config::VenueOptions::default();
+        run(config, Start { is_first, is_halted: false, gateways, options, simulated: None }, out)
     }
 }
 

@@ -1649,6 +1649,14 @@ sbe_messages! {
         is_relayed: BooleanCode => isRelayed,
     }
 
+    /// Since rules 18: how extended auctions end.
+    pub struct AuctionRulesDefine = 171, 41 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// No extension widens the price range.
+        waits_for_operator: BooleanCode => waitsForOperator,
+    }
+
     /// Since rules 17: the regulatory fields of an order, which its reports return.
     pub struct Annotation = 106, 117 bytes {
         /// FIX fields, each a code from 128 on and its text; zero padded.

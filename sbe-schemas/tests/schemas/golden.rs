@@ -86,7 +86,8 @@ fn every_block() -> Vec<Known> {
             HeartbeatSent TestRequestSent ResendRequestSent SessionRejectSent SessionDefined
             ThirdPartyDefined ThirdPartyRouted FormerSymbol LogonRefused ConnectionClose Resend BatchEnd Opened LeadLost
             AccountDefine AdminAnswer FeesDefine FirmDefine MassAction OrderMassStatusRequest
-            PhaseSet ReferencePriceSet AuctionRelease RecoverySet RecoveryDefine TimersHold LinkPeer
+            PhaseSet ReferencePriceSet AuctionRelease AuctionRulesDefine
+            RecoverySet RecoveryDefine TimersHold LinkPeer
             Annotation AnnotatedDetails FundsRecall LinkAsk LinkFunds LinkDebt ReferenceClaim
             LinkVolume FundsMove LinkReports LinkEpoch InstrumentMove LinkPosition LinkHandover
             ScheduleDefine Transfer PermissionsDefine SessionWindow

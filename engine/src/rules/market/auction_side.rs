@@ -1,19 +1,19 @@
 //! One side of a book as an uncross sees it: with its market orders in front (docs/rulebook.md §4).
 //!
-//! Market orders rest among the limit orders, at the edge of the auction's range. This view tells
-//! them apart, because they trade first and name no price. Used by `auction.rs`.
+//! Market orders rest among the limit orders, at their edge. This view tells
+//! them apart, because they trade first and name no price. Used by `auction_price.rs` and
+//! `auction.rs`.
 
+use crate::rules::market::auction_curves::{Curve, Level};
 use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::lookups::EndsWith;
+use crate::state::orders::table::Order;
 use crate::state::tasks::MarketQueue;
 use crate::state::units::Ticks;
 use sbe_schemas::types::Side;
-
-/// A price and its open lots.
-type Level = (Ticks, i64);
 
 /// Whether an order of `side` with this limit can trade at `price`.
 pub(crate) fn reaches(side: Side, limit: Ticks, price: Ticks) -> bool {
@@ -29,7 +29,7 @@ pub(crate) fn better_limit(side: Side, a: Ticks, b: Ticks) -> Ticks {
 }
 
 /// Of two limits, the one that does not reach beyond the other.
-fn worse_limit(side: Side, a: Ticks, b: Ticks) -> Ticks {
+pub(crate) fn worse_limit(side: Side, a: Ticks, b: Ticks) -> Ticks {
     if reaches(side, a, b) { b } else { a }
 }
 
@@ -53,12 +53,11 @@ pub(crate) struct AuctionSide<'a> {
 
 impl<'a> AuctionSide<'a> {
     pub(crate) fn of(engine: &'a Engine, instrument: InstrumentIndex, side: Side) -> Self {
-        let group = (instrument, EndsWith::AnyAuctionAsMarketOrder);
-        let from = |slot| engine.lookups.auction_orders.member_from(group, slot);
-        let first = if engine.rules.sets_limits_on_activation() { from(0) } else { None };
-        let market = std::iter::successors(first, |slot| from(slot + 1))
-            .map(|slot| engine.orders.get(Slot(slot)))
-            .filter(|order| order.side == side)
+        if !engine.rules.sets_limits_on_activation() {
+            return Self { engine, instrument, side, market: None };
+        }
+        let market = engine
+            .market_orders_in_book(instrument, side)
             .map(|order| MarketOrders {
                 lots: order.open_lots(),
                 best: order.ticks,
@@ -77,17 +76,6 @@ impl<'a> AuctionSide<'a> {
         if self.engine.rules.has_auction_ranges() { Self { market: None, ..self } } else { self }
     }
 
-    /// The best price. Market orders count at the extreme, or at the best limit if that is beyond
-    /// it.
-    pub(crate) fn best(&self) -> Option<Level> {
-        let limit = self.limit_after(None);
-        let Some(market) = self.market else { return limit };
-        let extreme = self.engine.instruments[self.instrument].extreme(self.side);
-        let (ticks, lots) =
-            limit.filter(|(ticks, _)| reaches(self.side, *ticks, extreme)).unwrap_or((extreme, 0));
-        Some((ticks, lots + market.lots))
-    }
-
     /// The next price of limit orders away from the best; `None`: the first one.
     pub(crate) fn limit_after(&self, mut after: Option<Ticks>) -> Option<Level> {
         loop {
@@ -100,10 +88,8 @@ impl<'a> AuctionSide<'a> {
         }
     }
 
-    /// The next price towards `best`, which is the result of [`Self::best`].
-    pub(crate) fn level_before(&self, ticks: Ticks, best: Level) -> Option<Level> {
-        let limit = self.limit_before(ticks).filter(|(ticks, _)| *ticks != best.0);
-        limit.or((ticks != best.0).then_some(best))
+    pub(super) fn market_orders(&self) -> impl Iterator<Item = &'a Order> {
+        self.engine.market_orders_in_book(self.instrument, self.side)
     }
 
     /// Whether this side has market orders and no others.
@@ -150,7 +136,7 @@ impl<'a> AuctionSide<'a> {
     }
 
     /// The next price of limit orders towards the best.
-    fn limit_before(&self, mut before: Ticks) -> Option<Level> {
+    pub(super) fn limit_before(&self, mut before: Ticks) -> Option<Level> {
         loop {
             let (ticks, lots) =
                 self.engine.books.previous_price(self.instrument.0, self.side, before)?;
@@ -184,7 +170,40 @@ impl<'a> AuctionSide<'a> {
     }
 }
 
+impl Curve for AuctionSide<'_> {
+    /// The best price. Market orders count at the extreme, or at the best limit if that is beyond
+    /// it.
+    fn best(&self) -> Option<Level> {
+        let limit = self.limit_after(None);
+        let Some(market) = self.market else { return limit };
+        let extreme = self.engine.instruments[self.instrument].extreme(self.side);
+        let (ticks, lots) =
+            limit.filter(|(ticks, _)| reaches(self.side, *ticks, extreme)).unwrap_or((extreme, 0));
+        Some((ticks, lots + market.lots))
+    }
+
+    fn level_after(&self, ticks: Ticks) -> Option<Level> {
+        self.limit_after(Some(ticks))
+    }
+
+    fn level_before(&self, ticks: Ticks, best: Level) -> Option<Level> {
+        let limit = self.limit_before(ticks).filter(|(ticks, _)| *ticks != best.0);
+        limit.or((ticks != best.0).then_some(best))
+    }
+}
+
 impl Engine {
+    /// The market orders of one side of a call, by slot.
+    pub(super) fn market_orders_in_book(
+        &self,
+        instrument: InstrumentIndex,
+        side: Side,
+    ) -> impl Iterator<Item = &Order> {
+        let group = (instrument, EndsWith::AnyAuctionAsMarketOrder);
+        let slots = self.lookups.auction_orders.members(group);
+        slots.map(|slot| self.orders.get(Slot(slot))).filter(move |order| order.side == side)
+    }
+
     /// The queue without its next order, which must still rest. Shown orders precede hidden ones.
     pub(crate) fn advance_market_queue(&self, queue: MarketQueue) -> Option<MarketQueue> {
         let order = self.orders.get(queue.next);

@@ -1,27 +1,63 @@
-//! Extends an auction whose price is outside its range, until the price returns or the operator
-//! releases it (docs/rulebook.md §4). Called by `phases.rs` before each uncross.
+//! Extends a call whose price is outside its range, or whose market orders could trade only beyond
+//! their edge, and ends it again (docs/rulebook.md §4.4).
+//!
+//! Called by `phases.rs` before each uncross. Next: `state/market/auction_bounds.rs`, for the prices
+//! that an extension moves.
 
+use crate::log::Rules;
 use crate::log::output::Output;
+use crate::state::book::opposite;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
-use crate::state::market::instrument::{Extension, Indicative, Instrument, is_auction};
+use crate::state::market::auction_bounds::{Extension, SHORT_EXTENSIONS_MAX, Widening};
+use crate::state::market::instrument::{Indicative, Instrument, is_auction};
+use crate::state::tasks::UncrossPrices;
 use crate::state::units::Ticks;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AdminResult, Phase, PhaseReason};
+use sbe_schemas::types::{AdminResult, Boolean, Phase, PhaseReason, Side};
 
 /// Length of an extension, for an instrument without `volatility_auction_ms`.
 const DEFAULT_EXTENSION_NS: u64 = 30 * NS_PER_S;
 
-/// The price in ticks at which an extended auction would trade now. `None`: the instrument (number
-/// minus 1) has no such auction, or nothing would trade.
+/// Whether an auction outside its range lasts until the operator releases it.
+pub fn waits_for_operator(engine: &Engine) -> bool {
+    if engine.rules.ends_extensions() {
+        engine.auctions_wait_for_operator
+    } else {
+        engine.rules.has_auction_ranges()
+    }
+}
+
+/// Whether the instrument (number minus 1) has an extended auction whose price is outside its range.
+/// Any other extension is for market orders, and never waits for the operator.
+pub fn is_extended_by_range(engine: &Engine, instrument: usize) -> bool {
+    let definition = &engine.instruments[instrument];
+    definition.is_extended()
+        && (!engine.rules.ends_extensions()
+            || engine.would_trade_outside(InstrumentIndex(instrument as u32), definition))
+}
+
+/// The price in ticks whose release ends an extended auction now: the one at which it would trade, or
+/// the market price if its market orders find none. `None`: the instrument (number minus 1) has no
+/// such auction, or nothing holds it any more and nothing would trade.
 pub fn extended_price(engine: &Engine, instrument: usize) -> Option<Ticks> {
-    if !engine.instruments.get(instrument)?.is_extended() {
+    let definition = engine.instruments.get(instrument)?;
+    if !definition.is_extended() {
         return None;
     }
-    let Indicative { ticks, lots, .. } =
-        engine.auction_equilibrium(InstrumentIndex(instrument as u32));
-    (lots > 0).then_some(ticks)
+    let instrument = InstrumentIndex(instrument as u32);
+    match engine.indicative(instrument, UncrossPrices::All) {
+        Indicative { ticks, lots: 1.., .. } => Some(ticks),
+        _ => engine.is_held_by_edge(instrument).then_some(definition.market),
+    }
+}
+
+pub(super) const fn extension_ns(definition: &Instrument) -> u64 {
+    match definition.volatility_ns {
+        0 => DEFAULT_EXTENSION_NS,
+        length_ns => length_ns,
+    }
 }
 
 /// Checks the release of an auction.
@@ -33,44 +69,168 @@ pub fn check_release(engine: &Engine, command: &j::AuctionRelease) -> Result<(),
 }
 
 impl Engine {
-    /// Extends the call if its uncross would be outside the range. `false`: the uncross can begin.
-    pub(super) fn extend_if_outside_range(
+    /// Extends the call, or lets its extension run on. `false`: the uncross can begin.
+    pub(super) fn extend_if_needed(
         &mut self,
         instrument: InstrumentIndex,
         next_phase: Phase,
         sink: &mut Output<'_>,
     ) -> bool {
+        if !self.rules.ends_extensions() {
+            return self.extend_if_outside_range(instrument, next_phase, sink);
+        }
+
+        // 1. Find a reason. A request during an extension neither shortens nor counts it.
         let definition = &self.instruments[instrument];
-        if !self.rules.has_auction_ranges() || !self.would_trade_outside(instrument, definition) {
+        let is_running = definition.is_extended() && definition.volatility_ends != u64::MAX;
+        let is_released = definition.extension.is_some_and(|extension| extension.released != 0);
+        let is_short = is_running || definition.widening.extensions < SHORT_EXTENSIONS_MAX;
+        let may_last = next_phase != Phase::Closed || self.auctions_wait_for_operator;
+        let is_needed = (is_short || may_last) && self.would_trade_outside(instrument, definition)
+            || is_short && !is_released && self.is_held_by_edge(instrument);
+        if !is_needed {
             return false;
         }
-        if !is_auction(definition.phase) {
-            self.begin_call_phase(
-                instrument,
-                Phase::VolatilityAuction,
-                PhaseReason::PriceBand,
-                sink,
-            );
-        } else if !definition.is_extended() {
+        if is_running {
+            self.begin_extension(instrument, next_phase, definition.volatility_ends, sink);
+            return true;
+        }
+
+        // 2. A close must come before the end of the day expires its orders.
+        let mut ends = self.now + extension_ns(definition);
+        if next_phase == Phase::Closed && is_short {
+            ends = ends.min(self.day_ends - 1);
+        }
+
+        // 3. Widen, and let the market orders follow. The feed shows each step.
+        let keeps_range = self.keeps_range(definition);
+        if definition.is_extended() && !keeps_range {
             self.publish_phase(instrument, PhaseReason::PriceBand, sink);
         }
-        let definition = &mut self.instruments[instrument];
-        let length_ns = match definition.volatility_ns {
-            0 => DEFAULT_EXTENSION_NS,
-            length_ns => length_ns,
-        };
-        definition.extension = Some(Extension { next_phase, released: 0 });
-        definition.volatility_ends = self.now + length_ns;
-        self.schedule_instrument_timers(instrument);
+        let widening = &mut self.instruments[instrument].widening;
+        widening.extensions = widening.extensions.saturating_add(1);
+        if !keeps_range {
+            widening.range_steps = widening.range_steps.saturating_add(1);
+            widening.edge_steps = widening.edge_steps.saturating_add(is_short.into());
+        }
+        self.begin_extension(instrument, next_phase, ends, sink);
+        self.renew_auction_limits(instrument);
         true
+    }
+
+    /// Lets a call go on until `ends`. Any phase but an auction becomes a volatility auction.
+    pub(super) fn begin_extension(
+        &mut self,
+        instrument: InstrumentIndex,
+        next_phase: Phase,
+        ends: u64,
+        sink: &mut Output<'_>,
+    ) {
+        let definition = &mut self.instruments[instrument];
+        let was_extended = definition.is_extended();
+        let is_in_auction = is_auction(definition.phase);
+        definition.extension = Some(Extension { next_phase, released: 0 });
+        if !is_in_auction {
+            if self.rules.ends_extensions() {
+                // The first indicative price counts the market orders at their new edge.
+                self.renew_auction_limits(instrument);
+            }
+            let phase = Phase::VolatilityAuction;
+            self.begin_call_phase(instrument, phase, PhaseReason::PriceBand, sink);
+        } else if !was_extended {
+            self.publish_phase(instrument, PhaseReason::PriceBand, sink);
+        }
+        self.instruments[instrument].volatility_ends = ends;
+        self.schedule_instrument_timers(instrument);
+        if self.rules.ends_extensions() {
+            self.books.book_mut(instrument.0).indicated_at = None;
+        }
+    }
+
+    /// Whether no extension moves the instrument's range, and with it the edges.
+    fn keeps_range(&self, definition: &Instrument) -> bool {
+        self.auctions_wait_for_operator && definition.auction_range().is_some()
+    }
+
+    /// The steps of the edge after its last move. Where only the operator can move it, they show
+    /// what a release could achieve.
+    pub(super) fn last_edge_steps(&self, definition: &Instrument) -> u8 {
+        let Widening { extensions, edge_steps, .. } = definition.widening;
+        if self.keeps_range(definition) {
+            return edge_steps.max(SHORT_EXTENSIONS_MAX);
+        }
+        edge_steps.saturating_add(SHORT_EXTENSIONS_MAX.saturating_sub(extensions))
+    }
+
+    /// The prices among which the uncross before this phase chooses.
+    pub(super) fn uncross_prices(&self, instrument: InstrumentIndex, to: Phase) -> UncrossPrices {
+        let definition = &self.instruments[instrument];
+        let is_last_of_close = to == Phase::Closed
+            && definition.widening.extensions >= SHORT_EXTENSIONS_MAX
+            && !self.auctions_wait_for_operator;
+        if is_last_of_close && definition.auction_range().is_some() {
+            UncrossPrices::WithinRange
+        } else {
+            UncrossPrices::All
+        }
+    }
+
+    /// Lets the auction that an order of `side` begins start one step wider, if the price that the
+    /// order has met is outside the static band. Otherwise its first call could not trade there.
+    pub(crate) fn widen_for_static_band(&mut self, instrument: InstrumentIndex, side: Side) {
+        let price = self.books.best_of(instrument.0, opposite(side));
+        let definition = &mut self.instruments[instrument];
+        if self.rules.ends_extensions()
+            && !self.auctions_wait_for_operator
+            && let (Some(price), Some((low, high))) = (price, definition.static_band())
+            && !(low..=high).contains(&price)
+        {
+            definition.widening = Widening::ONE_STEP;
+        }
     }
 
     /// Makes an extended auction a regular one again, because its own phase was requested.
     pub(super) fn withdraw_extension(&mut self, instrument: InstrumentIndex) {
+        if !self.instruments[instrument].is_extended() {
+            return;
+        }
+        self.end_extension(instrument);
         let definition = &mut self.instruments[instrument];
-        if definition.extension.take().is_some() && definition.phase != Phase::VolatilityAuction {
+        if definition.phase != Phase::VolatilityAuction {
             definition.volatility_ends = u64::MAX;
             self.schedule_instrument_timers(instrument);
+        }
+    }
+
+    /// Returns range and edges to their first distance.
+    pub(super) fn end_extension(&mut self, instrument: InstrumentIndex) {
+        let definition = &mut self.instruments[instrument];
+        definition.extension = None;
+        if std::mem::replace(&mut definition.widening, Widening::NONE) != Widening::NONE {
+            self.renew_auction_limits(instrument);
+            self.books.book_mut(instrument.0).indicated_at = None;
+        }
+    }
+
+    /// Admin step: sets `venue.auctions_wait_for_operator`. It applies from the next extension.
+    pub(crate) fn on_auction_rules(&mut self, define: &j::AuctionRulesDefine) -> AdminResult {
+        self.auctions_wait_for_operator = define.waits_for_operator == Boolean::True.into();
+        for (index, definition) in (0..).zip(&mut self.instruments) {
+            // A close that has only waited so far still gets its two steps.
+            if !self.auctions_wait_for_operator && definition.widening.range_steps == 0 {
+                definition.widening.extensions = 0;
+            }
+            self.books.book_mut(index).indicated_at = None;
+        }
+        AdminResult::Done
+    }
+
+    /// Begins rules 18. The operators of a venue under rules 17 rely on releasing its auctions.
+    pub(crate) fn adopt_auction_bounds(&mut self, before: Rules) {
+        self.auctions_wait_for_operator = before.has_auction_ranges();
+        for instrument in (0..self.instruments.len() as u32).map(InstrumentIndex) {
+            self.renew_auction_limits(instrument);
+            self.books.book_mut(instrument.0).indicated_at = None;
         }
     }
 
@@ -125,9 +285,14 @@ impl Engine {
     }
 
     /// Whether the current auction price is outside the range of `definition`.
-    fn would_trade_outside(&self, instrument: InstrumentIndex, definition: &Instrument) -> bool {
+    pub(super) fn would_trade_outside(
+        &self,
+        instrument: InstrumentIndex,
+        definition: &Instrument,
+    ) -> bool {
         let Some((low, high)) = definition.auction_range() else { return false };
-        let Indicative { ticks, lots, .. } = self.auction_equilibrium(instrument);
+        let Indicative { ticks, lots, .. } =
+            self.auction_equilibrium(instrument, UncrossPrices::All);
         lots > 0 && !(low..=high).contains(&ticks)
     }
 }

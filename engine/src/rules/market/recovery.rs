@@ -10,6 +10,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::market::instrument::is_call;
 use crate::state::recovery::{Causes, ReopeningCall};
+use crate::state::tasks::UncrossPrices;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, Phase, PhaseReason};
 
@@ -97,7 +98,7 @@ impl Engine {
             None if is_reopening
                 && !is_owed
                 && scheduled == Some(Phase::Continuous)
-                && self.auction_equilibrium(instrument).lots > 0 =>
+                && self.auction_equilibrium(instrument, UncrossPrices::All).lots > 0 =>
             {
                 self.owe_call(instrument, Phase::VolatilityAuction);
             }

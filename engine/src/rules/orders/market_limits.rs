@@ -3,13 +3,13 @@
 //! An order that waits has a provisional limit, for which it reserves. It gets its real one when it
 //! becomes active. A buyer's limit rises only if the risk checks permit it.
 
-use crate::rules::market::auction_side::AuctionSide;
+use crate::rules::market::auction_side::{AuctionSide, worse_limit};
 use crate::rules::orders::counted_price::Pricing;
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, Resting};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
-use crate::state::orders::table::Order;
+use crate::state::orders::table::{Order, ProtectedLimit};
 use crate::state::risk::exposure::Exposure;
 use crate::state::units::Ticks;
 use sbe_schemas::types::Side;
@@ -60,9 +60,31 @@ impl Engine {
         }
     }
 
-    /// Moves the market orders in a book to the current edges of its range, in their order. They are
-    /// hidden, so there are no events.
+    /// Moves the market orders in a book to their current edges, in their order. They are hidden, so
+    /// there are no events.
     pub(crate) fn renew_auction_limits(&mut self, instrument: InstrumentIndex) {
+        self.move_market_orders(instrument, |engine, order| {
+            engine.auction_limit(order, order.ticks)
+        });
+    }
+
+    /// The same before an uncross. A buyer without an edge may now take all that it can cover, because
+    /// it holds that for no time.
+    pub(crate) fn renew_limits_for_uncross(&mut self, instrument: InstrumentIndex) {
+        if self.instruments[instrument].edge(Side::Buy).is_some() {
+            return self.renew_auction_limits(instrument);
+        }
+        self.move_market_orders(instrument, |engine, order| {
+            let end = engine.instruments[order.instrument].end_of_range(order.side);
+            engine.covered_limit(order, order.ticks, end)
+        });
+    }
+
+    fn move_market_orders(
+        &mut self,
+        instrument: InstrumentIndex,
+        limit_of: fn(&Self, &Order) -> Ticks,
+    ) {
         if !self.rules.has_auction_ranges() {
             return;
         }
@@ -70,14 +92,13 @@ impl Engine {
             let mut next = AuctionSide::of(self, instrument, side).market_queue();
             while let Some(queue) = next {
                 next = self.advance_market_queue(queue);
-                self.renew_auction_limit(queue.next);
+                self.move_market_order(queue.next, limit_of(self, self.orders.get(queue.next)));
             }
         }
     }
 
-    fn renew_auction_limit(&mut self, slot: Slot) {
+    fn move_market_order(&mut self, slot: Slot, limit: Ticks) {
         let order = *self.orders.get(slot);
-        let limit = self.auction_limit(&order, order.ticks);
         // An order that earlier rules have published stays at its price.
         if limit == order.ticks || self.books.resting_as(slot) != Some(Kind::Hidden) {
             return;
@@ -97,28 +118,74 @@ impl Engine {
         self.books.book_mut(order.instrument.0).indicated_at = None;
     }
 
-    /// The limit of a market order in an auction: the edge of the range. A buyer's limit rises above
-    /// `covered` only as far as the risk checks permit.
+    /// The limit of a market order in a call: the edge, as far as [`Self::covered_limit`] allows.
     pub(super) fn auction_limit(&self, order: &Order, covered: Ticks) -> Ticks {
-        let edge = self.instruments[order.instrument].auction_edge(order.side);
-        if order.side == Side::Sell || edge <= covered {
-            return edge;
+        let definition = &self.instruments[order.instrument];
+        let edge = match definition.edge(order.side) {
+            _ if !self.rules.has_market_edges() => definition.end_of_range(order.side),
+            Some(edge) => edge,
+            None if order.side == Side::Buy => order.ticks,
+            None => definition.end_of_range(order.side),
+        };
+        self.covered_limit(order, covered, edge)
+    }
+
+    /// `wanted`, within the order's protection. A buyer's limit rises above `covered` only as far as the
+    /// risk checks permit.
+    fn covered_limit(&self, order: &Order, covered: Ticks, wanted: Ticks) -> Ticks {
+        let limit = worse_limit(order.side, wanted, order.protected_limit.get().unwrap_or(wanted));
+        if order.side == Side::Sell || limit <= covered {
+            return limit;
         }
         let before = self.exposure_of(order);
-        highest_passing(covered, edge, |ticks| {
+        highest_passing(covered, limit, |ticks| {
             self.risk.check_replace(&before, &Exposure { ticks, ..before }).is_ok()
         })
     }
 
-    /// The limit of a new market order for an auction. Without a range the edge is `price_max`, which few
-    /// buyers can cover. There it is enough to cover the market price.
+    /// Notes the limit of a market order that leaves continuous trading, if protection has set it.
+    pub(super) fn keep_protection(&mut self, slot: Slot) {
+        let order = self.orders.get_mut(slot);
+        if self.rules.has_market_edges()
+            && self.instruments[order.instrument].bands.protection_bps != 0
+        {
+            order.protected_limit = ProtectedLimit::of(order.ticks);
+        }
+    }
+
+    /// The limit of a new market order for an auction. A buyer must cover the range before any
+    /// extension, or without a range the market price. It reserves up to the edge, as far as it can.
     #[cold]
     pub(super) fn first_auction_limit(&self, order: &Exposure) -> Ticks {
+        if !self.rules.has_market_edges() {
+            return self.earlier_first_limit(order);
+        }
+        let definition = &self.instruments[InstrumentIndex(order.instrument)];
+        let end = definition.end_of_range(order.side);
+        let edge = definition.edge(order.side);
+        if order.side == Side::Sell || definition.ticks_below != 0 {
+            return edge.unwrap_or(end);
+        }
+        let passes = |ticks| self.risk.check_new(&Exposure { ticks, ..*order }).is_ok();
+        if let Some(edge) = edge {
+            let least = definition.top_of_first_range().unwrap_or(definition.market);
+            return highest_passing(least, edge, passes);
+        }
+
+        // Before the first price, a buyer that cannot cover every price must not take all it has.
+        match self.books.best(order.instrument, Kind::Shown, Side::Sell) {
+            Some(offer) if !passes(end) => highest_passing(offer, end.min(2 * offer), passes),
+            _ => end,
+        }
+    }
+
+    /// The same before rules 18. Without a range, a buyer under rules 17 reserves all that it may.
+    fn earlier_first_limit(&self, order: &Exposure) -> Ticks {
         let definition = &self.instruments[InstrumentIndex(order.instrument)];
         if !self.rules.has_auction_ranges() {
             return definition.extreme(order.side);
         }
-        let edge = definition.auction_edge(order.side);
+        let edge = definition.end_of_range(order.side);
         if order.side == Side::Sell
             || definition.auction_range().is_some()
             || definition.ticks_below != 0
@@ -134,15 +201,21 @@ impl Engine {
         })
     }
 
-    /// Whether this is a market buy in a book, whose limit could not rise to the market price.
-    pub(crate) fn is_short_of_market(&self, slot: Slot) -> bool {
+    /// Whether this is a market buy in a book, whose limit the risk checks have kept below the market
+    /// price. `edge` is that of before the uncross.
+    pub(crate) fn is_short_of_market(&self, slot: Slot, edge: Ticks) -> bool {
         let order = self.orders.get(slot);
         let definition = &self.instruments[order.instrument];
+        let wanted = if self.rules.has_market_edges() {
+            edge.min(order.protected_limit.get().unwrap_or(edge))
+        } else {
+            definition.end_of_range(Side::Buy)
+        };
         self.rules.has_auction_ranges()
             && order.is_market()
             && order.side == Side::Buy
             && self.books.resting_as(slot) == Some(Kind::Hidden)
-            && order.ticks < definition.market.min(definition.auction_edge(Side::Buy))
+            && order.ticks < definition.market.min(wanted)
     }
 
     /// Whether the risk checks allow an order to have this limit.

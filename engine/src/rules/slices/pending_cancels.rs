@@ -5,6 +5,7 @@
 //! cancels in its *path* are completed out of turn, one per step. So matching never meets one.
 
 use crate::log::output::Output;
+use crate::rules::market::auction_curves::Curve;
 use crate::rules::market::auction_side::{AuctionSide, better_limit};
 use crate::rules::orders::reports::outcome_of;
 use crate::state::backlog::{CancelFilter, Job, Work};

@@ -2,10 +2,11 @@
 //!
 //! `rules/market/steps.rs` converts everything that is counted in ticks and lots.
 
-use crate::state::market::instrument::{Extension, Indicative, Instrument, NOT_TRADED};
+use crate::state::market::auction_bounds::Extension;
+use crate::state::market::instrument::{Indicative, Instrument, NOT_TRADED};
 use crate::state::market::trades::Prices;
 use crate::state::orders::cl_ord_ids::Outcome;
-use crate::state::orders::table::Order;
+use crate::state::orders::table::{Order, ProtectedLimit};
 use crate::state::orders::trailing::Distance;
 use crate::state::risk::exposure::LOTS_MAX;
 use crate::state::units::{Lots, Ticks};
@@ -46,6 +47,7 @@ impl Steps {
             .map(|extension| Extension { released: nearest(extension.released), ..extension });
         let to = &mut steps.to;
         to.extension = extension;
+        to.widening = from.widening;
         to.last = last;
         to.market = market;
         to.reference_set_after = from.reference_set_after;
@@ -136,6 +138,10 @@ impl Steps {
             distance: self.distance(order.distance)?,
             reference: self.nearest(order.reference),
             counted_ticks: self.nearest(order.counted_ticks),
+            protected_limit: match order.protected_limit.get() {
+                Some(ticks) => ProtectedLimit::of(self.limit(order.side, ticks)?),
+                None => ProtectedLimit::NONE,
+            },
             ..*order
         })
     }

@@ -335,13 +335,13 @@ pub(crate) fn auction_text(event: &Event) -> Option<String> {
         return Some(format!("phase {} by {by}", phase_word(phase)));
     }
     if let Some(m) = event.get::<md::AuctionIndicative>() {
-        if m.price.get().is_none() {
-            assert_eq!(m.qty.get(), 0);
-            return Some("indicative none".into());
-        }
         let side = ["", " left buy ", " left sell "][usize::from(m.imbalance_side)];
         assert_eq!(side.is_empty(), m.imbalance_qty.get() == 0);
         let left = if side.is_empty() { String::new() } else { decimal(m.imbalance_qty) };
+        if m.price.get().is_none() {
+            assert_eq!(m.qty.get(), 0);
+            return Some(format!("indicative none{side}{left}"));
+        }
         return Some(format!("indicative {}{}{side}{left}", decimal(m.qty), term(" @", m.price)));
     }
     let m = event.get::<md::AuctionResult>()?;

@@ -3,8 +3,7 @@
 //! The bounds are far wider than those of the rulebook, so that they hold for any sensible rules.
 
 use super::days::UNTIL_CALL_ENDS;
-use super::record::Line;
-use crate::common::event_text::mantissa;
+use super::record::{Line, ticks_of};
 use sbe_schemas::types::Phase;
 use std::collections::BTreeSet;
 
@@ -61,7 +60,7 @@ fn is_absurd(event: &str, market_price: i64) -> bool {
     let words: Vec<_> = event.split(' ').collect();
     let ["uncross", orders, _, "@", price, ..] = words[..] else { return false };
     let (buyer, seller) = orders.split_once('x').unwrap();
-    let price = mantissa(price) / mantissa("0.01");
+    let price = ticks_of(price);
     buyer.starts_with(['M', 'S']) && price > market_price * FACTOR
         || seller.starts_with(['M', 'S']) && price * FACTOR < market_price
 }

@@ -57,11 +57,19 @@ fn the_newest_rules_change_an_ordinary_day_only_as_intended() {
         assert!(!verdict.is_fault(), "seed {seed}: {}", versions.describe(script, verdict));
         *days.entry(verdict).or_insert(0) += 1;
     }
-    println!("days by verdict: {days:#?}");
+    days.iter().for_each(|(verdict, count)| println!("{count:>6} days: {verdict:?}"));
     for change in CHANGES.iter().filter(|change| change.rules > versions.older) {
         assert!(days.contains_key(&Verdict::Intended(change.name)), "no day has: {}", change.name);
     }
     assert!(days[&Verdict::Same] * 2 > days.values().sum(), "most days must be compared in full");
+}
+
+#[test]
+fn no_day_does_harm_under_the_newest_rules() {
+    for seed in seeds(cases(10_000)) {
+        let harms = harms_of(&play(&script_of_day(seed), RULES_VERSION));
+        assert!(harms.is_empty(), "seed {seed}: {harms:?}");
+    }
 }
 
 #[test]

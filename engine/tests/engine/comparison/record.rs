@@ -1,5 +1,6 @@
 //! Plays the script of a day, and records the events of each line with the market around it.
 
+use crate::common::event_text::mantissa;
 use crate::play::{Play, Setup};
 use engine::Engine;
 use engine::state::book::Kind;
@@ -25,6 +26,8 @@ pub(super) struct Market {
     pub(super) phase: Phase,
     pub(super) is_extended: bool,
     pub(super) price: i64,
+    /// The lowest and the highest price of an auction.
+    pub(super) range: Option<[i64; 2]>,
     pub(super) book: Vec<BookOrder>,
     /// By account: its firm's.
     pub(super) credit: Vec<Credit>,
@@ -48,6 +51,20 @@ impl Line {
     /// Whether the words of an event begin with this text.
     pub(super) fn has_event(&self, start: &str) -> bool {
         self.words.iter().any(|word| word.starts_with(start))
+    }
+
+    /// The indicative prices and results of its events.
+    pub(super) fn auction_prices(&self) -> impl Iterator<Item = i64> {
+        self.words.iter().filter_map(|event| match event.split(' ').collect::<Vec<_>>()[..] {
+            ["indicative" | "result", _, "@", price, ..] => Some(ticks_of(price)),
+            _ => None,
+        })
+    }
+
+    /// Whether something was rejected or cancelled for lack of funds or of room in a limit.
+    pub(super) fn has_shortage(&self) -> bool {
+        let reasons = ["OpenNotional", "InsufficientBalance", "uncovered"];
+        self.words.iter().any(|word| reasons.iter().any(|reason| word.contains(reason)))
     }
 }
 
@@ -74,6 +91,7 @@ impl Market {
             phase: instrument.phase,
             is_extended: instrument.is_extended(),
             price: instrument.market_price(),
+            range: instrument.auction_range().map(Into::into),
             book,
             credit: (0..accounts.count()).map(credit_of).collect(),
         }
@@ -83,9 +101,36 @@ impl Market {
         self.book.iter().any(|order| order.is_market)
     }
 
+    /// Whether every market order may trade at this price.
+    pub(super) fn market_orders_reach(&self, price: i64) -> bool {
+        self.book.iter().filter(|order| order.is_market).all(|order| match order.side {
+            Side::Buy => price <= order.limit,
+            Side::Sell => price >= order.limit,
+        })
+    }
+
+    /// Whether a limit order has a price at which some market order may not trade.
+    pub(super) fn has_order_beyond_market_order(&self) -> bool {
+        self.book.iter().any(|order| !order.is_market && !self.market_orders_reach(order.limit))
+    }
+
+    /// Whether two market orders of one side have different limits.
+    pub(super) fn has_unequal_market_orders(&self) -> bool {
+        let orders = || self.book.iter().filter(|order| order.is_market);
+        orders().any(|a| orders().any(|b| a.side == b.side && a.limit != b.limit))
+    }
+
+    pub(super) fn credit_in_use(&self) -> i128 {
+        self.credit.iter().map(|credit| credit.used).sum()
+    }
+
     pub(super) fn exceeds_credit(&self) -> bool {
         self.credit.iter().any(|credit| credit.used > credit.limit)
     }
+}
+
+pub(super) fn ticks_of(price: &str) -> i64 {
+    mantissa(price) / mantissa("0.01")
 }
 
 /// The first line of the script is `venue`. Each of its clients is a firm of its own.

@@ -168,7 +168,13 @@ impl Oracle {
         match self.instruments[at].band_action {
             BandAction::Reject => self.end(slot, CancelCause::PriceBand),
             BandAction::Auction => {
-                self.set_phase(at, Phase::VolatilityAuction, PhaseReason::PriceBand);
+                let best = self.best(at, opposite(self.order(slot).side));
+                let band = self.instruments[at].static_band();
+                let is_static = best.zip(band).is_some_and(|(p, (low, high))| p < low || p > high);
+                let steps = i64::from(is_static && !self.waits_for_operator);
+                self.instruments[at].range_steps = steps;
+                self.instruments[at].edge_steps = steps;
+                self.begin_phase(at, Phase::VolatilityAuction, PhaseReason::PriceBand);
                 self.join_auction(slot);
             }
         }
@@ -183,6 +189,9 @@ impl Oracle {
             return self.end(slot, CancelCause::PriceBand);
         }
         if order.is_market() {
+            let is_protected = self.instruments[order.instrument].protection_bps > 0;
+            let protected = is_protected.then_some(order.limit);
+            self.order_mut(slot).protected = protected;
             match self.auction_limit(slot, 0) {
                 0 => return self.end(slot, CancelCause::NotCovered),
                 limit => self.order_mut(slot).limit = limit,

@@ -188,7 +188,7 @@ impl Generator {
     /// limited.
     fn operate(&mut self, oracle: &Oracle) -> Command {
         if let Some(at) = oracle.instruments.iter().position(|i| i.extended.is_some())
-            && self.random.chance(500)
+            && self.random.chance(if oracle.waits_for_operator { 500 } else { 100 })
         {
             let ticks =
                 oracle.indicative(at).price.unwrap_or(AROUND) + self.random.pick(&[0, 0, 0, 3, -3]);
@@ -197,6 +197,12 @@ impl Generator {
                 price: Decimal8::new(ticks * STEPS[at].0),
                 ..j::AuctionRelease::ZERO
             });
+        }
+        if self.random.chance(15) {
+            let waits_for_operator = super::setup::boolean(self.random.chance(400));
+            let define =
+                j::AuctionRulesDefine { waits_for_operator, ..j::AuctionRulesDefine::ZERO };
+            return Command::AuctionRules(define);
         }
         let closed = oracle.instruments.iter().position(|i| i.phase != Phase::Continuous);
         if let Some(at) = closed

@@ -186,14 +186,13 @@ impl Oracle {
         let Attributes { side, ord_type, time_in_force, .. } = attributes;
         if (ord_type, side) == (OrdType::Market, Side::Buy)
             && (is_call(i.phase) || time_in_force == TimeInForce::AtTheClose)
-            && i.range().is_none()
         {
             let offer = self
                 .queue(at, Side::Sell)
                 .into_iter()
                 .map(|slot| self.order(slot))
                 .find(|o| o.is_public());
-            let least = i.market.or(offer.map(|offer| offer.limit)).unwrap_or(limit);
+            let least = i.least_covered().or(offer.map(|offer| offer.limit)).unwrap_or(limit);
             let passes = |&limit: &i64| {
                 self.check_risk(RiskQuery {
                     account,
@@ -205,6 +204,9 @@ impl Oracle {
                 })
                 .is_ok()
             };
+            if i.market.is_none() && !passes(&limit) {
+                limit = limit.min(2 * least);
+            }
             limit = (least..=limit).rfind(passes).unwrap_or(least);
         }
         let best = self.best(at, opposite(side)).filter(|_| i.phase == Phase::Continuous);
@@ -390,6 +392,7 @@ impl Oracle {
             distance: None,
             reference: 0,
             began_after: 0,
+            protected: None,
             outputs: None,
         }
     }
@@ -439,8 +442,9 @@ impl Oracle {
             OrdType::MarketToLimit => opposite_price.ok_or(No::NoOppositePrice),
             OrdType::Stop | OrdType::MarketIfTouched => Ok(i.protected(w.side, stop)),
             // The order trades in a call phase, so the current book does not matter.
-            OrdType::Market if w.time_in_force == TimeInForce::AtTheClose => Ok(i.edge(w.side)),
-            OrdType::Market if is_call(i.phase) => Ok(i.edge(w.side)),
+            OrdType::Market if w.time_in_force == TimeInForce::AtTheClose || is_call(i.phase) => {
+                Ok(i.edge(w.side).unwrap_or(i.last_price(w.side)))
+            }
             OrdType::Market => Ok(i.protected(w.side, opposite_price)),
             OrdType::Limit | OrdType::StopLimit | OrdType::LimitIfTouched => {
                 let price = price.expect("checked");

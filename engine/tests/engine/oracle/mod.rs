@@ -5,7 +5,7 @@
 //! [`Oracle::apply`] takes the time and one [`Command`] and returns the events. Read with the
 //! rulebook: `entry.rs` (§1.1), `arrive.rs` (§1.2, pro-rata of §2, bands of §5, §6), `replace.rs`
 //! (§1.3 and cancels), `quotes.rs` (§1.4), `lists.rs` (§1.5), `book.rs` (queues of §2), `stops.rs`
-//! (§3), `phases.rs` and `uncross.rs` (§4), `risk.rs` and `permissions.rs` (§7),
+//! (§3), `phases.rs`, `auction_price.rs` and `uncross.rs` (§4), `risk.rs` and `permissions.rs` (§7),
 //! `mass.rs` and `time.rs` (§8), `limits.rs` (§11). It has no slices: `slices.rs` of the tests
 //! compares a sliced engine with it.
 //! `venue.rs` has the definitions and the price rules of §1 and §5, `order.rs` the order and its
@@ -19,6 +19,7 @@
 //! grace period.
 
 pub(crate) mod arrive;
+mod auction_price;
 pub(crate) mod book;
 pub(crate) mod command;
 pub(crate) mod commands;
@@ -104,6 +105,7 @@ pub(crate) struct Oracle {
     optional: i64,
     /// When the day ends next.
     pub(crate) day_ends: Option<u64>,
+    pub(crate) waits_for_operator: bool,
     pub(crate) instruments: Vec<Instrument>,
     pub(crate) sessions: Vec<Session>,
     pub(crate) firms: BTreeMap<u32, Firm>,
@@ -186,6 +188,7 @@ impl Oracle {
             Command::PhaseSet(c) => self.on_phase_set(c),
             Command::ReferencePriceSet(c) => self.on_reference_price_set(c),
             Command::AuctionRelease(c) => self.on_auction_release(c),
+            Command::AuctionRules(d) => self.define_auction_rules(d),
             Command::Transfer(c) => self.on_transfer(c),
             Command::TradeBust(c) => self.on_trade_bust(c),
             Command::NewOrder(c) => self.on_new_order(c),

@@ -49,6 +49,8 @@ pub(crate) struct Order {
     pub(crate) limit: i64,
     /// §7: the price at which it counts, if that is not its limit.
     pub(crate) counted: Option<i64>,
+    /// §4.3: the protected limit with which it has come into a call.
+    pub(crate) protected: Option<i64>,
     pub(crate) stop: Option<i64>,
     pub(crate) triggered: bool,
     /// OrderQty (38).

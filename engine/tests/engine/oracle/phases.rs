@@ -51,30 +51,33 @@ impl Oracle {
         let is_halted = self.halts.contains(&None) || self.halts.contains(&Some(at));
         let phase = if is_halted && phase != Phase::Closed { Phase::Halted } else { phase };
         if old == phase {
-            let i = &mut self.instruments[at];
-            i.extended = None;
+            if self.instruments[at].extended.is_some() {
+                self.end_extension(at);
+            }
             if phase != Phase::VolatilityAuction {
-                i.volatility_ends = None;
+                self.instruments[at].volatility_ends = None;
             }
             return;
         }
+        let i = &self.instruments[at];
+        let buy_edge = i.edge(Side::Buy).unwrap_or(i.price_max);
         if phase == Phase::Continuous || (phase == Phase::Closed && is_auction(old)) {
-            self.move_market_orders(at);
-            if self
-                .indicative(at)
-                .price
-                .is_some_and(|price| !self.instruments[at].is_in_range(price))
-            {
+            self.move_market_orders_for_uncross(at);
+            if self.needs_extension(at, phase) {
                 return self.extend(at, phase);
             }
             self.uncross(at, phase);
         }
         if matches!(phase, Phase::Continuous | Phase::Closed) {
-            self.end_auction_orders(at, old, phase);
+            self.end_auction_orders(at, old, phase, buy_edge);
         }
+        self.end_extension(at);
+        self.begin_phase(at, phase, reason);
+    }
+
+    pub(crate) fn begin_phase(&mut self, at: usize, phase: Phase, reason: PhaseReason) {
         let i = &mut self.instruments[at];
         i.phase = phase;
-        i.extended = None;
         i.volatility_ends = None;
         i.indicative_due = None;
         self.emit(Output::TradingStatus { instrument: at as u32 + 1, phase, reason });
@@ -87,23 +90,71 @@ impl Oracle {
         }
     }
 
+    pub(crate) fn define_auction_rules(&mut self, d: &j::AuctionRulesDefine) {
+        self.waits_for_operator = d.waits_for_operator.0 == 1;
+        for i in self.instruments.iter_mut().filter(|i| i.range_steps == 0) {
+            if !self.waits_for_operator {
+                i.extensions = 0;
+            }
+        }
+        self.respond(AdminResult::Done, 0);
+    }
+
+    fn needs_extension(&self, at: usize, next: Phase) -> bool {
+        let i = &self.instruments[at];
+        let is_outside = self.equilibrium(at, false).price.is_some_and(|p| !i.is_in_range(p));
+        let is_running = i.extended.is_some() && i.volatility_ends.is_some();
+        if i.extensions >= 2 && !is_running {
+            return is_outside && (next != Phase::Closed || self.waits_for_operator);
+        }
+        let is_released = matches!(i.extended, Some((_, Some(_))));
+        is_outside || !is_released && self.is_held_by_edge(at)
+    }
+
     /// The call goes on, as a volatility auction if it was no auction.
     fn extend(&mut self, at: usize, next: Phase) {
-        let i = &self.instruments[at];
-        let reason = PhaseReason::PriceBand;
-        if !is_auction(i.phase) {
-            self.set_phase(at, Phase::VolatilityAuction, reason);
-        } else if i.extended.is_none() {
-            self.emit(Output::TradingStatus { instrument: at as u32 + 1, phase: i.phase, reason });
-        }
         let i = &mut self.instruments[at];
-        i.extended = Some((next, None));
-        i.volatility_ends =
-            Some(self.now + if i.volatility_ns == 0 { 30_000 * MS } else { i.volatility_ns });
+        let was_extended = i.extended.replace((next, None)).is_some();
+        if was_extended && i.volatility_ends.is_some() {
+            return;
+        }
+        let is_short = i.extensions < 2;
+        i.extensions += 1;
+        let widens = !self.waits_for_operator || i.range().is_none();
+        if widens {
+            i.range_steps += 1;
+            i.edge_steps += i64::from(is_short);
+        }
+        let mut ends = self.now + if i.volatility_ns == 0 { 30_000 * MS } else { i.volatility_ns };
+        if next == Phase::Closed && is_short {
+            ends = ends.min(self.day_ends.expect("the venue is defined") - 1);
+        }
+        let phase = i.phase;
+        let reason = PhaseReason::PriceBand;
+        self.move_market_orders(at);
+        if !is_auction(phase) {
+            self.begin_phase(at, Phase::VolatilityAuction, reason);
+        } else if !was_extended || widens {
+            self.emit(Output::TradingStatus { instrument: at as u32 + 1, phase, reason });
+        }
+        self.instruments[at].volatility_ends = Some(ends);
+    }
+
+    fn end_extension(&mut self, at: usize) {
+        let i = &mut self.instruments[at];
+        let has_moved = i.extensions + i.range_steps > 0;
+        i.extended = None;
+        i.extensions = 0;
+        i.range_steps = 0;
+        i.edge_steps = 0;
+        if has_moved {
+            self.move_market_orders(at);
+        }
     }
 
     pub(crate) fn end_auction(&mut self, at: usize) {
         let next = self.instruments[at].extended.map_or(Phase::Continuous, |(next, _)| next);
+        self.instruments[at].volatility_ends = None;
         self.set_phase(at, next, PhaseReason::AuctionEnd);
     }
 
@@ -118,7 +169,7 @@ impl Oracle {
         let released = widened.ticks(c.price.get()).filter(|price| *price <= widened.price_max);
         widened.extended = Some((next, released));
         if released.is_none()
-            || self.indicative(at).price.is_some_and(|price| !widened.is_in_range(price))
+            || self.equilibrium(at, false).price.is_some_and(|price| !widened.is_in_range(price))
         {
             return self.respond(AdminResult::OutOfRange, 0);
         }
@@ -163,7 +214,7 @@ impl Oracle {
 
     /// Cancels by the low half of the OrderID: market orders in the book; orders for the open;
     /// orders for the close when the closing auction ends or the new phase is Closed.
-    fn end_auction_orders(&mut self, at: usize, old: Phase, new: Phase) {
+    fn end_auction_orders(&mut self, at: usize, old: Phase, new: Phase, buy_edge: i64) {
         let close_is_over = old == Phase::ClosingAuction || new == Phase::Closed;
         let slots: Vec<u32> = self.orders.keys().copied().collect();
         for slot in slots {
@@ -173,9 +224,10 @@ impl Oracle {
             let close = o.time_in_force == TimeInForce::AtTheClose && close_is_over;
             if o.instrument == at && (market || open || close) {
                 let i = &self.instruments[at];
+                let wanted = buy_edge.min(o.protected.unwrap_or(buy_edge));
                 let is_short = market
                     && o.side == Side::Buy
-                    && i.market.is_some_and(|price| o.limit < price.min(i.edge(Side::Buy)));
+                    && i.market.is_some_and(|price| o.limit < price.min(wanted));
                 self.end(
                     slot,
                     if is_short { CancelCause::NotCovered } else { CancelCause::AuctionOver },

@@ -387,6 +387,11 @@ impl Generator {
     pub(crate) fn mass_quote(&mut self, oracle: &Oracle, at: usize) -> Command {
         self.names += 1;
         let used = self.names.saturating_sub(self.random.weighted(&[(97, 0), (3, 1)]));
+        // An ordinary order may have taken the name of an earlier quote.
+        let mut ordinary = oracle.orders.values().filter(|o| o.session == at && !o.is_quote);
+        let quote_id_of = |name: &[u8]| str::from_utf8(name).ok()?.split_once('/')?.0.parse().ok();
+        let taken = ordinary.find_map(|order| quote_id_of(&order.name.0));
+        let used = taken.filter(|_| self.random.chance(500)).unwrap_or(used);
         let block = j::MassQuote {
             head: self.head(at),
             quote_id: used.into(),

@@ -28,7 +28,8 @@ pub(crate) fn plain(command: &Command) -> Command {
             static_band_bps: 0.into(),
             dynamic_band_bps: 0.into(),
             collar_bps: 0.into(),
-            protection_bps: 0.into(),
+            // This puts the edge of market orders beyond all prices.
+            protection_bps: 1_000_000.into(),
             ..d
         }),
         Command::Firm(d) => Command::Firm(j::FirmDefine { open_notional_max: none, ..d }),
@@ -63,6 +64,7 @@ pub(crate) fn lower(command: &Command) -> Command {
             let reference = d.reference_price;
             Command::Instrument(j::InstrumentDefine {
                 ticks_below: (DOWN as u32).into(),
+                protection_bps: 0.into(),
                 price_max: lower(d.price_max),
                 reference_price: if reference.get() == 0 { reference } else { lower(reference) },
                 ..d

@@ -50,6 +50,10 @@ pub(crate) struct Instrument {
     pub(crate) unseen: Option<(i64, i64)>,
     /// §4: the phase that follows an extended auction, and the price that the operator has released.
     pub(crate) extended: Option<(Phase, Option<i64>)>,
+    /// §4.4: the extensions of this call, and the steps of its range and of its edges.
+    pub(crate) extensions: i64,
+    pub(crate) range_steps: i64,
+    pub(crate) edge_steps: i64,
     pub(crate) volatility_ends: Option<u64>,
     pub(crate) indicative_due: Option<u64>,
     pub(crate) indicative_published: Indicative,
@@ -148,20 +152,69 @@ impl Instrument {
         }
     }
 
-    /// §4: the price range of an auction.
-    pub(crate) fn range(&self) -> Option<(i64, i64)> {
-        let (low, high) = self.static_band().or_else(|| band(self.market?, self.protection_bps))?;
-        let released = self.extended.and_then(|(_, price)| price).unwrap_or(low);
-        Some((low.min(released).max(1), high.max(released).min(self.price_max)))
+    /// §4.3: the centre of an auction's range, and its first distance.
+    fn first_range(&self) -> Option<(i64, i64)> {
+        let (centre, bps) = match self.static_band() {
+            Some(_) => (self.reference?, self.static_bps),
+            None => (self.market?, self.protection_bps),
+        };
+        (bps > 0).then_some((centre, centre * bps / WHOLE_BPS))
     }
 
-    pub(crate) fn edge(&self, side: Side) -> i64 {
-        let (low, high) = self.range().unwrap_or((1, self.price_max));
-        if side == Side::Buy { high } else { low }
+    /// §4.3 and §4.4: the price range of an auction.
+    pub(crate) fn range(&self) -> Option<(i64, i64)> {
+        let (centre, first) = self.first_range()?;
+        let mut distance = first;
+        for step in 0..self.range_steps {
+            distance += if step < 10 { first.max(1) } else { distance.min(self.price_max) };
+        }
+        Some((self.bound(Side::Sell, centre, distance), self.bound(Side::Buy, centre, distance)))
+    }
+
+    /// §4.3: the price that a new market buy for an auction must cover.
+    pub(crate) fn least_covered(&self) -> Option<i64> {
+        self.first_range()
+            .map(|(centre, first)| self.bound(Side::Buy, centre, first))
+            .or(self.market)
+    }
+
+    pub(crate) fn edge(&self, side: Side) -> Option<i64> {
+        self.edge_after(side, self.edge_steps)
+    }
+
+    pub(crate) fn edge_after(&self, side: Side, steps: i64) -> Option<i64> {
+        let market = self.market?;
+        let bps = if self.dynamic_bps > 0 { self.dynamic_bps } else { 1000 };
+        let (centre, first) =
+            self.first_range().unwrap_or((market, (market * bps / WHOLE_BPS).max(1)));
+        let farthest = if side == Side::Buy { centre } else { centre / 2 };
+        let moved = (first + steps * first.max(1)).min(farthest);
+        Some(self.bound(
+            side,
+            centre,
+            if self.has_price_limits() { first } else { moved.max(first) },
+        ))
+    }
+
+    pub(crate) fn has_price_limits(&self) -> bool {
+        self.band_action == BandAction::Reject && self.static_band().is_some()
+    }
+
+    /// The last valid price for an order of `side`.
+    pub(crate) fn last_price(&self, side: Side) -> i64 {
+        if side == Side::Buy { self.price_max } else { 1 }
+    }
+
+    fn bound(&self, side: Side, centre: i64, distance: i64) -> i64 {
+        let released = self.extended.and_then(|(_, price)| price).unwrap_or(centre);
+        match side {
+            Side::Buy => (centre + distance).max(released).min(self.price_max),
+            Side::Sell => (centre - distance).min(released).max(1),
+        }
     }
 
     pub(crate) fn is_in_range(&self, price: i64) -> bool {
-        (self.edge(Side::Sell)..=self.edge(Side::Buy)).contains(&price)
+        self.range().is_none_or(|(low, high)| (low..=high).contains(&price))
     }
 
     /// `price` ± protection. Without protection or price: the extreme.
@@ -219,7 +272,6 @@ impl Oracle {
             self.instruments.len() - 1
         });
         let i = &mut self.instruments[at];
-        let range = i.range();
         i.quantity_max = d.quantity_max.get();
         i.notional_max = d.notional_max.get();
         i.notional_min = d.notional_min.get();
@@ -241,9 +293,7 @@ impl Oracle {
             }
             i.bands_told = i.bands();
         }
-        if i.range() != range {
-            self.move_market_orders(at);
-        }
+        self.move_market_orders(at);
         self.publish_bands(at);
     }
 
@@ -351,6 +401,9 @@ fn new_instrument(
         prices: Vec::new(),
         unseen: None,
         extended: None,
+        extensions: 0,
+        range_steps: 0,
+        edge_steps: 0,
         volatility_ends: None,
         indicative_due: None,
         indicative_published: Indicative::default(),

@@ -6,6 +6,8 @@
 //! instrument NEW tick=0.5 lot=1 qty=1000 max=200 reference=100 phase=preopen …      a new one
 //! operator: phase ACME closing | reference ACME 100
 //! operator: schedule 0 at 17:30 closed [of ACME] | schedule 0 once at … | schedule 0 out
+//! operator: auctions wait | auctions end                  venue.auctions_wait_for_operator
+//! operator: upgrade                                       the newest rules begin
 //! operator: hours 1 08:00 18:00                           of session 1, with a daily reset
 //! operator: firm 7 orders=3 notional=1000 position=10
 //! operator: account 7/MAIN orders=3 notional=1000 position=10 funded
@@ -91,6 +93,11 @@ impl Play {
                 instrument: self.filter(arguments[1]).into(),
                 price: decimal(arguments[2]),
             }),
+            "auctions" => self.rig.send(&j::AuctionRulesDefine {
+                head: CommandHead::ZERO,
+                waits_for_operator: crate::oracle::setup::boolean(arguments[1] == "wait"),
+            }),
+            "upgrade" => self.rig.send(&crate::common::newest_rules()),
             "recover" => self.rig.send(&Causes::OUTAGE.begin()),
             "reopen" => self.rig.send(&Causes::OUTAGE.end()),
             "schedule" => self.schedule(&arguments[1..]),

@@ -3,7 +3,7 @@
 //! The catalog stores an entity under `KIND/ID`, as the JSON object of its table without null
 //! fields. Its secrets are hashed or encrypted (`secrets.rs`).
 
-use crate::tables::{self, Status};
+use crate::tables::{self, Status, VenueOptions};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -60,9 +60,13 @@ macro_rules! kinds {
             /// # Errors
             /// A field is missing, unknown or of the wrong type.
             pub fn normalize(self, fields: &Fields) -> serde_json::Result<Fields> {
-                match self {
-                    $(Self::$kind => Ok(fields_of(&self.parse::<tables::$table>(fields)?))),*
+                let mut normalized = match self {
+                    $(Self::$kind => fields_of(&self.parse::<tables::$table>(fields)?)),*
+                };
+                if self == Self::Venue {
+                    normalized.extend(fields_of(&VenueOptions::of(fields)?));
                 }
+                Ok(normalized)
             }
         }
     };
@@ -122,6 +126,13 @@ impl Kind {
             properties["password"] =
                 json!({"type": "string", "writeOnly": true, "description": description});
         }
+        if let Some(Value::Object(properties)) = schema.get_mut("properties")
+            && self == Self::Venue
+            && let Some(Value::Object(options)) =
+                VenueOptions::json_schema(generator).remove("properties")
+        {
+            properties.extend(options);
+        }
         schema
     }
 
@@ -161,8 +172,10 @@ impl Kind {
         if self != Self::Venue {
             return T::deserialize(fields);
         }
-        // Only a host's file has these.
+        VenueOptions::of(fields)?;
         let mut fields = fields.clone();
+        fields.retain(|name, _| !VenueOptions::KEYS.contains(&name.as_str()));
+        // Only a host's file has these.
         fields.extend([("comp_id".into(), json!("")), ("partition".into(), json!(0))]);
         T::deserialize(fields)
     }

@@ -3,7 +3,7 @@
 use crate::entity::{Fields, Kind};
 use crate::tables::{
     Account, AdminKey, ApiKey, Asset, FeeTier, Fees, Firm, Hours, Instrument, LimitsTable,
-    Schedule, ScheduleLine, Session, Venue,
+    Schedule, ScheduleLine, Session, Venue, VenueOptions,
 };
 use Property::*;
 use serde_json::Value;
@@ -66,6 +66,7 @@ declare! {
         outage_ms [Since(17)],
         reopen_ms [Since(17)],
     }
+    VENUE_OPTIONS: VenueOptions { auctions_wait_for_operator [Since(18), Kept], }
     LIMITS: LimitsTable {
         sessions_max, instruments_max, orders_max, pages_max, accounts_max, assets_max,
         iceberg_slices_max, fills_max, trailing_stops_max, reserve_percent, slice_steps, event_slots,
@@ -185,7 +186,14 @@ declare! {
 }
 
 /// For a list, such as the fees: the fields of its items.
-const fn declared(kind: Kind) -> Declared {
+fn declared(
+    kind: Kind,
+) -> impl Iterator<Item = &'static (&'static str, &'static [Property])> + Clone {
+    let options = if kind == Kind::Venue { VENUE_OPTIONS } else { &[] };
+    declared_in_table(kind).iter().chain(options)
+}
+
+const fn declared_in_table(kind: Kind) -> Declared {
     match kind {
         Kind::Venue => VENUE,
         Kind::Limits => LIMITS,
@@ -202,12 +210,13 @@ const fn declared(kind: Kind) -> Declared {
     }
 }
 
+const _: () = assert!(VENUE_OPTIONS.len() == VenueOptions::KEYS.len());
 const _: () = assert!(FEES.len() == 1 && SCHEDULE.len() == 1, "each is only its list");
 
 impl Property {
     /// The fields of a kind that have it.
     pub fn fields(self, kind: Kind) -> impl Iterator<Item = &'static str> + Clone {
-        declared(kind).iter().filter(move |(_, all)| all.contains(&self)).map(|(name, _)| *name)
+        declared(kind).filter(move |(_, all)| all.contains(&self)).map(|(name, _)| *name)
     }
 
     /// Whether this field has it.
@@ -226,7 +235,7 @@ pub fn field_newer_than(rules: u32, kind: Kind, entity: &Fields) -> Option<&'sta
     let items = kind.list_field().and_then(|list| entity.get(list)?.as_array());
     let tables = || items.into_iter().flatten().filter_map(Value::as_object).chain([entity]);
     let is_newer = |property: &Property| matches!(property, Since(first) if *first > rules);
-    let newer = declared(kind).iter().filter(|(_, all)| all.iter().any(is_newer));
+    let newer = declared(kind).filter(|(_, all)| all.iter().any(is_newer));
     newer.map(|(name, _)| *name).find(|name| tables().any(|table| table.contains_key(*name)))
 }
 

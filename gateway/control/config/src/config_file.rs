@@ -2,8 +2,10 @@
 
 use crate::checks::first;
 use crate::{Config, ConfigError, text_of};
+use admin::tables::VenueOptions;
 use serde::Deserialize;
 use std::path::Path;
+use toml::de::{DeTable, DeValue, Deserializer};
 
 /// Whether the operator has chosen the number of gateways. `host.gateways` cannot tell 1 from its
 /// default.
@@ -38,9 +40,41 @@ pub struct ConfigFile {
     pub config: Config,
     /// Whether it has `host.gateways`.
     pub gateways: GatewayCount,
+    /// The further keys of `[venue]`.
+    pub options: VenueOptions,
+}
+
+fn venue_options(text: &str) -> Result<VenueOptions, toml::de::Error> {
+    #[derive(Deserialize)]
+    struct File {
+        venue: VenueOptions,
+    }
+    toml::from_str(text).map(|file: File| file.venue)
+}
+
+/// Reads the syntax and the types of a file. It checks the keys of [`VenueOptions`], and leaves them out.
+pub(crate) fn tables_of(text: &str) -> Result<Config, toml::de::Error> {
+    let mut tables = DeTable::parse(text)?;
+    if let Some(DeValue::Table(venue)) = tables.get_mut().get_mut("venue").map(|it| it.get_mut()) {
+        for key in VenueOptions::KEYS {
+            venue.remove(key);
+        }
+    }
+    let config = Config::deserialize(Deserializer::from(tables))?;
+    venue_options(text)?;
+    Ok(config)
 }
 
 impl ConfigFile {
+    /// Adds the other facts of the text from which `config` was parsed.
+    ///
+    /// # Panics
+    /// If it was not.
+    pub fn of(config: Config, text: &str) -> Self {
+        let options = venue_options(text).expect("the text has been parsed");
+        Self { config, gateways: GatewayCount::of(text), options }
+    }
+
     /// See [`Config::read_for`].
     ///
     /// # Errors
@@ -49,7 +83,7 @@ impl ConfigFile {
         let (file, text) = text_of(path)?;
         let config = Config::parse_for(&text, &file, host).map_err(first)?;
         config.check_is_whole()?;
-        Ok(Self { config, gateways: GatewayCount::of(&text) })
+        Ok(Self::of(config, &text))
     }
 
     /// See [`Config::check`].
@@ -60,7 +94,7 @@ impl ConfigFile {
         let (file, text) = text_of(path).map_err(|error| vec![error])?;
         let config = Config::check_text(&text, &file)?;
         config.check_is_whole().map_err(|error| vec![error])?;
-        Ok(Self { config, gateways: GatewayCount::of(&text) })
+        Ok(Self::of(config, &text))
     }
 }
 

@@ -34,7 +34,7 @@ use sbe_schemas::internal::NS_PER_MS;
 pub use admin::tables::{
     Account, Allocation, Asset, BandAction, Condition, FeeTier, Firm, Hours, Instrument,
     LimitsTable, OrderType, Phase, Reset, ScheduleLine, SelfTrade, SelfTradeScope, Session,
-    SessionProtocol, TimeInForce, Venue, Weekday,
+    SessionProtocol, TimeInForce, Venue, VenueOptions, Weekday,
 };
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::types::Decimal8;
@@ -175,7 +175,7 @@ impl Config {
 
     /// Reads the syntax and the types of a file.
     pub(crate) fn parse_unchecked(text: &str, file: &str) -> Result<Self, Vec<ConfigError>> {
-        let mut config: Self = toml::from_str(text).map_err(|error| {
+        let mut config = config_file::tables_of(text).map_err(|error| {
             let problem = error.message().replace('\n', " ");
             let is_missing = problem.starts_with("missing field");
             // A missing table is reported at the start of the file.

@@ -1,12 +1,20 @@
-//! Extended auctions: their release, and the warning that a requested phase has not begun.
+//! Extended auctions: their release, the warning that a requested phase has not begun, and the
+//! setting that a venue inherits from rules 17.
 
+use crate::authors::author;
+use crate::commands::Header;
 use crate::planned::{Planned, Rejection};
-use crate::{Catalog, Core};
-use admin::Response;
+use crate::{Catalog, Core, Handled};
 use admin::command::Uncross;
+use admin::tables::VenueOptions;
+use admin::{Fields, Key, Kind, Response};
+use config::planning::draft::Draft;
 use config::planning::store::{Store, name_of};
 use engine::Engine;
-use engine::rules::market::extension::{check_release, extended_price};
+use engine::rules::market::extension::{
+    check_release, extended_price, is_extended_by_range, waits_for_operator,
+};
+use engine::state::partitions::incarnation::oldest_rules_of_copies;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::AdminResult;
 use sbe_schemas::{Amount, journal as j};
@@ -30,7 +38,40 @@ pub(crate) fn plan_uncross(
     Ok(planned)
 }
 
+impl Catalog {
+    /// Whether auctions wait for the operator although the catalog does not say so, and could.
+    pub(crate) fn has_inherited_setting(&self, engine: &Engine) -> bool {
+        let lacks_field =
+            |venue: Fields| !venue.contains_key(VenueOptions::AUCTIONS_WAIT_FOR_OPERATOR);
+        engine.active_rules().ends_extensions()
+            && waits_for_operator(engine)
+            && !self.fixed.config.is_further_partition()
+            && oldest_rules_of_copies(engine).ends_extensions()
+            && self.store.get(&Key::new(Kind::Venue, "")).is_some_and(lacks_field)
+    }
+}
+
 impl Core {
+    /// Writes that setting into the catalog, so that `get`, an export and new partitions have it.
+    pub(crate) async fn record_inherited_setting(&self) -> Handled<Response> {
+        let id = self.fixed.host.random_id();
+        let author = author("venue", self.fixed.name());
+        let header = Header::new(&id, &author, "keep-setting".into(), Fields::new(), &())?;
+        let draft = |catalog: &Catalog, engine: &Engine| {
+            let mut draft = Draft::default();
+            if catalog.has_inherited_setting(engine) {
+                let setting = (VenueOptions::AUCTIONS_WAIT_FOR_OPERATOR.into(), true.into());
+                draft.set(
+                    &catalog.store,
+                    &Key::new(Kind::Venue, ""),
+                    &Fields::from_iter([setting]),
+                );
+            }
+            draft
+        };
+        self.change(header, false, draft).await
+    }
+
     /// Says why the phase that a logged command has requested for a symbol, or `*`, has not begun.
     pub(crate) async fn phase_warnings(&self, selected: &str) -> Vec<String> {
         let selected = selected.to_owned();
@@ -54,9 +95,17 @@ fn describe_extensions(engine: &Engine, selected: &str) -> Vec<String> {
             && let Some(ticks) = extended_price(engine, index)
         {
             let price = Amount::from_mantissa(instrument.price(ticks).into());
+            let outside = format!("{price} is outside its range");
+            let reason = if !is_extended_by_range(engine, index) {
+                "market orders could trade only beyond their edge; it ends by itself, or".into()
+            } else if waits_for_operator(engine) {
+                format!("{outside};")
+            } else {
+                format!("{outside}; it ends by itself, or")
+            };
             warnings.push(format!(
-                "the auction of {symbol} is extended, because {price} is outside its range; \
-                 `uncross {symbol} {price}` releases it"
+                "the auction of {symbol} is extended, because {reason} `uncross {symbol} {price}` \
+                 releases it"
             ));
         }
     }

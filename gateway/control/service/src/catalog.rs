@@ -19,7 +19,7 @@ use config::planning::draft::Draft;
 use config::planning::file::{FileKeys, HostFile, host_part};
 use config::planning::plan::Plan;
 use config::planning::store::{Names, Store, fields, typed};
-use config::{Config, ConfigError};
+use config::{Config, ConfigError, VenueOptions};
 use engine::log::admin_request::encode;
 use engine::{Engine, Log, Partition, Rules};
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,7 +37,13 @@ pub struct Loaded {
 impl Loaded {
     /// Reads the secrets that a configuration names.
     pub fn from(config: &Config) -> Result<Self, ConfigError> {
+        Self::with_options(config, VenueOptions::default())
+    }
+
+    /// The same for a file that has further keys of `[venue]`.
+    pub fn with_options(config: &Config, options: VenueOptions) -> Result<Self, ConfigError> {
         let (file, file_keys) = HostFile::load(config)?;
+        let file = file.with_options(options);
         let unreadable = |error: anyhow::Error| {
             let fix = "write env:NAME or file:PATH with the output of `openssl rand -hex 32`";
             config.error("host.secrets_key", error.to_string(), fix)

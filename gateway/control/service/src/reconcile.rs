@@ -35,6 +35,13 @@ const DRIFT_GRACE: Duration = Duration::from_secs(2);
 /// Entities in each list of a [`HostDrift`].
 const DRIFT_CHANGES_MAX: usize = 1000;
 
+/// What a turn has read from the engine.
+struct Followed {
+    approval_expiry: u64,
+    log_time: u64,
+    has_inherited_setting: bool,
+}
+
 impl Core {
     /// Follows the log, and merges the file or ends approvals when that is due.
     pub(crate) async fn reconcile(&self) {
@@ -44,6 +51,7 @@ impl Core {
         let mut merge_due = 0;
         let mut keys_due = 0;
         let mut expiry_due = 0;
+        let mut setting_due = 0;
         let at_startup = self.view().file;
         let path = &self.fixed.config.file;
         let mut warning_due = Some(self.io.after(DRIFT_GRACE));
@@ -51,14 +59,18 @@ impl Core {
             self.io.pause(TURN_INTERVAL).await;
             let follow = |catalog: &mut Catalog, engine: &Engine| {
                 catalog.follow(engine);
-                (engine.admin().next_approval_expiry(), engine.now())
+                Followed {
+                    approval_expiry: engine.admin().next_approval_expiry(),
+                    log_time: engine.now(),
+                    has_inherited_setting: catalog.has_inherited_setting(engine),
+                }
             };
-            let Some((expiry, now)) = self.io.on_engine(COMMAND_TIMEOUT, follow).await else {
+            let Some(followed) = self.io.on_engine(COMMAND_TIMEOUT, follow).await else {
                 continue;
             };
             self.drop_idle_exports().await;
             if self.leads()
-                && expiry <= now.max(self.fixed.host.utc_ns())
+                && followed.approval_expiry <= followed.log_time.max(self.fixed.host.utc_ns())
                 && self.io.now() >= expiry_due
                 && !self.expire_approvals().await.is_ok_and(|has_ended| has_ended)
             {
@@ -72,6 +84,13 @@ impl Core {
             {
                 tracing::warn!("{path} is not applied: {}", response.error.unwrap_or_default());
                 merge_due = self.io.after(RETRY_INTERVAL);
+            }
+            if self.leads()
+                && followed.has_inherited_setting
+                && self.io.now() >= setting_due
+                && !self.record_inherited_setting().await.is_ok_and(|response| response.ok)
+            {
+                setting_due = self.io.after(RETRY_INTERVAL);
             }
             if self.view().lacks_keys && self.io.now() >= keys_due {
                 let _ = self.read_again(Kind::Session).await; // `drift` reports the missing key.

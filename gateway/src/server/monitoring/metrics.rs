@@ -11,6 +11,7 @@ use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;
 use app::metrics::Scrape;
 use engine::Engine;
+use engine::rules::market::extension::{is_extended_by_range, waits_for_operator};
 use engine::state::inspection::{Capacity, capacities};
 use engine::state::partitions::waiting::{Waited, waited};
 use engine::state::partitions::{LinkStatus, links};
@@ -73,6 +74,7 @@ struct State {
     links: Vec<LinkStatus>,
     waited: Waited,
     extended_auctions: usize,
+    auctions_wait_for_operator: bool,
     recovery: Causes,
     approvals: usize,
     /// When the oldest of them began to wait.
@@ -92,11 +94,10 @@ impl State {
             links: links(engine).collect(),
             waited: waited(engine),
             recovery: causes_of(engine),
-            extended_auctions: engine
-                .instruments()
-                .iter()
-                .filter(|instrument| instrument.is_extended())
+            extended_auctions: (0..engine.instruments().len())
+                .filter(|instrument| is_extended_by_range(engine, *instrument))
                 .count(),
+            auctions_wait_for_operator: waits_for_operator(engine),
             approvals: engine.admin().pending_approvals().len(),
             approvals_since: engine
                 .admin()
@@ -240,6 +241,9 @@ impl Metrics {
             scrape.time_counter("funds_wait_seconds_total", "Sum of these waits", state.waited.ns);
             let help = "Auctions that go on because their price is outside their range";
             scrape.gauge("auctions_extended", help, state.extended_auctions);
+            let help = "Whether such auctions last until the operator releases them";
+            let waits = usize::from(state.auctions_wait_for_operator);
+            scrape.gauge("auctions_wait_for_operator", help, waits);
             for (cause, name) in Causes::NAMED {
                 let help = "Whether the partition takes only cancels, for this cause";
                 scrape.gauge_with("recovery", help, &[("cause", name)], state.recovery.has(cause));

@@ -14,6 +14,7 @@ pub(super) struct Started<'a> {
     pub(super) symbols: Vec<String>,
     /// Rules version of the log.
     pub(super) rules: u32,
+    pub(super) auctions_wait_for_operator: bool,
     pub(super) back_end: &'a str,
     pub(super) path_to_device: &'a str,
     pub(super) on_ring: bool,
@@ -97,6 +98,16 @@ pub(super) fn announce(
         )?;
     }
     writeln!(out, "  rules       version {}", s.rules)?;
+    if s.auctions_wait_for_operator {
+        writeln!(
+            out,
+            "  auctions    outside their price range, they wait for the operator's `uncross`"
+        )?;
+        writeln!(
+            out,
+            "              to let them end: operate set venue auctions_wait_for_operator=false"
+        )?;
+    }
     writeln!(out, "  durability  {durability}")?;
     if config.host.durability == Durability::Disk {
         let thread = if s.on_ring { "the gateway's ring" } else { "its own thread" };

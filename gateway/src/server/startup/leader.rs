@@ -25,6 +25,7 @@ use acceptors::order_entry::stage_times::StageReader;
 use anyhow::Context;
 use engine::Event;
 use engine::partition::pacing::PacketRule;
+use engine::rules::market::extension::waits_for_operator;
 use engine::state::partitions::incarnation::Incarnation;
 use feed::channels::OutLines;
 use feed::publisher::Publisher;
@@ -133,6 +134,7 @@ impl Leader {
         let started = Started {
             symbols: elected.symbols,
             rules: engine.partition.engine().active_rules().version(),
+            auctions_wait_for_operator: waits_for_operator(engine.partition.engine()),
             back_end,
             path_to_device: engine.partition.log().journal().path_to_device().unwrap_or_default(),
             on_ring,

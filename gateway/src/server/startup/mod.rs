@@ -31,7 +31,7 @@ mod standby;
 use crate::server::config::Config;
 use crate::server::threads::EnginePart;
 use anyhow::Context;
-use config::GatewayCount;
+use config::{ConfigFile, GatewayCount, VenueOptions};
 use engine::partition::outages::OutagePolicy;
 use engine::{Log, Rules};
 use leader::Leader;
@@ -48,14 +48,15 @@ const HALT_INSTEAD: &str = "To stop trading, run `portcullis operate phase '*' h
 ///
 /// # Errors
 /// See [`run`].
-pub(crate) fn serve_simulated(config: &Config, clock: Clock) -> anyhow::Result<()> {
+pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result<()> {
     let start = Start {
         is_first: false,
         is_halted: false,
         gateways: GatewayCount::Set,
+        options: file.options,
         simulated: Some(clock),
     };
-    run(config, start, &mut std::io::sink())
+    run(&file.config, start, &mut std::io::sink())
 }
 
 /// What a start depends on besides the keys of the configuration.
@@ -67,6 +68,8 @@ pub struct Start {
     pub is_halted: bool,
     /// Whether a dedicated host may choose the number of gateways.
     pub gateways: GatewayCount,
+    /// The keys of `[venue]` that the configuration has no field for.
+    pub options: VenueOptions,
     /// The clock of a sandbox.
     pub simulated: Option<Clock>,
 }
@@ -76,10 +79,10 @@ pub struct Start {
 /// # Errors
 /// What prevents the start, or ends the venue because a commit can no longer be guaranteed.
 pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
-    let Start { is_first, is_halted, gateways, simulated } = start;
+    let Start { is_first, is_halted, gateways, options, simulated } = start;
     let out = &mut out;
     let channel = config.venue.partitions.map_or(1, |_| 2 * config.venue.partition as u16 - 1);
-    let (mut process, loaded) = Process::start(config, gateways, channel)?;
+    let (mut process, loaded) = Process::start(config, gateways, options, channel)?;
     let data = process.data.path();
     let stop = &process.flags.stop;
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {

@@ -10,7 +10,7 @@ use crate::server::threads::Flags;
 use acceptors::back_pressure::Health;
 use acceptors::fix_market_data::remote::FeedEntrance;
 use anyhow::{Context, anyhow, bail};
-use config::GatewayCount;
+use config::{GatewayCount, VenueOptions};
 use service::Loaded;
 use std::any::Any;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -48,6 +48,7 @@ impl Process {
     pub(super) fn start(
         config: &Config,
         gateways: GatewayCount,
+        options: VenueOptions,
         channel: u16,
     ) -> anyhow::Result<(Self, Loaded)> {
         let begun = Instant::now();
@@ -73,7 +74,7 @@ impl Process {
         }
         let flags = stop_on_signals()?;
         // What leading needs is checked now, and not in the middle of a failover.
-        let loaded = Loaded::from(config)?;
+        let loaded = Loaded::with_options(config, options)?;
         config.certificates()?;
         if config.cluster.is_some() {
             config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}"));

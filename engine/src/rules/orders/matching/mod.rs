@@ -412,6 +412,7 @@ impl Engine {
         if self.instruments[instrument].bands.action == BandAction::Reject {
             return self.cancel_taker(slot, CancelCause::PriceBand, sink);
         }
+        self.widen_for_static_band(instrument, self.orders.get(slot).side);
         self.begin_call_phase(instrument, Phase::VolatilityAuction, PhaseReason::PriceBand, sink);
         self.join_volatility_auction(slot, sink);
         if self.rules.has_market_price() {
@@ -428,8 +429,9 @@ impl Engine {
             && !order.is_by_amount
             && self.rules.has_auction_ranges();
         if joins_at_market {
+            self.keep_protection(slot);
             // A buyer was checked only for the offers within the band.
-            let limit = self.auction_limit(order, 0);
+            let limit = self.auction_limit(self.orders.get(slot), 0);
             if limit == 0 {
                 return self.end_order(
                     slot,

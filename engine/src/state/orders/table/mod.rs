@@ -102,6 +102,29 @@ pub struct Order {
     pub(crate) next_in_list: Slot,
     /// Its quantity follows from an amount of money. Such an order ends within its command.
     pub(crate) is_by_amount: bool,
+    pub(crate) protected_limit: ProtectedLimit,
+}
+
+/// The limit with which a protected market order came from continuous trading into a call. It has
+/// seven bytes, which is what the order's last cache line has left.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ProtectedLimit([u8; 7]);
+
+const _: () = assert!(crate::limits::TICKS_MAX < 1 << 56);
+
+impl ProtectedLimit {
+    pub(crate) const NONE: Self = Self([0; 7]);
+
+    pub(crate) const fn of(ticks: Ticks) -> Self {
+        let [low @ .., _] = ticks.to_le_bytes();
+        Self(low)
+    }
+
+    pub(crate) fn get(self) -> Option<Ticks> {
+        let mut bytes = [0; 8];
+        bytes[..7].copy_from_slice(&self.0);
+        (self != Self::NONE).then_some(Ticks::from_le_bytes(bytes))
+    }
 }
 
 /// An order with what the engine derives from it. A plain order uses the first two cache lines.
@@ -200,6 +223,7 @@ impl Order {
             expiry,
             next_in_list,
             is_by_amount,
+            protected_limit,
             ..
         } = *other;
         Self {
@@ -212,6 +236,7 @@ impl Order {
             expiry,
             next_in_list,
             is_by_amount,
+            protected_limit,
             ..self
         }
     }
@@ -503,6 +528,7 @@ impl Order {
         reference: 0,
         counted_ticks: 0,
         is_by_amount: false,
+        protected_limit: ProtectedLimit::NONE,
         is_of_new_day: false,
         enters_late: false,
     };

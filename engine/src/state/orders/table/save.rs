@@ -1,6 +1,6 @@
 //! The open orders in a snapshot.
 
-use super::{NO_EXPIRY, Order, Orders, OwnOrders, Owner, Owners, Record, Slot};
+use super::{NO_EXPIRY, Order, Orders, OwnOrders, Owner, Owners, ProtectedLimit, Record, Slot};
 use crate::snapshot::wire::*;
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer, narrow_ticks};
 use crate::state::book::Books;
@@ -160,6 +160,7 @@ impl OrderRecord {
             reference: _,
             counted_ticks: _,
             is_by_amount: _,
+            protected_limit: _,
             is_of_new_day: _,
             enters_late: _,
         } = *order;
@@ -231,6 +232,7 @@ impl OrderRecord {
             reference: 0,
             counted_ticks: 0,
             is_by_amount: false,
+            protected_limit: ProtectedLimit::NONE,
             is_of_new_day: false,
             enters_late: false,
         };

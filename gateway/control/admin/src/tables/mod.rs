@@ -7,11 +7,13 @@ mod keys;
 mod settings;
 mod terms;
 mod tick_table;
+mod venue_options;
 
 pub use keys::{AdminKey, ApiKey, Role};
 pub use settings::{Fees, Hours, LimitsTable, Reset, Schedule, Venue};
 pub use terms::{Condition, OrderType, TimeInForce};
 pub use tick_table::tick_bands;
+pub use venue_options::VenueOptions;
 
 use sbe_schemas::types;
 use schemars::JsonSchema;
@@ -187,12 +189,13 @@ pub struct Instrument {
     #[serde(default)]
     pub collar_bps: u32,
     /// How far a market order trades through the best opposite price; without a static band, also
-    /// the price range of auctions.
+    /// the first price range of auctions.
     ///
     /// Default: 0 (any distance).
+    /// See docs/rulebook.md#43-the-uncross.
     #[serde(default)]
     pub protection_bps: u32,
-    /// Length of a volatility auction, and of an extension.
+    /// Length of a volatility auction, and of an extension, which with 0 is 30 s.
     ///
     /// Default: 0.
     /// Range: above 0 with `band_action = "auction"`.

@@ -10,7 +10,7 @@ mod overlay;
 mod tests;
 
 use crate::checks::first;
-use crate::{Config, ConfigError, ConfigFile, GatewayCount, text_of};
+use crate::{Config, ConfigError, ConfigFile, text_of};
 pub use demo::demo_with_partitions;
 use std::path::{Path, PathBuf};
 
@@ -92,7 +92,7 @@ impl PartitionedFile {
             let name = |error| in_partition(error, number);
             let config =
                 parse(text).map_err(|errors| Vec::from_iter(errors.into_iter().map(name)))?;
-            all.push(ConfigFile { config, gateways: GatewayCount::of(text) });
+            all.push(ConfigFile::of(config, text));
         }
         let conflicts = conflicts::between(&all);
         if conflicts.is_empty() { Ok(all) } else { Err(conflicts) }

@@ -13,7 +13,7 @@ use acceptors::auth::Secret;
 use admin::entity::{CREDENTIALS, fields_of};
 use admin::response::difference;
 use admin::secrets::{fingerprint, hex, sha256};
-use admin::tables::{Fees, Schedule};
+use admin::tables::{Fees, Schedule, VenueOptions};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use sbe_schemas::header::fill_text;
@@ -77,6 +77,16 @@ impl HostFile {
         // A further partition begins its log with the settings, and copies the rest.
         let count = if config.is_further_partition() { 3 } else { entities.len() };
         Self::new(entities[..count].concat())
+    }
+
+    /// This file with the further keys of its `[venue]`.
+    pub fn with_options(mut self, options: VenueOptions) -> Self {
+        for (_, venue) in self.entities.iter_mut().filter(|(key, _)| key.kind == Kind::Venue) {
+            let mut all = fields(venue);
+            all.extend(fields_of(&options));
+            *venue = document(&all);
+        }
+        Self::new(self.entities)
     }
 
     pub fn new(entities: Vec<(Key, Document)>) -> Self {

@@ -67,6 +67,8 @@ pub(super) fn volatility_auction(rig: &mut Rig, Roles { maker, taker, book, .. }
     rig.operate(phase(book, OpeningAuction));
     rig.enter(taker, buy(book, 1, MID + 201));
     rig.case("extends an auction").operate(phase(book, Continuous)).expect::<Fill>(0);
+    rig.case("of all auctions").operate(command!(AuctionRulesDefine {}));
+    rig.linear_in(Instruments, "every indicative price may change");
     rig.case("of an extended auction");
     rig.operate(command!(AuctionRelease { instrument: book, price: decimal(MID + 201) }))
         .expect::<Fill>(2);

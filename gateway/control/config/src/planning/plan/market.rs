@@ -10,7 +10,7 @@ use crate::warnings::missing_rates;
 use admin::entity::status_of;
 use admin::properties::Property;
 use admin::stored_names::phase_name;
-use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status};
+use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status, VenueOptions};
 use admin::{Key, Kind};
 use engine::Rules;
 use engine::state::admin::approvals::APPROVAL_HOURS_DEFAULT;
@@ -48,6 +48,14 @@ impl Planner<'_> {
                 reopen_ms: settings.venue.reopen_ms.unwrap_or(0).into(),
                 ..Message::ZERO
             })?;
+        }
+        if let Some(venue) = edit(Kind::Venue)
+            && venue.sets_field(VenueOptions::AUCTIONS_WAIT_FOR_OPERATOR)
+        {
+            let options = VenueOptions::of(&venue.after).expect("it is normalized");
+            let waits_for_operator =
+                boolean(options.auctions_wait_for_operator == Some(true)).into();
+            self.push(&j::AuctionRulesDefine { waits_for_operator, ..Message::ZERO })?;
         }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("bust_approval")) {
             let needs_approval = boolean(settings.venue.bust_approval == Some(true)).into();
