@@ -1,0 +1,138 @@
+//! An instrument as the auditor knows it: its settings, its prices and the bounds that follow.
+
+use super::ONE;
+use engine::Engine;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{Phase, Side, TimeInForce};
+
+/// A price from a trade, or with the id 0 from the operator.
+#[derive(Clone, Copy)]
+pub(super) struct Print {
+    pub(super) trade_id: u64,
+    pub(super) price: i64,
+    pub(super) is_reference: bool,
+}
+
+pub(super) struct Market {
+    pub(super) settings: j::InstrumentDefine,
+    pub(super) phase: Phase,
+    /// Oldest first, without busted trades.
+    pub(super) prints: Vec<Print>,
+    /// The trades of a running uncross, which do not move its own range.
+    pub(super) uncross: Vec<Print>,
+    pub(super) released: Option<i64>,
+    pub(super) published_band: Option<(i64, i64)>,
+    /// The most steps by which the feed's phases allow this call to be wider.
+    pub(super) steps: i64,
+    /// Whole lengths of an extension for which this call has been seen extended.
+    pub(super) extensions_elapsed: u32,
+    last_elapsed_at: u64,
+    pub(super) best_bid: Option<i64>,
+    pub(super) best_offer: Option<i64>,
+}
+
+impl Market {
+    pub(super) fn new(settings: &j::InstrumentDefine) -> Self {
+        let first =
+            Print { trade_id: 0, price: settings.reference_price.get(), is_reference: true };
+        Self {
+            settings: *settings,
+            phase: settings.phase.known().unwrap(),
+            prints: if first.price > 0 { vec![first] } else { Vec::new() },
+            uncross: Vec::new(),
+            released: None,
+            published_band: None,
+            steps: 0,
+            extensions_elapsed: 0,
+            last_elapsed_at: 0,
+            best_bid: None,
+            best_offer: None,
+        }
+    }
+
+    /// Reads what no event tells: the best prices with hidden orders, and whether the call is extended.
+    pub(super) fn observe(&mut self, engine: &Engine, index: u32) {
+        let instrument = &engine.instruments()[index as usize];
+        let best = |side| engine.books().best_of(index, side).map(|ticks| instrument.price(ticks));
+        self.best_bid = best(Side::Buy);
+        self.best_offer = best(Side::Sell);
+        let length_ns = u64::from(self.settings.volatility_auction_ms.get()) * 1_000_000;
+        if !instrument.is_extended() {
+            self.extensions_elapsed = 0;
+            self.last_elapsed_at = engine.now();
+        } else if engine.now() >= self.last_elapsed_at + length_ns {
+            self.extensions_elapsed += 1;
+            self.last_elapsed_at = engine.now();
+        }
+    }
+
+    pub(super) fn static_band(&self) -> Option<(i64, i64)> {
+        around(
+            self.prints.iter().rfind(|print| print.is_reference)?,
+            self.settings.static_band_bps.get(),
+        )
+    }
+
+    pub(super) fn auction_range(&self) -> Option<(i64, i64)> {
+        let protected = || around(self.prints.last()?, self.settings.protection_bps.get());
+        Some(self.widened(self.static_band().or_else(protected)?, self.steps))
+    }
+
+    /// The edge of market buys is not above this price.
+    pub(super) fn highest_edge(&self) -> Option<i64> {
+        if let Some((_, high)) = self.auction_range() {
+            return Some(high);
+        }
+        let bps = match self.settings.dynamic_band_bps.get() {
+            0 => 1000,
+            bps => bps,
+        };
+        let (_, high) = self.widened(around(self.prints.last()?, bps)?, self.steps.min(2));
+        Some(high)
+    }
+
+    fn widened(&self, (low, high): (i64, i64), steps: i64) -> (i64, i64) {
+        let first_distance = (high - low) / 2;
+        let distances = (1 + steps.min(10)) << (steps - 10).clamp(0, 16);
+        let added = first_distance * (distances - 1);
+        let released = self.released.unwrap_or(low);
+        ((low - added).min(released), (high + added).max(released))
+    }
+
+    /// `None`: the instrument has no protection.
+    pub(super) fn protected(&self, side: Side, price: i64) -> Option<i64> {
+        let print = Print { trade_id: 0, price, is_reference: false };
+        let (low, high) = around(&print, self.settings.protection_bps.get())?;
+        Some(if side == Side::Buy { high } else { low })
+    }
+
+    pub(super) fn is_for_auction(&self, new: &j::NewOrder) -> bool {
+        self.phase != Phase::Continuous || new.time_in_force == TimeInForce::AtTheClose.into()
+    }
+
+    /// Whether the published band lies within those around the prices that still stand.
+    pub(super) fn has_current_band(&self) -> bool {
+        let Some((low, high)) = self.published_band else { return true };
+        let dynamic =
+            self.prints.last().and_then(|last| around(last, self.settings.dynamic_band_bps.get()));
+        [dynamic, self.static_band()]
+            .into_iter()
+            .flatten()
+            .all(|band| band.0 <= low && high <= band.1)
+    }
+
+    pub(super) fn allows(&self, value: i128) -> bool {
+        let limit = i128::from(self.settings.notional_max.get());
+        limit == 0 || value <= limit * ONE
+    }
+}
+
+fn around(print: &Print, bps: u32) -> Option<(i64, i64)> {
+    let distance = print.price * i64::from(bps) / 10_000;
+    (bps != 0).then_some((print.price - distance, print.price + distance))
+}
+
+/// Whether a price is worse than a limit for an order of `side`.
+pub(super) fn beyond(side: Side, price: i64, limit: i64) -> bool {
+    if side == Side::Buy { price > limit } else { price < limit }
+}
