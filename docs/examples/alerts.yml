@@ -112,7 +112,10 @@ groups:
         annotations:
           summary: "The configuration file of {{ $labels.instance }} has unapplied edits or lacks a key."
       - alert: AuctionExtended
-        expr: max by (job, partition) (portcullis_auctions_extended) > 0
+        # Only an auction that waits for the operator needs a person.
+        expr: >-
+          max by (job, partition) (portcullis_auctions_extended) > 0
+          unless max by (job, partition) (portcullis_auctions_wait_for_operator) == 0
         labels: { severity: page }
         annotations:
           summary: "An auction price is outside its range. See `show instruments`, and release it with `uncross`."

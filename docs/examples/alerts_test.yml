@@ -7,6 +7,8 @@ tests:
     input_series:
       - series: 'portcullis_auctions_extended{job="portcullis",instance="a"}'
         values: 0 1 0
+      - series: 'portcullis_auctions_wait_for_operator{job="portcullis",instance="a"}'
+        values: 1 1 1
     alert_rule_test:
       - alertname: AuctionExtended
         eval_time: 1m
@@ -16,6 +18,17 @@ tests:
               summary: "An auction price is outside its range. See `show instruments`, and release it with `uncross`."
       - alertname: AuctionExtended
         eval_time: 2m
+        exp_alerts: []
+  - name: an extension that ends by itself pages nobody
+    interval: 1m
+    input_series:
+      - series: 'portcullis_auctions_extended{job="portcullis",instance="a"}'
+        values: 0 1 0
+      - series: 'portcullis_auctions_wait_for_operator{job="portcullis",instance="a"}'
+        values: 0 0 0
+    alert_rule_test:
+      - alertname: AuctionExtended
+        eval_time: 1m
         exp_alerts: []
   - name: one cause of a recovery ends in time, and the other lasts until the operator reopens
     interval: 1m

@@ -99,7 +99,10 @@ fn the_stated_defaults_are_those_of_the_parser() {
         let keys = entry.as_table_mut().unwrap();
         keys.remove(key);
         keys.extend(value.map(|value| (key.to_owned(), value)));
-        format!("{:?}", file.try_into::<Config>().unwrap())
+        let options: config::VenueOptions = file["venue"].clone().try_into().unwrap();
+        let venue = file["venue"].as_table_mut().unwrap();
+        venue.retain(|key, _| !config::VenueOptions::KEYS.contains(&key));
+        format!("{:?} {options:?}", file.try_into::<Config>().unwrap())
     };
     let mut compared = 0;
     for table in known(&format!("{DEMO}\n[no_such_table]\n")) {

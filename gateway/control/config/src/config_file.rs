@@ -65,6 +65,15 @@ pub(crate) fn tables_of(text: &str) -> Result<Config, toml::de::Error> {
     Ok(config)
 }
 
+/// Completes the list of keys in the error about an unknown key of `[venue]`.
+pub(crate) fn with_venue_options(mut problem: String) -> String {
+    let lists_venue_keys = problem.contains("expected one of `comp_id`, `partition`, `day_end`");
+    if lists_venue_keys {
+        problem.extend(VenueOptions::KEYS.map(|key| format!(", `{key}`")));
+    }
+    problem
+}
+
 impl ConfigFile {
     /// Adds the other facts of the text from which `config` was parsed.
     ///

@@ -55,6 +55,7 @@ fn errors_name_file_key_and_fix() {
             "[[fee_tier]]\nmaker_ppm = 0\ntaker_ppm = 100001\n[host]",
             "fee_tier[0].taker_ppm",
         ),
+        ("[host]", "auctions_wait_for_operator = 1\n[host]", "auctions_wait_for_operator"),
         ("[host]", "hours = \"never\"\n[host]", "venue.hours"),
         ("account = \"CLIENT2\"", "account = \"CLIENT2\"\nhours = \"x\"", "session[1].hours"),
         ("dead_man_min_ms = 500", "dead_man_min_ms = 99", "venue.dead_man_min_ms"),

@@ -69,7 +69,14 @@ impl Core {
             }
             draft
         };
-        self.change(header, false, draft).await
+        let response = self.change(header, false, draft).await?;
+        if response.ok {
+            tracing::info!(
+                "auctions outside their price range wait for the operator, as in release 0.3.0. To \
+                 let them end: `portcullis operate set venue auctions_wait_for_operator=false`"
+            );
+        }
+        Ok(response)
     }
 
     /// Says why the phase that a logged command has requested for a symbol, or `*`, has not begun.

@@ -2,6 +2,7 @@
 
 mod approvals;
 mod asset_names;
+mod auctions;
 mod bounds;
 mod capacity;
 mod cluster;

@@ -26,15 +26,21 @@ fn a_cluster_of_bebad70d_also_keeps_its_renames_reversals_and_pending_approvals(
     continue_cluster("cluster-bebad70d", "127.77.2.1:19000", |leader| {
         trade_under_the_new_symbols(leader);
         continue_reversals_and_approvals(leader, [402, 454]);
+        assert_eq!(waits_for_operator(leader), Value::Null);
     });
 }
 
 #[test]
-fn a_cluster_of_84a04c31_keeps_the_same() {
+fn a_cluster_of_84a04c31_keeps_the_same_and_its_auctions_wait_for_the_operator() {
     continue_cluster("cluster-84a04c31", "127.77.2.1:19000", |leader| {
         trade_under_the_new_symbols(leader);
         continue_reversals_and_approvals(leader, [402, 468]);
+        wait_until("the catalog has the setting", || waits_for_operator(leader) == true);
     });
+}
+
+fn waits_for_operator(host: &Venue) -> Value {
+    host.operate_ok("get venue")["data"]["auctions_wait_for_operator"].take()
 }
 
 /// The hosts' addresses are in the log. The port `lock` keeps concurrent test runs apart.

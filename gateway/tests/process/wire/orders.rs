@@ -181,6 +181,7 @@ fn a_session_sends_orders_for_others_and_they_are_theirs() {
 #[test]
 fn a_trade_outside_the_band_becomes_an_auction_and_the_feed_tells_all_of_it() {
     let sandbox = Sandbox::start("--clock manual --no-market");
+    sandbox.operate("set venue auctions_wait_for_operator=true");
     let band = "reference_price=10 static_band_bps=1000 band_action=auction";
     sandbox.operate(&format!("set instrument ACME {band} volatility_auction_ms=2500"));
     let mut listener = sandbox.listen(&["--trades"]);

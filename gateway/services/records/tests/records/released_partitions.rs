@@ -108,6 +108,11 @@ fn placed_usd(partition: &Venue, options: &str, account: &str) -> String {
 #[test]
 fn moved_funds_stay_where_they_are_and_in_no_statement() {
     let venues = start_venue(OF_0_3_0);
+    // The upgrade keeps this setting, and partition 1 copies it like any other.
+    let setting = |venue: &Venue| venue.operate_ok("get venue")["data"].take();
+    wait_until("both catalogs say that auctions wait for the operator", || {
+        venues.iter().all(|venue| setting(venue)["auctions_wait_for_operator"] == true)
+    });
     let [one, two] = &venues;
     let retry = "ledger transfer 400 USD from=3/CLIENT3 to_partition=2 reference=early-from-1";
     assert_eq!(one.operate_ok(retry)["repeated"], true);
