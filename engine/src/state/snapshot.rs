@@ -305,34 +305,7 @@ impl Engine {
             }
             self.orders.load_lists(r, books)?;
             self.trailing.load(r, &mut self.orders, &self.owners, books)?;
-            if self.rules.bounds_work() {
-                self.load_bounded_work(r, counts)?;
-            }
-            if self.rules.has_extensions() {
-                self.load_extensions(r, counts)?;
-            }
-            if self.rules.has_customers() {
-                self.load_customers(r, counts)?;
-            }
-            if self.rules.has_market_price() {
-                self.load_market_prices(r)?;
-            }
-            if self.rules.has_recovery() {
-                self.recovery = Recovery::load(r, self.instruments.len())?;
-            }
-            if self.rules.carries_reports() {
-                self.load_session_additions(r)?;
-            }
-            if self.rules.shares_funds() && self.partitions.are_defined() {
-                self.load_shared_funds(r)?;
-            }
-            if self.rules.trails_remaining_trades() {
-                self.trailing.load_beginnings(r)?;
-            }
-            if self.rules.ends_extensions() {
-                self.load_auction_bounds(r)?;
-            }
-            Ok(())
+            self.load_order_additions(r, counts)
         })?;
         let lives = |slot| self.books.lives(slot);
         parts.section(Section::Expiries, |r| self.expiry.load(r, &mut self.orders, lives))?;
@@ -360,6 +333,42 @@ impl Engine {
         (0..self.sessions.len() as u32).for_each(|at| self.find_remote(SessionIndex(at)));
         if self.risk.money().has_rates() {
             self.update_valuations();
+        }
+        Ok(())
+    }
+
+    /// What later rules have added to the section of the orders.
+    fn load_order_additions(
+        &mut self,
+        r: &mut Reader<'_>,
+        counts: &Counts,
+    ) -> Result<(), SnapshotError> {
+        if self.rules.bounds_work() {
+            self.load_bounded_work(r, counts)?;
+        }
+        if self.rules.has_extensions() {
+            self.load_extensions(r, counts)?;
+        }
+        if self.rules.has_customers() {
+            self.load_customers(r, counts)?;
+        }
+        if self.rules.has_market_price() {
+            self.load_market_prices(r)?;
+        }
+        if self.rules.has_recovery() {
+            self.recovery = Recovery::load(r, self.instruments.len())?;
+        }
+        if self.rules.carries_reports() {
+            self.load_session_additions(r)?;
+        }
+        if self.rules.shares_funds() && self.partitions.are_defined() {
+            self.load_shared_funds(r)?;
+        }
+        if self.rules.trails_remaining_trades() {
+            self.trailing.load_beginnings(r)?;
+        }
+        if self.rules.ends_extensions() {
+            self.load_auction_bounds(r)?;
         }
         Ok(())
     }
