@@ -1,6 +1,6 @@
 //! The price of an uncross, and the indicative price before it (docs/rulebook.md §4.3).
 //!
-//! An uncross counts each market order at its limit. To see whether an extension would let more trade,
+//! An uncross counts each market order at its limit. To see what an extension would change,
 //! the same rules are applied with the market orders moved beyond their edge. Changes nothing. Next:
 //! `extension.rs`, and `auction.rs` for the trades.
 
@@ -45,8 +45,9 @@ impl Engine {
         if !self.rules.has_market_edges() {
             return self.earlier_equilibrium(instrument);
         }
+        let definition = &self.instruments[instrument];
         let sides = Side::ALL.map(|side| self.unmoved_side(instrument, side));
-        equilibrium(&sides, &self.instruments[instrument], prices)
+        equilibrium(&sides, definition, definition.auction_range(), prices)
     }
 
     /// The result that the call heads for, with the market orders at the farthest edge that they can
@@ -56,39 +57,62 @@ impl Engine {
         instrument: InstrumentIndex,
         prices: UncrossPrices,
     ) -> Indicative {
-        let Some((side, waiting)) = self.orders_held_by_edge(instrument) else {
+        if !self.is_held_by_edge(instrument) {
             return self.auction_equilibrium(instrument, prices);
-        };
-        let definition = &self.instruments[instrument];
-        let last_edge = definition.edge_after(side, self.last_edge_steps(definition));
-        let limit = worse_limit(side, last_edge.unwrap_or(waiting.edge), waiting.reach);
-        let mut sides = Side::ALL.map(|side| self.unmoved_side(instrument, side));
-        sides[usize::from(side == Side::Sell)].move_orders(waiting, limit);
-        let mut result = equilibrium(&sides, definition, prices);
-        if result.lots == 0 || !reaches(side, limit, result.ticks) {
-            result.surplus_lots += if side == Side::Buy { waiting.lots } else { -waiting.lots };
+        }
+        let mut widened = self.instruments[instrument];
+        widened.widening = self.last_widening(&widened);
+        let sides = self.moved_sides(instrument, |side, orders| {
+            worse_limit(side, widened.edge(side).unwrap_or(orders.edge), orders.reach)
+        });
+        let mut result = equilibrium(&sides, &widened, widened.auction_range(), prices);
+        for MovedSide { orders, moved } in sides {
+            if let Some((_, (limit, lots))) = moved
+                && (result.lots == 0 || !reaches(orders.side, limit, result.ticks))
+            {
+                result.surplus_lots += if orders.side == Side::Buy { lots } else { -lots };
+            }
         }
         result
     }
 
-    /// Whether more would trade, or market orders would, if these could go beyond their edge.
     pub(super) fn is_held_by_edge(&self, instrument: InstrumentIndex) -> bool {
-        self.orders_held_by_edge(instrument).is_some()
+        self.price_beyond_edge(instrument).is_some()
     }
 
-    fn orders_held_by_edge(&self, instrument: InstrumentIndex) -> Option<(Side, OrdersAtEdge)> {
+    /// The price at which market orders would trade without edges and range, if it is beyond those.
+    pub(super) fn price_beyond_edge(&self, instrument: InstrumentIndex) -> Option<Ticks> {
         let definition = &self.instruments[instrument];
         if !self.rules.has_market_edges() || definition.has_price_limits() {
             return None;
         }
-        Side::ALL.into_iter().find_map(|side| {
-            let waiting = self.orders_at_edge(instrument, side)?;
-            let mut curves = Side::ALL.map(|side| self.unmoved_side(instrument, side));
-            curves[usize::from(side == Side::Sell)].move_orders(waiting, waiting.reach);
-            let volume = |window| BestPrices::within(window, &curves, definition).lots;
-            let reached = valid_prices(up_to(side, waiting.reach, definition), definition);
-            let within_edge = valid_prices(up_to(side, waiting.edge, definition), definition);
-            (volume(reached) > volume(within_edge)).then_some((side, waiting))
+        let sides = self.moved_sides(instrument, |_, orders| orders.reach);
+        if sides.iter().all(|side| side.moved.is_none()) {
+            return None;
+        }
+        let Indicative { ticks, lots, .. } =
+            equilibrium(&sides, definition, None, UncrossPrices::All);
+        let is_outside_range =
+            definition.auction_range().is_some_and(|(low, high)| !(low..=high).contains(&ticks));
+        let is_held = |MovedSide { orders, moved }: &MovedSide<'_>| {
+            moved.is_some_and(|(edge, (reach, _))| {
+                reaches(orders.side, reach, ticks)
+                    && (is_outside_range || !reaches(orders.side, edge, ticks))
+            })
+        };
+        (lots > 0 && sides.iter().any(is_held)).then_some(ticks)
+    }
+
+    /// Both sides, with the market orders at their edge counted at another limit.
+    fn moved_sides(
+        &self,
+        instrument: InstrumentIndex,
+        limit_of: impl Fn(Side, OrdersAtEdge) -> Ticks,
+    ) -> [MovedSide<'_>; 2] {
+        Side::ALL.map(|side| {
+            let orders = self.orders_at_edge(instrument, side);
+            let moved = orders.map(|orders| (orders.edge, (limit_of(side, orders), orders.lots)));
+            MovedSide { moved, ..self.unmoved_side(instrument, side) }
         })
     }
 
@@ -114,10 +138,11 @@ impl Engine {
 fn equilibrium(
     sides: &[MovedSide<'_>; 2],
     definition: &Instrument,
+    range: Option<Window>,
     prices: UncrossPrices,
 ) -> Indicative {
     // 1. The greatest volume.
-    let range = definition.auction_range().map(|range| valid_prices(range, definition));
+    let range = range.map(|range| valid_prices(range, definition));
     let mut window = match (prices, range) {
         (UncrossPrices::WithinRange, Some(range)) => range,
         _ => (1, definition.ticks_max),
@@ -155,7 +180,7 @@ fn equilibrium(
     let names_price = |side: &MovedSide<'_>| side.named_limits(definition).next().is_some();
     let follows_market = !best.has_buy_surplus && !best.has_sell_surplus && definition.market != 0;
     if !follows_market && sides.iter().any(names_price) {
-        let named = named_prices(sides, definition, window, prices);
+        let named = named_prices(sides, definition, window, best.of_volume, prices);
         match named.map(|named| BestPrices::within(named, sides, definition)) {
             Some(best_named) if best_named.lots == best.lots => best = best_named,
             _ if definition.market != 0 => best.ignore_surplus(),
@@ -177,24 +202,42 @@ fn equilibrium(
     Indicative { ticks, lots: best.lots, surplus_lots: surplus_at(ticks, sides, definition) }
 }
 
-/// The part of `window` from the lowest to the highest named limit. A limit that could trade only
-/// outside it, or only beyond the market orders that lead the other side, does not count.
+/// The part of `window` from the lowest to the highest named limit. `of_volume` are its prices with the
+/// greatest volume.
 fn named_prices(
     [buyers, sellers]: &[MovedSide<'_>; 2],
     definition: &Instrument,
     window: Window,
+    of_volume: Window,
     prices: UncrossPrices,
 ) -> Option<Window> {
+    // A limit that cannot trade in the window, or with the market orders that lead the other side,
+    // names nothing.
     let low = window.0.max(sellers.leading_market_limit().unwrap_or(window.0));
     let high = window.1.min(buyers.leading_market_limit().unwrap_or(window.1));
     let bids = buyers.named_limits(definition).take_while(|ticks| *ticks >= low);
     let offers = sellers.named_limits(definition).take_while(|ticks| *ticks <= high);
-    // What stays crossed beyond the range of a close must not set its price.
-    let range = definition.end_of_range(Side::Sell)..=definition.end_of_range(Side::Buy);
-    let limits =
-        bids.chain(offers).filter(|ticks| prices == UncrossPrices::All || range.contains(ticks));
-    let named = limits.map(|ticks| (ticks, ticks)).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?;
-    Some(intersection(named, window))
+
+    // Nor does a stray cross beside those prices, or any limit outside the range of a confined close.
+    let (mut lowest, mut highest) = match prices {
+        UncrossPrices::All => (1, definition.ticks_max),
+        UncrossPrices::WithinRange => {
+            Side::ALL.map(|side| definition.end_of_range(opposite(side))).into()
+        }
+    };
+    if sellers.meets_limit_beyond(buyers, of_volume.0) {
+        lowest = of_volume.0;
+    }
+    if buyers.meets_limit_beyond(sellers, of_volume.1) {
+        highest = of_volume.1;
+    }
+    let counts = |ticks: &Ticks| (lowest..=highest).contains(ticks);
+
+    // Any other limit that goes through those prices names the last of them.
+    let bids = bids.filter(counts).map(|ticks| ticks.min(of_volume.1));
+    let offers = offers.filter(counts).map(|ticks| ticks.max(of_volume.0));
+    let named = bids.chain(offers).map(|ticks| (ticks, ticks));
+    Some(intersection(named.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?, window))
 }
 
 /// Whether a market order rests at this edge, and would move with it.
@@ -220,11 +263,16 @@ fn valid_prices((low, high): Window, definition: &Instrument) -> Window {
 }
 
 impl MovedSide<'_> {
-    fn move_orders(&mut self, orders: OrdersAtEdge, limit: Ticks) {
-        self.moved = Some((orders.edge, (limit, orders.lots)));
+    /// Whether its best limit order can trade with one of `others` that does not reach `price`.
+    fn meets_limit_beyond(&self, others: &Self, price: Ticks) -> bool {
+        match (self.orders.limit_after(None), others.orders.limit_after(Some(price))) {
+            (Some((best, _)), Some((other, _))) => reaches(self.orders.side, best, other),
+            _ => false,
+        }
     }
 
-    /// The tightest limit of a market order that can trade at one of these prices.
+    /// The tightest limit of a market order that can trade at one of these prices. `None` also if a
+    /// limit order goes beyond it, because the price must not pass that order by.
     fn tightest_market_limit(&self, (low, high): Window) -> Option<Ticks> {
         let side = self.orders.side;
         let limits = self.orders.market_orders().map(|order| match self.moved {
@@ -233,7 +281,9 @@ impl MovedSide<'_> {
         });
         let most_favourable = worse_limit(side, low, high);
         let reaching = limits.filter(|limit| reaches(side, *limit, most_favourable));
-        reaching.reduce(|a, b| worse_limit(side, a, b))
+        let tightest = reaching.reduce(|a, b| worse_limit(side, a, b))?;
+        let best_limit = self.orders.limit_after(None);
+        best_limit.is_none_or(|(best, _)| reaches(side, tightest, best)).then_some(tightest)
     }
 
     /// Its best price, if only market orders have that.

@@ -1,4 +1,4 @@
-//! Extends a call whose price is outside its range, or whose market orders could trade only beyond
+//! Extends a call whose price is outside its range, or whose market orders would trade beyond
 //! their edge, and ends it again (docs/rulebook.md §4.4).
 //!
 //! Called by `phases.rs` before each uncross. Next: `state/market/auction_bounds.rs`, for the prices
@@ -38,9 +38,8 @@ pub fn is_extended_by_range(engine: &Engine, instrument: usize) -> bool {
             || engine.would_trade_outside(InstrumentIndex(instrument as u32), definition))
 }
 
-/// The price in ticks whose release ends an extended auction now: the one at which it would trade, or
-/// the market price if its market orders find none. `None`: the instrument (number minus 1) has no
-/// such auction, or nothing holds it any more and nothing would trade.
+/// The price in ticks at which an extended auction would trade after its release. `None`: the
+/// instrument (number minus 1) has no such auction, or nothing would trade.
 pub fn extended_price(engine: &Engine, instrument: usize) -> Option<Ticks> {
     let definition = engine.instruments.get(instrument)?;
     if !definition.is_extended() {
@@ -49,7 +48,7 @@ pub fn extended_price(engine: &Engine, instrument: usize) -> Option<Ticks> {
     let instrument = InstrumentIndex(instrument as u32);
     match engine.indicative(instrument, UncrossPrices::All) {
         Indicative { ticks, lots: 1.., .. } => Some(ticks),
-        _ => engine.is_held_by_edge(instrument).then_some(definition.market),
+        _ => engine.price_beyond_edge(instrument),
     }
 }
 
@@ -152,14 +151,17 @@ impl Engine {
         self.auctions_wait_for_operator && definition.auction_range().is_some()
     }
 
-    /// The steps of the edge after its last move. Where only the operator can move it, they show
+    /// The steps after the last move of the edges. Where only the operator can move them, they show
     /// what a release could achieve.
-    pub(super) fn last_edge_steps(&self, definition: &Instrument) -> u8 {
-        let Widening { extensions, edge_steps, .. } = definition.widening;
-        if self.keeps_range(definition) {
-            return edge_steps.max(SHORT_EXTENSIONS_MAX);
+    pub(super) fn last_widening(&self, definition: &Instrument) -> Widening {
+        let Widening { extensions, range_steps, edge_steps } = definition.widening;
+        let steps_made = if self.keeps_range(definition) { edge_steps } else { extensions };
+        let steps_left = SHORT_EXTENSIONS_MAX.saturating_sub(steps_made);
+        Widening {
+            extensions,
+            range_steps: range_steps.saturating_add(steps_left),
+            edge_steps: edge_steps.saturating_add(steps_left),
         }
-        edge_steps.saturating_add(SHORT_EXTENSIONS_MAX.saturating_sub(extensions))
     }
 
     /// The prices among which the uncross before this phase chooses.

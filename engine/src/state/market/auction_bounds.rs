@@ -85,16 +85,12 @@ impl Instrument {
 
     /// The limit of market orders in a call. `None`: there is no market price, or prices can be
     /// negative, where a share of the price is no measure of a move.
+    /// No step takes it beyond half or twice the centre.
     pub(crate) fn edge(&self, side: Side) -> Option<Ticks> {
-        self.edge_after(side, self.widening.edge_steps)
-    }
-
-    /// The edge after this many steps, which never take it beyond half or twice the centre.
-    pub(crate) fn edge_after(&self, side: Side, steps: u8) -> Option<Ticks> {
         let bounds =
             self.first_bounds_of_range().or_else(|| self.first_bounds_of_market_orders())?;
         let moved_max = if side == Side::Buy { bounds.centre } else { bounds.centre / 2 };
-        let steps = if self.has_price_limits() { 0 } else { steps };
+        let steps = if self.has_price_limits() { 0 } else { self.widening.edge_steps };
         let distance = bounds.distance_after(steps).min(moved_max).max(bounds.distance);
         Some(self.bound_at(side, bounds.centre, distance))
     }

@@ -106,6 +106,17 @@ pub(super) const CHANGES: &[Change] = &[
     },
     Change {
         rules: 18,
+        name: "after a gap, a market order does not trade at the old price",
+        explains: |difference| {
+            let Difference { older, newer } = difference;
+            let is_stale = |price| price == older.before.price;
+            difference.any_market(|it| it.has_market_order() && it.has_limit_through_range())
+                && older.auction_prices().any(is_stale)
+                && (newer.after.is_extended || !newer.auction_prices().any(is_stale))
+        },
+    },
+    Change {
+        rules: 18,
         name: "market orders trade in the order of their new limits",
         explains: |difference| {
             let result =

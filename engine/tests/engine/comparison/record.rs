@@ -114,6 +114,15 @@ impl Market {
         self.book.iter().any(|order| !order.is_market && !self.market_orders_reach(order.limit))
     }
 
+    /// Whether a bid is above the range, or an offer below it.
+    pub(super) fn has_limit_through_range(&self) -> bool {
+        let Some([low, high]) = self.range else { return false };
+        self.book.iter().filter(|order| !order.is_market).any(|order| match order.side {
+            Side::Buy => order.limit > high,
+            Side::Sell => order.limit < low,
+        })
+    }
+
     /// Whether two market orders of one side have different limits.
     pub(super) fn has_unequal_market_orders(&self) -> bool {
         let orders = || self.book.iter().filter(|order| order.is_market);

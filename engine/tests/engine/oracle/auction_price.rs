@@ -5,9 +5,10 @@ use super::order::{Order, opposite};
 use super::phases::Indicative;
 use super::venue::Instrument;
 use sbe_schemas::types::{Phase, Side};
+use std::ops::RangeInclusive;
 
-/// The market orders of one side that would trade more beyond their edge.
-struct HeldOrders {
+/// The market orders of one side that would follow their edge.
+struct OrdersAtEdge {
     side: Side,
     slots: Vec<u32>,
     /// The farthest price that the protection of one of them allows.
@@ -31,53 +32,66 @@ impl Oracle {
 
     /// Price, volume and surplus if the auction ended now.
     pub(crate) fn equilibrium(&self, at: usize, is_confined: bool) -> Indicative {
-        self.call(at).equilibrium(&self.instruments[at], is_confined)
+        let i = &self.instruments[at];
+        self.call(at).equilibrium(i, i.range(), is_confined)
     }
 
+    /// Whether market orders would trade beyond their edge or the range, if nothing bounded them.
     pub(crate) fn is_held_by_edge(&self, at: usize) -> bool {
-        self.held_orders(at).is_some()
+        let i = &self.instruments[at];
+        let all = self.orders_at_edges(at);
+        let call =
+            all.iter().fold(self.call(at), |call, orders| call.with_limit(orders, orders.reach));
+        let is_held = |price| {
+            all.iter().any(|OrdersAtEdge { side, reach, .. }| {
+                is_within(*side, *reach, price)
+                    && !(i.is_in_range(price) && is_within(*side, i.edge(*side).unwrap(), price))
+            })
+        };
+        !all.is_empty()
+            && !i.has_price_limits()
+            && call.equilibrium(i, None, false).price.is_some_and(is_held)
     }
 
     /// What the feed publishes.
     pub(crate) fn indicative(&self, at: usize) -> Indicative {
-        let i = &self.instruments[at];
+        let mut i = self.instruments[at].clone();
         let is_confined = i.extended.is_some_and(|(next, _)| self.is_confined(at, next));
-        let Some(held) = self.held_orders(at) else { return self.equilibrium(at, is_confined) };
-        let steps = if self.waits_for_operator && i.range().is_some() {
-            i.edge_steps.max(2)
-        } else {
-            i.edge_steps + (2 - i.extensions).max(0)
+        if !self.is_held_by_edge(at) {
+            return self.equilibrium(at, is_confined);
+        }
+        let is_waiting = self.waits_for_operator && i.range().is_some();
+        let steps = (2 - if is_waiting { i.edge_steps } else { i.extensions }).max(0);
+        i.range_steps += steps;
+        i.edge_steps += steps;
+        let limit_of = |orders: &OrdersAtEdge| {
+            let edge = i.edge(orders.side).unwrap();
+            if orders.side == Side::Buy { edge.min(orders.reach) } else { edge.max(orders.reach) }
         };
-        let edge = i.edge_after(held.side, steps).expect("they rest at one");
-        let limit =
-            if held.side == Side::Buy { edge.min(held.reach) } else { edge.max(held.reach) };
-        let mut result = self.call(at).with_limit(&held, limit).equilibrium(i, is_confined);
-        if result.price.is_none_or(|price| !is_within(held.side, limit, price)) {
-            let lots: i64 = held.slots.iter().map(|slot| self.order(*slot).open()).sum();
-            result.surplus += if held.side == Side::Buy { lots } else { -lots };
+        let all = self.orders_at_edges(at);
+        let call = all.iter().fold(self.call(at), |call, it| call.with_limit(it, limit_of(it)));
+        let mut result = call.equilibrium(&i, i.range(), is_confined);
+        for orders in &all {
+            if result.price.is_none_or(|price| !is_within(orders.side, limit_of(orders), price)) {
+                let lots: i64 = orders.slots.iter().map(|slot| self.order(*slot).open()).sum();
+                result.surplus += if orders.side == Side::Buy { lots } else { -lots };
+            }
         }
         result
     }
 
-    fn held_orders(&self, at: usize) -> Option<HeldOrders> {
+    fn orders_at_edges(&self, at: usize) -> Vec<OrdersAtEdge> {
         let i = &self.instruments[at];
-        Side::ALL.into_iter().filter(|_| !i.has_price_limits()).find_map(|side| {
+        let call = self.call(at);
+        let of_side = |side| {
             let edge = i.edge(side)?;
             let reach_of = |o: &Order| o.protected.unwrap_or(i.last_price(side));
-            let call = self.call(at);
-            let follows = |o: &&Order| {
-                o.side == side && o.is_market() && o.limit == edge && reach_of(o) != edge
-            };
-            let orders = call.orders.iter().filter(follows);
-            let reach = orders.clone().map(reach_of).max_by_key(|reach| reach.abs_diff(edge))?;
-            let held = HeldOrders { side, slots: orders.map(Order::slot).collect(), reach };
-            let call = call.with_limit(&held, reach);
-            let volume = |limit| {
-                let prices = call.crossed_prices().filter(|price| is_within(side, limit, *price));
-                prices.map(|price| call.volume(price)).max().unwrap_or(0)
-            };
-            (volume(reach) > volume(edge)).then_some(held)
-        })
+            let follows = |o: &&Order| o.is_market() && o.limit == edge && reach_of(o) != edge;
+            let orders = || call.of_side(side).filter(follows);
+            let reach = orders().map(reach_of).max_by_key(|reach| reach.abs_diff(edge))?;
+            Some(OrdersAtEdge { side, slots: orders().map(Order::slot).collect(), reach })
+        };
+        Side::ALL.into_iter().filter_map(of_side).collect()
     }
 
     fn call(&self, at: usize) -> Call {
@@ -87,8 +101,8 @@ impl Oracle {
 }
 
 impl Call {
-    fn with_limit(mut self, held: &HeldOrders, limit: i64) -> Self {
-        for order in self.orders.iter_mut().filter(|order| held.slots.contains(&order.slot())) {
+    fn with_limit(mut self, moved: &OrdersAtEdge, limit: i64) -> Self {
+        for order in self.orders.iter_mut().filter(|order| moved.slots.contains(&order.slot())) {
             order.limit = limit;
         }
         self
@@ -98,7 +112,7 @@ impl Call {
         self.orders.iter().filter(move |order| order.side == side)
     }
 
-    fn crossed_prices(&self) -> std::ops::RangeInclusive<i64> {
+    fn crossed_prices(&self) -> RangeInclusive<i64> {
         let offer = self.of_side(Side::Sell).map(|order| order.limit).min().unwrap_or(i64::MAX);
         let bid = self.of_side(Side::Buy).map(|order| order.limit).max().unwrap_or(0);
         offer..=bid
@@ -133,7 +147,12 @@ impl Call {
         [1, -1].into_iter().find(|sign| prices.iter().all(|p| self.surplus(*p).signum() == *sign))
     }
 
-    fn equilibrium(&self, i: &Instrument, is_confined: bool) -> Indicative {
+    fn equilibrium(
+        &self,
+        i: &Instrument,
+        range: Option<(i64, i64)>,
+        is_confined: bool,
+    ) -> Indicative {
         // Rules 1 to 3: volume, range and market orders, surplus.
         let mut prices = Vec::from_iter(self.crossed_prices());
         prices.retain(|price| !is_confined || i.is_in_range(*price));
@@ -141,20 +160,29 @@ impl Call {
             return Indicative::default();
         };
         prices.retain(|price| self.volume(*price) == lots);
-        let range = i.range().map(|(low, high)| low..=high);
-        let mut market_orders = Vec::from_iter(self.orders.iter().filter(|o| o.is_market()));
-        market_orders
-            .sort_by_key(|o| if o.side == Side::Buy { (0, o.limit) } else { (1, -o.limit) });
-        let reached = market_orders.into_iter().map(|order| match order.side {
-            Side::Buy => 1..=order.limit,
-            Side::Sell => order.limit..=i.price_max,
-        });
-        let mut preferred = Vec::from_iter(range.into_iter().chain(reached));
-        preferred.retain(|bounds| {
-            let has_price = prices.iter().any(|price| bounds.contains(price));
-            prices.retain(|price| !has_price || bounds.contains(price));
-            has_price
-        });
+        let mut preferred = Vec::new();
+        let mut prefer = |prices: &mut Vec<i64>, bounds: RangeInclusive<i64>| {
+            if prices.iter().any(|price| bounds.contains(price)) {
+                prices.retain(|price| bounds.contains(price));
+                preferred.push(bounds);
+            }
+        };
+        if let Some((low, high)) = range {
+            prefer(&mut prices, low..=high);
+        }
+        for side in Side::ALL {
+            let orders =
+                || self.of_side(side).filter(|o| prices.iter().any(|price| o.takes(*price)));
+            let is_tightest = |o: &&Order| orders().all(|it| !it.is_market() || it.takes(o.limit));
+            let is_passed = |o: &&Order| orders().any(|it| !it.is_market() && !o.takes(it.limit));
+            let tightest = orders().filter(|o| o.is_market()).find(is_tightest);
+            if let Some(limit) = tightest.filter(|o| !is_passed(o)).map(|o| o.limit) {
+                prefer(
+                    &mut prices,
+                    if side == Side::Buy { 1..=limit } else { limit..=i.price_max },
+                );
+            }
+        }
         let mut best = self.least_surplus(&prices);
         let mut direction = self.pressure(&best);
 
@@ -168,14 +196,30 @@ impl Call {
         }
         let named = || limits().filter(|o| !o.takes(i.extreme(o.side)));
         if (direction.is_some() || i.market.is_none()) && named().next().is_some() {
+            let (first, last) = (prices[0], prices[prices.len() - 1]);
+            let cross_at = |price| {
+                Side::ALL.iter().all(|side| limits().any(|o| o.side == *side && o.takes(price)))
+            };
+            let has_cross_beyond = |side| {
+                let end = if side == Side::Buy { first } else { last };
+                limits().any(|o| o.side == side && !o.takes(end) && cross_at(o.limit))
+            };
+            let is_stray = |o: &Order| {
+                o.limit < first && has_cross_beyond(Side::Buy)
+                    || o.limit > last && has_cross_beyond(Side::Sell)
+            };
             let could_trade = |o: &&Order| {
                 preferred.iter().all(|bounds| o.takes(*bounds.start()) || o.takes(*bounds.end()))
                     && self
                         .leading_market_limit(opposite(o.side))
                         .is_none_or(|limit| o.takes(limit))
                     && (!is_confined || i.is_in_range(o.limit))
+                    && !is_stray(o)
             };
-            let named = Vec::from_iter(named().filter(could_trade).map(|o| o.limit));
+            let named = Vec::from_iter(named().filter(could_trade).map(|o| match o.side {
+                Side::Buy => o.limit.min(last),
+                Side::Sell => o.limit.max(first),
+            }));
             prices
                 .retain(|p| named.iter().any(|low| low <= p) && named.iter().any(|high| high >= p));
             if !prices.is_empty() {

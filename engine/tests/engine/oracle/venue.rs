@@ -179,16 +179,12 @@ impl Instrument {
     }
 
     pub(crate) fn edge(&self, side: Side) -> Option<i64> {
-        self.edge_after(side, self.edge_steps)
-    }
-
-    pub(crate) fn edge_after(&self, side: Side, steps: i64) -> Option<i64> {
         let market = self.market?;
         let bps = if self.dynamic_bps > 0 { self.dynamic_bps } else { 1000 };
         let (centre, first) =
             self.first_range().unwrap_or((market, (market * bps / WHOLE_BPS).max(1)));
         let farthest = if side == Side::Buy { centre } else { centre / 2 };
-        let moved = (first + steps * first.max(1)).min(farthest);
+        let moved = (first + self.edge_steps * first.max(1)).min(farthest);
         Some(self.bound(
             side,
             centre,
