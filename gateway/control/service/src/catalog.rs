@@ -14,13 +14,15 @@ use admin::entity::status_of;
 use admin::secrets::SecretsKey;
 use admin::tables::{AdminKey, Status};
 use admin::{Fields, Key, Kind};
-use anyhow::{bail, ensure};
+use anyhow::ensure;
 use config::planning::draft::Draft;
 use config::planning::file::{FileKeys, HostFile, host_part};
 use config::planning::plan::Plan;
+use config::planning::plan::mixed_versions::FINISH_UPGRADE;
 use config::planning::store::{Names, Store, fields, typed};
 use config::{Config, ConfigError, VenueOptions};
 use engine::log::admin_request::encode;
+use engine::state::partitions::incarnation::oldest_rules_of_copies;
 use engine::{Engine, Log, Partition, Rules};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -101,6 +103,8 @@ impl View {
 pub struct Term {
     /// The instruments that are listed.
     pub symbols: Vec<String>,
+    /// As they are once the commands that begin the term have been applied.
+    pub options: VenueOptions,
     /// Reads must see the commands that begin the term.
     pub(crate) ready_seq: u64,
     pub(crate) view: View,
@@ -174,10 +178,12 @@ impl Catalog {
         let merged = merged.as_ref().unwrap_or(&self.store);
         let (calendar, lines) = self.fixed.timetable(merged)?;
         let symbols = merged.listed_symbols();
+        let venue = merged.get(&Key::new(Kind::Venue, "")).unwrap_or_default();
+        let options = VenueOptions::of(&venue)?;
 
         partition.set_calendar(calendar, &lines);
         partition.begin_term(now, runs);
-        Ok(Term { symbols, ready_seq: partition.term_start_seq(), view: self.view() })
+        Ok(Term { symbols, options, ready_seq: partition.term_start_seq(), view: self.view() })
     }
 
     fn merge_alone(&self, engine: &Engine, rules: Rules, now: u64) -> anyhow::Result<Vec<Vec<u8>>> {
@@ -192,7 +198,15 @@ impl Catalog {
         self.fixed.check_own_host(&mut plan);
         if !plan.problems.is_empty() {
             let line = |problem| format!("{}: {problem}", self.fixed.config.file);
-            bail!(plan.problems.iter().map(line).collect::<Vec<_>>().join("\n"));
+            let problems = plan.problems.iter().map(line).collect::<Vec<_>>().join("\n");
+            // The others' new rules are known only once this partition runs and links to them.
+            let awaits_partitions = oldest_rules_of_copies(engine) < self.rules
+                && plan.problems.iter().all(|problem| problem.fix == FINISH_UPGRADE);
+            ensure!(awaits_partitions, problems);
+            tracing::warn!(
+                "the file is applied when all partitions have the new version: {problems}"
+            );
+            return Ok(Vec::new());
         }
         plan.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
         if plan.steps.is_empty() {

@@ -22,6 +22,7 @@ use acceptors::reference::Reference;
 use admin::Response;
 use admin::client::REQUEST_BYTES_MAX;
 use anyhow::Context;
+use config::VenueOptions;
 use driver::{Driver, Inbox, Input};
 use engine::{Log, Partition, Rules};
 use parking_lot::Mutex;
@@ -39,6 +40,14 @@ use sys::timeouts::with_slack;
 use sys::{Doorbell, Sleeper};
 
 const FIRST_COPY_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// This host leads, and its term has begun.
+#[derive(Default)]
+pub(crate) struct Elected {
+    /// The instruments that were listed then.
+    pub(crate) symbols: Vec<String>,
+    pub(crate) options: VenueOptions,
+}
 
 /// The admin service of this host, for any thread.
 #[derive(Clone)]
@@ -123,18 +132,19 @@ impl Admin {
         }
     }
 
-    /// See [`Catalog::begin_term`]. Returns the instruments that are listed.
+    /// See [`Catalog::begin_term`].
     pub(crate) fn begin_term(
         &self,
         partition: &mut Partition<impl Log>,
         rules: Rules,
         is_alone: bool,
         now: u64,
-    ) -> anyhow::Result<Vec<String>> {
+    ) -> anyhow::Result<Elected> {
         let mut term = self.catalog.lock().begin_term(partition, rules, is_alone, now)?;
         let symbols = std::mem::take(&mut term.symbols);
+        let options = std::mem::take(&mut term.options);
         self.inbox.send(Input::Term(term));
-        Ok(symbols)
+        Ok(Elected { symbols, options })
     }
 
     /// From now on this host executes requests itself.

@@ -8,11 +8,10 @@ use super::lock_memory;
 use super::open_feed::{OpenFeed, open_feed};
 use super::placement::{self, pin};
 use super::process::Process;
-use super::replay::Elected;
 use super::replay_service::{Service, open_replay, spawn_service};
 use super::shadow_thread::SnapshotFeed;
 use super::standby::{EdgeEnds, Host, Standby};
-use crate::server::administration::Admin;
+use crate::server::administration::{Admin, Elected};
 use crate::server::config::{Config, Placement};
 use crate::server::monitoring::metrics::Metrics;
 use crate::server::monitoring::monitor::{Counted, Monitor};
@@ -131,10 +130,14 @@ impl Leader {
 
         let Host { cores, placement, fallback, engine_sleeper, .. } = host;
         let waiting = process.layout.leader_waiting(config);
+        let has_waited = waits_for_operator(engine.partition.engine());
         let started = Started {
             symbols: elected.symbols,
             rules: engine.partition.engine().active_rules().version(),
-            auctions_wait_for_operator: waits_for_operator(engine.partition.engine()),
+            auctions_wait_for_operator: elected
+                .options
+                .auctions_wait_for_operator
+                .unwrap_or(has_waited),
             back_end,
             path_to_device: engine.partition.log().journal().path_to_device().unwrap_or_default(),
             on_ring,

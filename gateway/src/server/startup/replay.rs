@@ -1,7 +1,7 @@
 //! Replays the log until this process leads, before any client can connect. In a cluster that
 //! can take days: the host follows another one.
 
-use crate::server::administration::Admin;
+use crate::server::administration::{Admin, Elected};
 use crate::server::config::Config;
 use crate::server::startup::line_b::LineB;
 use crate::server::threads::{EnginePart, carry_writes};
@@ -25,13 +25,6 @@ use sys::threads::idle::{Idle, Waiting};
 
 /// Longest sleep of a follower; bounds how late it notices that the leader is silent.
 const FOLLOWER_SLEEP: Duration = Duration::from_millis(5);
-
-/// This host leads, and its term has begun.
-#[derive(Default)]
-pub(super) struct Elected {
-    /// The instruments that were listed then.
-    pub(super) symbols: Vec<String>,
-}
 
 /// Replays the log and becomes the leader. `ring`: the transport of the engine's thread.
 ///
@@ -77,7 +70,7 @@ fn turn(
         if is_alone {
             super::clock_jump::warn(engine.partition.engine(), now);
         }
-        elected.symbols = admin.begin_term(&mut engine.partition, rules, is_alone, now)?;
+        *elected = admin.begin_term(&mut engine.partition, rules, is_alone, now)?;
         done += 1;
     }
     Ok(done)

@@ -11,9 +11,9 @@ use serde::{Deserialize, Serialize};
 #[non_exhaustive]
 pub struct VenueOptions {
     /// An auction outside its price range lasts until the operator releases it. Otherwise its
-    /// extensions widen the range.
+    /// extensions widen the range. The upgrade from release 0.3.0 sets it.
     ///
-    /// Default: false; true in a venue that has run release 0.3.0.
+    /// Default: false.
     /// See docs/administration.md#extended-auctions.
     pub auctions_wait_for_operator: Option<bool>,
 }

@@ -25,12 +25,17 @@ fn transfers_in_transit(venue: &Venue) -> usize {
     venue.operate_ok("show transfers")["rows"].as_array().unwrap().len()
 }
 
-/// Starts both partitions, and waits until the transfers have arrived.
 fn start_venue(fixture: &str) -> [Venue; 2] {
+    start_venue_with(fixture, "")
+}
+
+/// Starts both partitions with more settings in their files, and waits until the transfers have
+/// arrived.
+fn start_venue_with(fixture: &str, settings: &str) -> [Venue; 2] {
     let mut venues = [1, 2].map(|number| {
         let mut venue = Setup::on(URING).options(&format!("--only {number}")).prepare();
         unpack_fixture(fixture, &format!("partition-{number}"), venue.directory());
-        venue.configure(|config| config.with_long_timeouts());
+        venue.configure(|config| config.with_long_timeouts().merge(settings));
         venue
     });
     for (venue, log) in venues.iter().zip(logs(&venues)) {
@@ -105,14 +110,23 @@ fn placed_usd(partition: &Venue, options: &str, account: &str) -> String {
     ["balance", "reserved"].map(|column| row[column].as_str().unwrap()).join(" ")
 }
 
+/// Whether the catalogs of both partitions have this value of `auctions_wait_for_operator`.
+fn both_have_auction_setting(venues: &[Venue; 2], value: bool) -> bool {
+    let setting = |venue: &Venue| venue.operate_ok("get venue")["data"].take();
+    venues.iter().all(|venue| setting(venue)["auctions_wait_for_operator"] == value)
+}
+
+#[test]
+fn a_file_that_needs_the_new_version_waits_for_the_other_partition() {
+    let venues = start_venue_with(OF_0_3_0, "[venue]\nauctions_wait_for_operator = false");
+    wait_until("the file has been applied", || both_have_auction_setting(&venues, false));
+}
+
 #[test]
 fn moved_funds_stay_where_they_are_and_in_no_statement() {
     let venues = start_venue(OF_0_3_0);
     // The upgrade keeps this setting, and partition 1 copies it like any other.
-    let setting = |venue: &Venue| venue.operate_ok("get venue")["data"].take();
-    wait_until("both catalogs say that auctions wait for the operator", || {
-        venues.iter().all(|venue| setting(venue)["auctions_wait_for_operator"] == true)
-    });
+    wait_until("both catalogs have the setting", || both_have_auction_setting(&venues, true));
     let [one, two] = &venues;
     let retry = "ledger transfer 400 USD from=3/CLIENT3 to_partition=2 reference=early-from-1";
     assert_eq!(one.operate_ok(retry)["repeated"], true);

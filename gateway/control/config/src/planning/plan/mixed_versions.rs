@@ -9,6 +9,9 @@ use engine::state::market::timetable::LINES_MAX;
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::journal as j;
 
+/// The fix of each such problem.
+pub const FINISH_UPGRADE: &str = "finish the upgrade first";
+
 /// The limits that a host under rules 11 accepts.
 const LIMITS_MAX: [(&str, u64); 2] = [("accounts_max", 100_000), ("assets_max", 1000)];
 
@@ -50,11 +53,7 @@ pub fn has_wide_amount(slot: &[u8]) -> bool {
 }
 
 pub(in crate::planning) fn problem(key: &Key, subject: &str) -> Problem {
-    Problem::new(
-        key,
-        format!("{subject} needs the new version on all hosts"),
-        "finish the upgrade first",
-    )
+    Problem::new(key, format!("{subject} needs the new version on all hosts"), FINISH_UPGRADE)
 }
 
 #[cfg(test)]
