@@ -119,11 +119,10 @@ impl Engine {
     fn orders_at_edge(&self, instrument: InstrumentIndex, side: Side) -> Option<OrdersAtEdge> {
         let definition = &self.instruments[instrument];
         let edge = definition.edge(side)?;
-        let last_price = if side == Side::Buy { definition.ticks_max } else { 1 };
         let mut all = OrdersAtEdge { edge, lots: 0, reach: edge };
         for order in self.market_orders_in_book(instrument, side).filter(|it| follows(it, edge)) {
             all.lots += order.open_lots();
-            let reach = order.protected_limit.get().unwrap_or(last_price);
+            let reach = order.protected_limit.get().unwrap_or_else(|| last_price(side, definition));
             all.reach = better_limit(side, all.reach, reach);
         }
         (all.lots > 0).then_some(all)
@@ -177,9 +176,11 @@ fn equilibrium(
         }
         best.ignore_surplus();
     }
-    let names_price = |side: &MovedSide<'_>| side.named_limits(definition).next().is_some();
+    let [buyers, sellers] = sides;
+    let bids = buyers.named_limits(sellers, definition);
+    let mut named_limits = bids.chain(sellers.named_limits(buyers, definition));
     let follows_market = !best.has_buy_surplus && !best.has_sell_surplus && definition.market != 0;
-    if !follows_market && sides.iter().any(names_price) {
+    if !follows_market && named_limits.next().is_some() {
         let named = named_prices(sides, definition, window, best.of_volume, prices);
         match named.map(|named| BestPrices::within(named, sides, definition)) {
             Some(best_named) if best_named.lots == best.lots => best = best_named,
@@ -215,8 +216,8 @@ fn named_prices(
     // names nothing.
     let low = window.0.max(sellers.leading_market_limit().unwrap_or(window.0));
     let high = window.1.min(buyers.leading_market_limit().unwrap_or(window.1));
-    let bids = buyers.named_limits(definition).take_while(|ticks| *ticks >= low);
-    let offers = sellers.named_limits(definition).take_while(|ticks| *ticks <= high);
+    let bids = buyers.named_limits(sellers, definition).take_while(|ticks| *ticks >= low);
+    let offers = sellers.named_limits(buyers, definition).take_while(|ticks| *ticks <= high);
 
     // Nor does a stray cross beside those prices, or any limit outside the range of a confined close.
     let (mut lowest, mut highest) = match prices {
@@ -243,6 +244,14 @@ fn named_prices(
 /// Whether a market order rests at this edge, and would move with it.
 fn follows(order: &Order, edge: Ticks) -> bool {
     order.ticks == edge && order.protected_limit.get() != Some(edge)
+}
+
+/// The highest valid price for a buyer, and the lowest for a seller.
+const fn last_price(side: Side, definition: &Instrument) -> Ticks {
+    match side {
+        Side::Buy => definition.ticks_max,
+        Side::Sell => 1,
+    }
 }
 
 /// The prices at which an order with this limit can trade.
@@ -293,9 +302,15 @@ impl MovedSide<'_> {
         (best_limit != Some(best)).then_some(best)
     }
 
-    /// The prices of its limit orders that are short of the extreme, best first.
-    fn named_limits(&self, definition: &Instrument) -> impl Iterator<Item = Ticks> {
-        let first = self.orders.limit_after(Some(definition.extreme(self.orders.side)));
+    /// The prices of its limit orders that are short of the extreme, best first. Against market orders
+    /// those beyond the static band count too, or an order that does not trade would set the price.
+    fn named_limits(&self, others: &Self, definition: &Instrument) -> impl Iterator<Item = Ticks> {
+        let side = self.orders.side;
+        let extreme = match others.leading_market_limit() {
+            Some(_) => last_price(side, definition),
+            None => definition.extreme(side),
+        };
+        let first = self.orders.limit_after(Some(extreme));
         let levels =
             std::iter::successors(first, |(ticks, _)| self.orders.limit_after(Some(*ticks)));
         levels.map(|(ticks, _)| ticks)

@@ -106,13 +106,12 @@ pub(super) const CHANGES: &[Change] = &[
     },
     Change {
         rules: 18,
-        name: "after a gap, a market order does not trade at the old price",
+        name: "after a gap, market orders trade towards the limit that meets them",
         explains: |difference| {
             let Difference { older, newer } = difference;
-            let is_stale = |price| price == older.before.price;
-            difference.any_market(|it| it.has_market_order() && it.has_limit_through_range())
-                && older.auction_prices().any(is_stale)
-                && (newer.after.is_extended || !newer.auction_prices().any(is_stale))
+            let has_moved = older.auction_prices().ne(newer.auction_prices());
+            difference.any_market(Market::has_gap_against_market_order)
+                && (has_moved || newer.after.is_extended)
         },
     },
     Change {

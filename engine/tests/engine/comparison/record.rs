@@ -114,12 +114,13 @@ impl Market {
         self.book.iter().any(|order| !order.is_market && !self.market_orders_reach(order.limit))
     }
 
-    /// Whether a bid is above the range, or an offer below it.
-    pub(super) fn has_limit_through_range(&self) -> bool {
+    /// Whether a market sell meets a bid at the top of the range or above, or the reverse.
+    pub(super) fn has_gap_against_market_order(&self) -> bool {
         let Some([low, high]) = self.range else { return false };
+        let has_market_order = |side| self.book.iter().any(|it| it.is_market && it.side == side);
         self.book.iter().filter(|order| !order.is_market).any(|order| match order.side {
-            Side::Buy => order.limit > high,
-            Side::Sell => order.limit < low,
+            Side::Buy => order.limit >= high && has_market_order(Side::Sell),
+            Side::Sell => order.limit <= low && has_market_order(Side::Buy),
         })
     }
 

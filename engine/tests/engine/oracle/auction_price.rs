@@ -194,7 +194,11 @@ impl Call {
             }
             direction = None;
         }
-        let named = || limits().filter(|o| !o.takes(i.extreme(o.side)));
+        let extreme = |side| match self.leading_market_limit(opposite(side)) {
+            Some(_) => i.last_price(side),
+            None => i.extreme(side),
+        };
+        let named = || limits().filter(|o| !o.takes(extreme(o.side)));
         if (direction.is_some() || i.market.is_none()) && named().next().is_some() {
             let (first, last) = (prices[0], prices[prices.len() - 1]);
             let cross_at = |price| {

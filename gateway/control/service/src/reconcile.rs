@@ -104,6 +104,9 @@ impl Core {
             let has_drift = view.lacks_keys || self.has_requests() && !is_applied;
             self.state.borrow_mut().has_drift = has_drift;
             if !has_drift {
+                if warning_due.is_none() && !self.is_copy() {
+                    tracing::info!("{path} has been applied");
+                }
                 warning_due = Some(self.io.after(DRIFT_GRACE));
             } else if warning_due.take_if(|due| self.io.now() >= *due).is_some()
                 && (view.lacks_keys || !self.is_copy())

@@ -24,7 +24,7 @@ fn acme(venue: &Venue) -> Value {
 }
 
 fn await_continuous_trading(venue: &Venue) {
-    wait_until("ACME has opened", || acme(venue)["phase"] == "continuous");
+    wait_until("ACME has opened", || acme(venue)["phase"] == "Continuous");
     assert!(venue.operate_ok("show orders")["rows"].as_array().unwrap().is_empty());
 }
 
