@@ -117,7 +117,7 @@ impl Engine {
         true
     }
 
-    /// Lets a call go on until `ends`. Any phase but an auction becomes a volatility auction.
+    /// Lets a call continue until `ends`. Any phase but an auction becomes a volatility auction.
     pub(super) fn begin_extension(
         &mut self,
         instrument: InstrumentIndex,

@@ -99,7 +99,7 @@ impl Engine {
     }
 
     /// [`Order::counted_ticks`] after a replace, which would give `new` at the current market. A seller
-    /// that changes no price goes on counting as before, so that a higher market price cannot get its
+    /// that changes no price still counts as before, so that a higher market price cannot get its
     /// reduction rejected.
     pub(super) fn counted_ticks_of_reduction(&self, order: &Order, new: &Order) -> Ticks {
         let definition = &self.instruments[order.instrument];

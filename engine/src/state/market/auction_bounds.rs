@@ -18,7 +18,7 @@ pub(crate) const SHORT_EXTENSIONS_MAX: u8 = 2;
 /// call ends within minutes however far the price has moved.
 const EQUAL_STEPS_MAX: u8 = 10;
 
-/// An auction whose call goes on after it was due to end.
+/// An auction whose call continues after it was due to end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Extension {
     /// The phase after the uncross.
