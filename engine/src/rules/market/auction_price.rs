@@ -203,8 +203,8 @@ fn equilibrium(
     Indicative { ticks, lots: best.lots, surplus_lots: surplus_at(ticks, sides, definition) }
 }
 
-/// The part of `window` from the lowest to the highest named limit. `of_volume` are its prices with the
-/// greatest volume.
+/// The part of `window` from the lowest to the highest named limit. `of_volume` are its prices with
+/// the greatest volume.
 fn named_prices(
     [buyers, sellers]: &[MovedSide<'_>; 2],
     definition: &Instrument,

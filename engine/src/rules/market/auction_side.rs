@@ -1,4 +1,5 @@
-//! One side of a book as an uncross sees it: with its market orders in front (docs/rulebook.md §4.3).
+//! One side of a book as an uncross sees it: with its market orders in front (docs/rulebook.md
+//! §4.3).
 //!
 //! Market orders rest among the limit orders, at their edge. This view tells
 //! them apart, because they trade first and name no price. Used by `auction_price.rs` and

@@ -53,8 +53,8 @@ impl Engine {
     }
 }
 
-/// Reads the kept trades of an instrument from the newest to the oldest. Stops that ask in that order
-/// share one pass.
+/// Reads the kept trades of an instrument from the newest to the oldest. Stops that ask in that
+/// order share one pass.
 struct RemainingTrades<'a> {
     trades: &'a Trades,
     newest_trade_id: u64,

@@ -1,8 +1,8 @@
 //! The auctions of rules 17 and before, for the replay of such logs.
 //!
-//! Under rules 16, a limit order beyond the extreme pulls the market orders of its side along. They move
-//! to the auction price before the first trade. Under rules 17 they rest at the end of the range, or of
-//! all prices, and an extension never widens that range.
+//! Under rules 16, a limit order beyond the extreme pulls the market orders of its side along. They
+//! move to the auction price before the first trade. Under rules 17 they rest at the end of the
+//! range, or of all prices, and an extension never widens that range.
 
 use crate::log::output::Output;
 use crate::rules::market::auction_curves::{BestPrices, Curve, surplus_at};
