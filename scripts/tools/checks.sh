@@ -8,8 +8,14 @@ compiler_checks=("${static_checks[@]}" doc-tests subscriber public-api-checker f
 computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions-growth instructions)
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
-program_checks+=(perf-hosts lifecycle-partitions tutorial manual)
+program_checks+=(perf-hosts lifecycle-partitions tutorial manual guests guests-oldest-kernel)
 full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}")
+
+# The job installs QEMU, so that a run without these checks never does.
+run_guests() { # NAME KERNEL
+    job "$1" bash -c 'scripts/tools/system-packages --guests && exec gateway/testing/guests/run "$@"' "$1" \
+        --bin "$target/debug" --kernel "$2"
+}
 
 run_check() { # NAME
     case $1 in
@@ -52,6 +58,8 @@ run_check() { # NAME
         ;;
     lifecycle) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 ;;
     lifecycle-partitions) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 --partitions 2 ;;
+    guests) run_guests "$1" 6.12 ;;
+    guests-oldest-kernel) run_guests "$1" 6.1 ;;
     perf-hosts) job "$1" python3 -B -m scripts.perf.hosts.test_namespaces "$target/debug" ;;
     package)
         if [ "$(id -u)" = 0 ]; then

@@ -1,0 +1,127 @@
+"""Members that trade ACME over FIX across the tap. Each logon resets the sequence numbers."""
+
+import itertools
+import re
+import socket
+import time
+from collections.abc import Iterable
+from contextlib import closing
+
+from rig.expect import STEP_TIMEOUT_S, Failure, require, wait_until
+from rig.guest import GUEST_ADDRESS
+
+Fields = dict[int, object]
+Message = dict[int, str]
+ADDRESS = (GUEST_ADDRESS, 9001)
+BUY, SELL = 1, 2
+CL_ORD_ID, EXEC_ID, ORDER_ID, ORD_STATUS, EXEC_TYPE, TRADE_ID = 11, 17, 37, 39, 150, 527
+NEW, TRADE, ORDER_STATUS = "0", "F", "I"
+ORDER_NUMBERS = itertools.count(1)
+
+
+class Member:
+    def __init__(self, number: int) -> None:
+        self.name = f"CLIENT{number}"
+        self.sent = 0
+        self.buffer = b""
+        self.cl_ord_ids: set[str] = set()
+        self.socket = socket.create_connection(ADDRESS, timeout=STEP_TIMEOUT_S)
+        self._send("A", {98: 0, 108: 3600, 141: "Y", 554: self.name.lower()})
+        logon = self._receive()
+        require(logon[35] == "A", f"{self.name} got {logon} instead of a Logon")
+
+    def close(self) -> None:
+        self.socket.close()
+
+    def enter(self, count: int, side: int, price: int, time_in_force: int = 0) -> None:
+        """Sends orders for one share each, without waiting."""
+        for number in itertools.islice(ORDER_NUMBERS, count):
+            terms: Fields = {55: "ACME", 54: side, 60: now(), 38: 1, 40: 2, 44: price, 59: time_in_force}
+            self._send("D", {CL_ORD_ID: number, **terms})
+
+    def statuses(self, orders: list[Message]) -> list[Message]:
+        for order in orders:
+            self._send("H", {tag: order[tag] for tag in (CL_ORD_ID, 55, 54)})
+        return self.reports_until(len(orders), ORDER_STATUS)
+
+    def reports_until(self, count: int, exec_type: str) -> list[Message]:
+        """All reports up to the last of `count` with this ExecType. A rejection fails."""
+        reports = []
+        while count:
+            report = self._response()
+            require(report.get(EXEC_TYPE) in (NEW, exec_type), f"{self.name} got {report}")
+            reports.append(report)
+            if report[EXEC_TYPE] == exec_type:
+                count -= 1
+        return reports
+
+    def is_market_open(self) -> bool:
+        """Whether an immediate-or-cancel order far from the market is accepted."""
+        self.enter(1, BUY, price=1, time_in_force=3)
+        response = self._response()
+        self.cl_ord_ids.clear()
+        return response.get(EXEC_TYPE, "8") != "8"
+
+    def remaining_reports(self) -> list[Message]:
+        """Those that have arrived from a venue that is now dead."""
+        self.socket.settimeout(1)
+        reports = []
+        try:
+            while True:
+                reports.append(self._response())
+        except (Failure, ConnectionError):
+            return reports
+
+    def _response(self) -> Message:
+        """Skips notices, and reports that were carried over from an earlier connection."""
+        while True:
+            message = self._receive()
+            require(message[35] not in ("3", "5"), f"{self.name} got {message}")
+            if message.get(CL_ORD_ID) in self.cl_ord_ids or message.get(372) in ("D", "H"):
+                return message
+
+    def _send(self, kind: str, fields: Fields) -> None:
+        if CL_ORD_ID in fields:
+            self.cl_ord_ids.add(str(fields[CL_ORD_ID]))
+        self.sent += 1
+        fields = {35: kind, 49: self.name, 56: "PORTCULLIS", 34: self.sent, 52: now(), **fields}
+        body = "".join(f"{tag}={value}\x01" for tag, value in fields.items())
+        message = f"8=FIX.4.4\x019={len(body)}\x01{body}".encode()
+        self.socket.sendall(message + b"10=%03d\x01" % (sum(message) % 256))
+
+    def _receive(self) -> Message:
+        while not (trailer := re.search(rb"\x0110=\d{3}\x01", self.buffer)):
+            try:
+                data = self.socket.recv(65536)
+            except TimeoutError:
+                raise Failure(f"{self.name} got no response after {self.sent} messages") from None
+            require(data, f"the venue closed the connection of {self.name}")
+            self.buffer += data
+        text = self.buffer[: trailer.start()].decode()
+        self.buffer = self.buffer[trailer.end() :]
+        return {int(tag): value for tag, value in (field.split("=", 1) for field in text.split("\x01"))}
+
+
+def trade(count: int, rounds: int = 1) -> list[Message]:
+    """CLIENT1 and CLIENT2 make `count` trades in each round. Returns the reports of both."""
+    reports = []
+    with closing(Member(1)) as seller, closing(Member(2)) as buyer:
+        wait_until(buyer.is_market_open, "the market to open")
+        for _ in range(rounds):
+            seller.enter(count, SELL, price=10)
+            reports += seller.reports_until(count, NEW)
+            buyer.enter(count, BUY, price=10)
+            bought = buyer.reports_until(count, TRADE)
+            sold = seller.reports_until(count, TRADE)
+            trades = values(bought, TRADE_ID) & values(sold, TRADE_ID)
+            require(len(trades) == count, f"both sides have {len(trades)} of {count} trades")
+            reports += bought + sold
+    return reports
+
+
+def values(reports: Iterable[Message], tag: int) -> set[str]:
+    return {report[tag] for report in reports if tag in report}
+
+
+def now() -> str:
+    return time.strftime("%Y%m%d-%H:%M:%S", time.gmtime())

@@ -1,0 +1,94 @@
+"""The demo venue in a guest: its configuration, its processes and their logs."""
+
+import json
+import time
+import tomllib
+from typing import Any
+
+from rig.guest import GUEST_ADDRESS, Guest
+from rig.images import call
+
+CONFIG = "/etc/portcullis/venue.toml"
+# Only a debug build reads it.
+SLACK = "PORTCULLIS_TEST_SLACK_S=60"
+START_TIMEOUT_S = 300
+# Sleeps without starting a process, which is costly under emulation.
+DEFINE_PAUSE = "exec 4<> <(:); pause() { read -t 0.5 -u 4 || true; }"
+
+
+def configure(guest: Guest, *, partitions: int = 1, feed: str = "socket", **host: object) -> None:
+    """Writes the demo's file with small tables, long timeouts and these keys of `[host]`."""
+    options = ["--partitions", str(partitions)] if partitions > 1 else []
+    demo = call(guest.programs / "portcullis", "serve", "--print-config", *options)
+    config = tomllib.loads(demo.replace("127.0.0.1", GUEST_ADDRESS))
+    config["venue"]["day_end"] = time.strftime("%H:%M", time.gmtime(time.time() + 12 * 3600))
+    config["host"] |= {"data": "/data/venue", "stall_ms": 20000, "segment_kib": 4096, **host}
+    config["fix"] |= {"connections_max": 40, "logon_ms": 60000, "sending_time_tolerance_s": 600}
+    config["feed"] |= {"ttl": 1, "transport": feed}
+    config["limits"] |= {"orders_max": 32768}
+    config["session"] = config["session"][:4]
+    guest.write(CONFIG, as_toml(config))
+
+
+class Server:
+    """A `portcullis serve` that has printed `ready`."""
+
+    def __init__(self, guest: Guest, only: int | None = None) -> None:
+        self.guest = guest
+        self.log_file = f"/run/venue{only or ''}.log"
+        options = f"--only {only}" if only else ""
+        script = f"""
+            : >{self.log_file}
+            {SLACK} setsid portcullis serve {CONFIG} {options} >>{self.log_file} 2>&1 &
+            pid=$!
+            echo $pid >>/run/servers
+            {DEFINE_PAUSE}
+            until [[ $(<{self.log_file}) = *$'\\n'ready* ]]; do
+                [ -e /proc/$pid ] && ((SECONDS < {START_TIMEOUT_S})) || {{ echo the venue does not start; exit 1; }}
+                pause
+            done"""
+        guest.check(script)
+
+    def log(self) -> str:
+        return self.guest.check(f'echo "$(<{self.log_file})"')
+
+    def warnings(self, about: str) -> list[str]:
+        return [line for line in self.log().splitlines() if "WARN" in line and about in line]
+
+
+def kill_servers(guest: Guest) -> None:
+    """`kill -9` of each `Server`, with its partitions."""
+    guest.check(f"""
+        [ -s /run/servers ] || exit 0
+        {DEFINE_PAUSE}
+        for group in $(</run/servers); do
+            while kill -KILL -- -$group; do pause; done
+        done
+        : >/run/servers""")
+
+
+def remove_venue(guest: Guest) -> None:
+    kill_servers(guest)
+    guest.check("rm -rf /data/venue /run/venue*.log")
+
+
+def recent_logs(guest: Guest) -> str:
+    if guest.machine.systemd:
+        return guest.run("journalctl --quiet --output=cat --lines=30 --unit='portcullis*'")[1]
+    return guest.run("tail --lines=30 /run/venue*.log 2>/dev/null")[1]
+
+
+def as_toml(config: dict[str, Any]) -> str:
+    lines = []
+    for name, content in config.items():
+        is_array = isinstance(content, list)
+        for table in content if is_array else [content]:
+            lines.append(f"[[{name}]]" if is_array else f"[{name}]")
+            lines += [f"{key} = {toml_value(value)}" for key, value in table.items()]
+    return "\n".join(lines) + "\n"
+
+
+def toml_value(value: object) -> str:
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{key} = {toml_value(inner)}" for key, inner in value.items()) + "}"
+    return json.dumps(value)

@@ -1,0 +1,40 @@
+"""All scenarios, by the machine that they share. Each returns what it saw, or raises `Failure`."""
+
+from collections.abc import Callable
+from functools import partial
+
+from rig.guest import Guest, Machine
+
+from scenarios import crashes, network, pinning, tuning, units
+
+Scenario = Callable[[Guest], str]
+
+SCENARIOS: dict[Machine, dict[str, Scenario]] = {
+    Machine(): {
+        # Orders and the feed cannot both use AF_XDP on one card.
+        "orders-uring-feed-xdp": partial(network.transports, orders="uring", feed="xdp"),
+        "orders-mio-feed-burst": partial(network.transports, orders="mio", feed="burst"),
+        "orders-xdp-feed-socket": partial(network.transports, orders="xdp", feed="socket"),
+        "busy-poll-uring": partial(network.busy_polling, orders="uring"),
+        "busy-poll-mio": partial(network.busy_polling, orders="mio"),
+        "xdp-queues-1": partial(network.xdp_queues, queues=1),
+        "xdp-queues-2": partial(network.xdp_queues, queues=2),
+        "xdp-queues-4": partial(network.xdp_queues, queues=4),
+        "kill-process": partial(crashes.nothing_is_lost, durability="process", cuts_power=False),
+        "power-cut-disk": partial(crashes.nothing_is_lost, durability="disk", cuts_power=True),
+        "power-cut-process": crashes.no_id_is_repeated,
+    },
+    Machine(nodes=2, cores_per_node=2, threads_per_core=2, boot="isolcpus=2-3,6-7"): {
+        "pinning-supervised": partial(pinning.two_partitions, is_supervised=True),
+        "pinning-only": partial(pinning.two_partitions, is_supervised=False),
+    },
+    Machine(boot=f"isolcpus={tuning.ISOLATED_CPU}", systemd=True): {
+        "tune-host-undo": tuning.apply_and_undo,
+        "tune-host-killed": tuning.killed_half_way,
+        "tune-host-old-file": tuning.old_undo_file,
+        "tune-host-doctor": tuning.advice_of_doctor,
+        "unit-tune-host": units.tune_host,
+        "unit-venue": partial(units.venue, units=["portcullis"]),
+        "unit-partitions": partial(units.venue, units=["portcullis@1", "portcullis@2"]),
+    },
+}

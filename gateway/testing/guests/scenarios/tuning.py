@@ -1,0 +1,99 @@
+"""scripts/tune-host on a host with NVMe disks, whose interrupts the kernel does not move."""
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from rig.expect import require
+from rig.guest import Guest
+from rig.venue import CONFIG, configure
+
+ISOLATED_CPU = 1
+APPLY = f"tune-host --apply --cores {ISOLATED_CPU} --interface eth0"
+UNDO_FILE = "/run/portcullis-tune-host.json"
+OLD_UNDO_FILE = "/var/tmp/portcullis-tune-host.json"
+SWAPPINESS = "/proc/sys/vm/swappiness"
+DEFAULT_AFFINITY = "/proc/irq/default_smp_affinity"
+SETTINGS = [
+    DEFAULT_AFFINITY,
+    "/proc/irq/*/smp_affinity_list",
+    "/proc/sys/kernel/{numa_balancing,timer_migration}",
+    "/proc/sys/net/core/{busy_*,?mem_max}",
+    "/proc/sys/net/ipv4/tcp_slow_start_after_idle",
+    "/proc/sys/vm/{stat_interval,swappiness}",
+    "/sys/kernel/mm/transparent_hugepage/{enabled,khugepaged/defrag}",
+]
+
+
+def apply_and_undo(guest: Guest) -> str:
+    with undone_afterwards(guest) as original:
+        guest.check(f"tune-host --apply; echo 7 >{SWAPPINESS}")
+        output = guest.check(APPLY)
+        require(" 0 refused" in output and output.count("does not move") == 1, f"unexpected output\n{output}")
+        changed = changes(guest, original)
+        require({SWAPPINESS, DEFAULT_AFFINITY} <= changed, f"only {changed} changed")
+        recorded = {path for path, _ in json.loads(guest.check(f"cat {UNDO_FILE}"))["files"]}
+        require(recorded == changed, f"the undo file and the changes differ in {recorded ^ changed}")
+    with undone_afterwards(guest):
+        guest.check(APPLY)
+        require(changes(guest, original) == changed, "--apply changes other settings after --undo")
+    return f"{len(changed)} settings changed and restored twice; {output.splitlines()[-2].strip()}"
+
+
+def killed_half_way(guest: Guest) -> str:
+    with undone_afterwards(guest) as original:
+        guest.run(f"strace --trace-path={SWAPPINESS} --inject=write:signal=KILL {APPLY}")
+        changed = changes(guest, original)
+        require(changed and DEFAULT_AFFINITY not in changed, f"the run did not end half-way: {changed} changed")
+    return f"killed after {len(changed)} changes, which --undo restored"
+
+
+def old_undo_file(guest: Guest) -> str:
+    """Version 0.3.0 also recorded refused changes, in a file that outlives a reboot."""
+    with undone_afterwards(guest) as original:
+        files = {path: value for path, value in original.items() if path.endswith("_list") or path == SWAPPINESS}
+        files["/proc/irq/9999/smp_affinity_list"] = "0-1"
+        commands = [["ethtool", "-C", "gone0", "adaptive-rx", "on", "rx-usecs", "20"]]
+        guest.write(OLD_UNDO_FILE, json.dumps({"files": list(files.items()), "commands": commands}))
+        guest.check(f"echo 0 >{SWAPPINESS}")
+    with undone_afterwards(guest):
+        guest.write(OLD_UNDO_FILE, json.dumps({"files": [[SWAPPINESS, "7"]], "commands": []}))
+        guest.check(f"touch --date=yesterday {OLD_UNDO_FILE}; tune-host --apply")
+    return "one of this boot is undone, although a card and an interrupt have gone; an older one is discarded"
+
+
+def advice_of_doctor(guest: Guest) -> str:
+    configure(guest, transport="mio")
+    with undone_afterwards(guest):
+        findings = findings_for_tune_host(guest)
+        require(findings, "`doctor` does not advise tune-host on an untuned host")
+        for options in sorted({finding["fix"].partition("tune-host")[2] for finding in findings}):
+            guest.check("tune-host" + options.replace("LIST", str(ISOLATED_CPU)))
+        remaining = [f"{finding['what']}: {finding['seen']}" for finding in findings_for_tune_host(guest)]
+        require(not remaining, f"`doctor` still advises tune-host for {'; '.join(remaining)}")
+    return f"its advice resolved: {', '.join(finding['what'] for finding in findings)}"
+
+
+def findings_for_tune_host(guest: Guest) -> list[dict[str, str]]:
+    output = guest.check(f"portcullis doctor --json {CONFIG} || [ $? = 1 ]")
+    return [finding for finding in json.loads(output)["findings"] if "tune-host" in (finding["fix"] or "")]
+
+
+@contextmanager
+def undone_afterwards(guest: Guest) -> Iterator[dict[str, str]]:
+    """Yields the settings, and requires that `--undo` restores them and leaves no undo file."""
+    original = read_settings(guest)
+    try:
+        yield original
+    finally:
+        guest.check(f"tune-host --undo; test ! -e {UNDO_FILE}; test ! -e {OLD_UNDO_FILE}")
+    remaining = changes(guest, original)
+    require(not remaining, f"--undo did not restore {remaining}")
+
+
+def read_settings(guest: Guest) -> dict[str, str]:
+    return dict(line.split(":", 1) for line in guest.check(f"grep . {' '.join(SETTINGS)}").splitlines())
+
+
+def changes(guest: Guest, original: dict[str, str]) -> set[str]:
+    return {path for path, value in read_settings(guest).items() if original.get(path, value) != value}

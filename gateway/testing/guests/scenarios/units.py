@@ -1,0 +1,60 @@
+"""The package's units under systemd, with their hardening. scripts/test-package tests the package itself."""
+
+import re
+
+from rig.expect import require
+from rig.fix import trade
+from rig.guest import Guest
+from rig.venue import SLACK, configure
+
+from scenarios.tuning import DEFAULT_AFFINITY, ISOLATED_CPU, changes, undone_afterwards
+
+# The drop-ins lengthen timeouts for emulation, and add --cores as an operator would.
+INSTALL = f"""
+    [ ! -e /usr/bin/portcullis ] || exit 0
+    cp -r /opt/packaging/files/* /
+    ln -s /opt/bin/portcullis /usr/bin/portcullis
+    ln -s /opt/bin/tune-host /usr/sbin/portcullis-tune-host
+    install -d --mode=700 /etc/portcullis/keys
+    cd /usr/lib/systemd/system
+    sed --file=/opt/packaging/partition-unit.sed portcullis.service >portcullis@.service
+    mkdir portcullis{{,@,-tune-host}}.service.d
+    printf '[Service]\\nWatchdogSec=300\\nEnvironment={SLACK}\\n' | tee portcullis{{,@}}.service.d/test.conf
+    start="$(grep ^ExecStart= portcullis-tune-host.service) --cores {ISOLATED_CPU}"
+    printf '[Service]\\nExecStart=\\n%s\\n' "$start" >portcullis-tune-host.service.d/test.conf
+    sh /opt/packaging/debian/postinst configure"""
+
+
+def venue(guest: Guest, units: list[str]) -> str:
+    """One unit for each partition."""
+    guest.check(INSTALL)
+    configure(guest, partitions=len(units), data=f"/var/lib/portcullis/{len(units)}")
+    try:
+        for unit in units:
+            guest.check(f"systemctl start {unit}")
+        trade(5)
+        guest.check(f"systemctl restart {units[-1]}")
+        trade(5)
+    finally:
+        guest.check(f"systemctl stop {' '.join(units)}; journalctl --sync")
+    for unit in units:
+        log = guest.check(f"journalctl --output=cat --unit={unit}")
+        require(re.search(r"transport +uring", log), f"{unit} did not get io_uring")
+        require("Deactivated successfully" in log and "Failed with result" not in log, f"{unit} has failed")
+    return f"{' and '.join(units)} traded on io_uring before and after a restart, and stopped gracefully"
+
+
+def tune_host(guest: Guest) -> str:
+    guest.check(INSTALL)
+    unit = "portcullis-tune-host"
+    with undone_afterwards(guest) as original:
+        guest.check(f"systemctl start {unit}")
+        tuned = changes(guest, original)
+        require(DEFAULT_AFFINITY in tuned, f"the unit changed only {tuned}")
+        guest.check(f"systemctl restart {unit}")
+        require(changes(guest, original) == tuned, "the host is not tuned after a restart")
+        guest.check(f"systemctl stop {unit}")
+        require(not changes(guest, original), "the host is still tuned after a stop")
+        guest.check(f"systemctl start {unit}; tune-host --undo; systemctl stop {unit}")
+        require("Failed with result" not in guest.check(f"journalctl --output=cat --unit={unit}"), "the unit failed")
+    return f"{len(tuned)} settings changed after a start and a restart, and none after a stop"
