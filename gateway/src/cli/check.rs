@@ -3,7 +3,7 @@
 use crate::cli::check_host::shortages;
 use crate::cli::end_with_reader;
 use crate::server::config::{Change, ConfigError};
-use crate::server::startup::placement::describe_plan;
+use crate::server::startup::Assignment;
 use config::ConfigFile;
 use config::partitions::PartitionedFile;
 use serde_json::json;
@@ -43,12 +43,12 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     };
     match checked {
         Ok(files) => {
-            for file in &files {
+            for (file, threads) in files.iter().zip(Assignment::preview(&files)) {
                 let changes = match args.calendar {
                     true => Some(file.config.phase_changes(utc_now_ns(), DAYS)?),
                     false => None,
                 };
-                print_valid(file, files.len() > 1, changes.as_deref(), args.json);
+                print_valid(file, threads, files.len() > 1, changes.as_deref(), args.json);
             }
             Ok(ExitCode::SUCCESS)
         }
@@ -59,7 +59,13 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     }
 }
 
-fn print_valid(file: &ConfigFile, has_siblings: bool, changes: Option<&[Change]>, as_json: bool) {
+fn print_valid(
+    file: &ConfigFile,
+    threads: Result<Assignment, ConfigError>,
+    has_siblings: bool,
+    changes: Option<&[Change]>,
+    as_json: bool,
+) {
     let config = &file.config;
     let is_own =
         |home: Option<u8>| !has_siblings || config.venue.partition == u32::from(home.unwrap_or(1));
@@ -72,11 +78,7 @@ fn print_valid(file: &ConfigFile, has_siblings: bool, changes: Option<&[Change]>
         warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));
     };
     shortages(config).into_iter().for_each(&mut warn);
-    // A partition plans within its share of the cores, which it gets when it starts.
-    let plan = (!has_siblings)
-        .then(|| describe_plan(config, file.gateways).map_err(warn).ok())
-        .flatten()
-        .flatten();
+    let plan = threads.map_err(warn).ok().and_then(|threads| threads.describe());
     let partition = has_siblings.then_some(config.venue.partition);
     if as_json {
         let file = &config.file;

@@ -87,7 +87,7 @@ pub use {
 };
 
 pub(crate) mod in_startup {
-    use crate::server::startup::{Start, run};
+    use crate::server::startup::{Assignment, Launch, Start, run};
     use config::Config;
     use std::io::Write;
 
@@ -100,7 +100,9 @@ pub(crate) mod in_startup {
     pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
         let gateways = config::compat::gateway_count(&config.host);
         let options = config::VenueOptions::default();
-        run(config, Start { is_first, is_halted: false, gateways, options, simulated: None }, out)
+        let file = config::ConfigFile { config: config.clone(), gateways, options };
+        let threads = Assignment::of(&[file], 0, Launch::Separate)?;
+        run(config, Start { is_first, is_halted: false, threads, options, simulated: None }, out)
     }
 }
 

@@ -21,7 +21,7 @@ mod line_b;
 mod link_dialer;
 mod log_stream;
 pub mod open_feed;
-pub(crate) mod placement;
+mod placement;
 mod process;
 mod replay;
 mod replay_service;
@@ -35,6 +35,7 @@ use config::{ConfigFile, GatewayCount, VenueOptions};
 use engine::partition::outages::OutagePolicy;
 use engine::{Log, Rules};
 use leader::Leader;
+pub use placement::{Assignment, Launch};
 use process::{ColdThreads, Process};
 use sandbox::venue::protocol::Clock;
 use standby::Standby;
@@ -49,10 +50,11 @@ const HALT_INSTEAD: &str = "To stop trading, run `portcullis operate phase '*' h
 /// # Errors
 /// See [`run`].
 pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result<()> {
+    let fixed = ConfigFile { gateways: GatewayCount::Set, ..file.clone() };
     let start = Start {
         is_first: false,
         is_halted: false,
-        gateways: GatewayCount::Set,
+        threads: Assignment::of(&[fixed], 0, Launch::Separate)?,
         options: file.options,
         simulated: Some(clock),
     };
@@ -60,14 +62,14 @@ pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result
 }
 
 /// What a start depends on besides the keys of the configuration.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub struct Start {
     /// This host begins the cluster of the configuration.
     pub is_first: bool,
     /// The venue takes only cancels until `operate reopen`.
     pub is_halted: bool,
-    /// Whether a dedicated host may choose the number of gateways.
-    pub gateways: GatewayCount,
+    /// This partition's part of the plan for the host's cores.
+    pub threads: Assignment,
     /// The keys of `[venue]` that the configuration has no field for.
     pub options: VenueOptions,
     /// The clock of a sandbox.
@@ -79,10 +81,10 @@ pub struct Start {
 /// # Errors
 /// What prevents the start, or ends the venue because a commit can no longer be guaranteed.
 pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
-    let Start { is_first, is_halted, gateways, options, simulated } = start;
+    let Start { is_first, is_halted, threads, options, simulated } = start;
     let out = &mut out;
     let channel = config.venue.partitions.map_or(1, |_| 2 * config.venue.partition as u16 - 1);
-    let (mut process, loaded) = Process::start(config, gateways, options, channel)?;
+    let (mut process, loaded) = Process::start(config, threads, options, channel)?;
     let data = process.data.path();
     let stop = &process.flags.stop;
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {

@@ -1,7 +1,7 @@
 //! The first stage of a start: what a host needs before it looks at its log or its cluster.
 
 use super::cluster;
-use super::placement::Layout;
+use super::placement::{Assignment, Layout};
 use crate::server::config::Config;
 use crate::server::monitoring::metrics::Known;
 use crate::server::monitoring::ready::serve_ready;
@@ -10,7 +10,7 @@ use crate::server::threads::Flags;
 use acceptors::back_pressure::Health;
 use acceptors::fix_market_data::remote::FeedEntrance;
 use anyhow::{Context, anyhow, bail};
-use config::{GatewayCount, VenueOptions};
+use config::VenueOptions;
 use service::Loaded;
 use std::any::Any;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -47,13 +47,13 @@ pub(super) struct Process {
 impl Process {
     pub(super) fn start(
         config: &Config,
-        gateways: GatewayCount,
+        threads: Assignment,
         options: VenueOptions,
         channel: u16,
     ) -> anyhow::Result<(Self, Loaded)> {
         let begun = Instant::now();
         keep_files_private();
-        let layout = Layout::reserve(config, gateways)?;
+        let layout = Layout::reserve(config, threads)?;
         let needed = config.open_files_with(layout.gateways(config));
         if let Err(limit) = raise_open_files(needed) {
             bail!(

@@ -3,15 +3,14 @@
 //! The supervisor has no state. It restarts a partition that ends, and prefixes their output. A
 //! partition cannot be a thread: a deposed leader restarts its whole process.
 
-mod cores;
 mod link_key;
 mod links;
 
 use crate::server::config::Config;
 use crate::server::monitoring::systemd::has_started;
+use crate::server::startup::{Assignment, Launch};
 use anyhow::{Context, bail, ensure};
-use cores::Mask;
-pub use cores::pin_to_own_cores;
+use config::ConfigFile;
 pub use link_key::generate_link_key;
 use links::LinkWait;
 use rustix::process::{Pid, Signal, getppid, kill_process, set_parent_process_death_signal};
@@ -22,6 +21,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Sender, channel};
 use std::time::{Duration, Instant};
 use sys::fs::file::DataDir;
+use sys::threads::cpu;
 use sys::timeouts::with_slack;
 
 /// How often signals and the partitions' processes are checked.
@@ -40,7 +40,7 @@ type Line = (usize, String);
 
 struct Partition {
     at: usize,
-    mask: Mask,
+    launch: Launch,
     process: Option<Child>,
     start_at: Instant,
     delay: Duration,
@@ -49,18 +49,19 @@ struct Partition {
 }
 
 /// Runs the partitions until SIGTERM or SIGINT. Each is this program with its current arguments and
-/// `--only`. `is_demo`: they divide the cores and pin their threads.
+/// `--only`.
 ///
 /// # Errors
 /// A partition cannot start at first, or does not shut down cleanly. All others are stopped.
-pub fn supervise(configs: &[Config], is_demo: bool, out: &mut impl Write) -> anyhow::Result<()> {
+pub fn supervise(files: &[ConfigFile], launch: Launch, out: &mut impl Write) -> anyhow::Result<()> {
     let stop = Arc::new(AtomicBool::new(false));
     for signal in [signal_hook::consts::SIGTERM, signal_hook::consts::SIGINT] {
         signal_hook::flag::register(signal, Arc::clone(&stop)).context("cannot catch signals")?;
     }
-    let masks = cores::masks(configs, is_demo)?.into_iter().enumerate();
-    wait_for_earlier_partitions(configs);
-    let mut partitions: Vec<_> = masks.map(|(at, mask)| Partition::new(at, mask)).collect();
+    leave_hot_cores(files, launch)?;
+    let configs = Vec::from_iter(files.iter().map(|file| &file.config));
+    wait_for_earlier_partitions(&configs);
+    let mut partitions = Vec::from_iter((0..files.len()).map(|at| Partition::new(at, launch)));
     let (sender, lines) = channel();
     let mut is_ready = false;
     let mut next_ping = Instant::now();
@@ -102,8 +103,19 @@ pub fn supervise(configs: &[Config], is_demo: bool, out: &mut impl Write) -> any
     result.and(stopped)
 }
 
+/// Checks that the partitions fit on this host, and keeps the supervisor off their pinned cores.
+fn leave_hot_cores(files: &[ConfigFile], launch: Launch) -> anyhow::Result<()> {
+    let pinned = Assignment::of(files, 0, launch)?.pinned_on_host;
+    if launch == Launch::Demo && pinned.is_empty() {
+        let cores = cpu::allowed_cores()?.len();
+        tracing::warn!("{} partitions share {cores} cores, so no thread is pinned", files.len());
+    }
+    cpu::reserve(&pinned).context("cannot leave the cores of the hot threads")?;
+    Ok(())
+}
+
 /// Waits for the data directories' locks. After the timeout, a partition reports its own.
-fn wait_for_earlier_partitions(configs: &[Config]) {
+fn wait_for_earlier_partitions(configs: &[&Config]) {
     let deadline = Instant::now() + with_slack(LOCK_TIMEOUT);
     for data in configs.iter().map(|config| &config.host.data).filter(|data| data.exists()) {
         while DataDir::lock(data).is_err_and(|error| error.kind() == ErrorKind::WouldBlock)
@@ -125,10 +137,10 @@ pub fn stop_with(supervisor: i32) -> anyhow::Result<()> {
 }
 
 impl Partition {
-    fn new(at: usize, mask: Mask) -> Self {
+    fn new(at: usize, launch: Launch) -> Self {
         Self {
             at,
-            mask,
+            launch,
             process: None,
             start_at: Instant::now(),
             delay: DELAY_MIN,
@@ -175,13 +187,13 @@ impl Partition {
         command.args(arguments).arg(format!("--only={}", self.at + 1));
         command
             .arg(format!("--supervisor={}", std::process::id()))
-            .args(self.mask.pins.then_some("--pin"));
+            .args((self.launch == Launch::Demo).then_some("--pin"));
         command
             .env_remove("NOTIFY_SOCKET")
             .env_remove("WATCHDOG_USEC")
             .stdin(Stdio::null())
             .stdout(Stdio::piped());
-        let mut process = self.mask.apply_during(|| command.spawn())?;
+        let mut process = cpu::with_unreserved(|| command.spawn())?;
         let at = self.at;
         let lines = lines.clone();
         let output = process.stdout.take().context("no pipe")?;

@@ -187,3 +187,23 @@ fn a_partition_that_cannot_start_stops_the_venue() {
     assert_eq!(venue.wait_for_exit(), Some(1));
     assert!(venue.stderr().contains("partition 2 did not start"), "{}", venue.stderr());
 }
+
+#[test]
+fn check_and_serve_agree_that_partitions_do_not_fit() {
+    if !sys::threads::cpu::isolated_cores().unwrap().is_empty() {
+        return testkit::tier::skip_for_kernel("the plan would use the isolated cores");
+    }
+    let (venue, ..) = prepare();
+    let file = std::fs::read_to_string(venue.config_file()).unwrap();
+    let file = file.replacen("[host]\n", "[host]\ndedicated = true\n", 1);
+    std::fs::write(venue.config_file(), file).unwrap();
+    // The programs inherit this mask.
+    sys::threads::cpu::pin(sys::threads::cpu::allowed_cores().unwrap()[0]).unwrap();
+    for command in ["check", "serve"] {
+        let output = venue.run(&format!("{command} venue.toml"));
+        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(text.contains("the threads of 2 partitions need"), "{command}: {text}");
+        assert!(text.contains("run fewer partitions on this host"), "{command}: {text}");
+    }
+    sys::threads::cpu::unpin();
+}

@@ -8,6 +8,7 @@ pub mod inbox;
 mod listener;
 #[cfg(not(counted))]
 mod noise_crypto;
+pub mod own_addresses;
 pub mod proxy_header;
 pub mod readiness;
 pub mod records;

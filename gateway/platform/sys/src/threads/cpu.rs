@@ -104,6 +104,18 @@ pub(crate) fn release_all() {
     restore(UNRESERVED.get().copied());
 }
 
+/// Calls `spawn` with the cores that the process started with, so that a child process inherits them.
+///
+/// # Errors
+/// That of `spawn`, or of the kernel.
+pub fn with_unreserved<T>(spawn: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
+    let before = sched_getaffinity(None)?;
+    restore(UNRESERVED.get().copied());
+    let spawned = spawn();
+    restore(Some(before));
+    spawned
+}
+
 /// The online cores to which a thread can be pinned, including those outside its mask.
 ///
 /// # Errors
@@ -200,6 +212,15 @@ pub fn parse_core_list(text: &str) -> Option<Vec<usize>> {
         cores.extend(first..=last);
     }
     Some(cores)
+}
+
+/// The reverse of [`parse_core_list`]: `0-1,6`.
+pub fn format_core_list(cpus: &[usize]) -> String {
+    let range = |run: &[usize]| match run {
+        [first, .., last] => format!("{first}-{last}"),
+        _ => run[0].to_string(),
+    };
+    Vec::from_iter(cpus.chunk_by(|a, b| a + 1 == *b).map(range)).join(",")
 }
 
 #[cfg(test)]

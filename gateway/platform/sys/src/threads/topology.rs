@@ -30,6 +30,15 @@ pub struct Cpu {
     pub is_slow: bool,
 }
 
+/// All online CPUs of the host, also those that this process may not use. None without sysfs.
+///
+/// # Errors
+/// See [`read_topology`].
+pub fn read_online_topology(root: &Path) -> io::Result<Vec<Cpu>> {
+    let online = read_list(&root.join("sys/devices/system/cpu/online"))?;
+    read_topology(root, &online.unwrap_or_default())
+}
+
 /// The online CPUs among `ids`, from the sysfs below `root`. Where a file is absent, as in some
 /// containers, a CPU is online, is a core of its own and belongs to node 0.
 ///

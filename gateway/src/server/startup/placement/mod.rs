@@ -1,23 +1,29 @@
 //! Decides which hot threads there are, on which cores they run, and how they wait.
 //!
 //! The cores are those that the configuration names, or with `host.dedicated` those that `plan.rs`
-//! chooses. [`Layout::apply`] writes a plan into the same keys, so startup knows only those.
+//! chooses for all partitions of the host. `host.rs` gives this process its part of that plan.
+//! [`Layout::apply`] writes it into the same keys, so startup knows only those.
 
+mod free_cores;
+mod host;
+mod location;
+mod machine;
 mod plan;
+#[cfg(test)]
+mod plan_tests;
 
-use crate::server::config::{Config, ConfigError, Cores, Host, Placement, Transport, WaitingMode};
+use crate::server::config::{Config, ConfigError, Cores, Host, Placement, WaitingMode};
 use anyhow::Context;
-use config::GatewayCount;
 use engine::partition::pacing::PacketRule;
-use plan::{CORES_BESIDE_HOT, Constraints, Machine, Plan, PlanError, Thread};
+pub use host::{Assignment, Launch};
+use host::{check_named_cores, named_cores};
+use machine::Machine;
+use plan::{CORES_BESIDE_HOT, Plan, Thread};
 use std::collections::BTreeSet;
-use std::io;
-use std::path::Path;
 use storage::journal::Durability;
-use sys::threads::cpu::{cpuset, reserve};
+use sys::threads::cpu::reserve;
 use sys::threads::idle::Waiting;
-use sys::threads::quota::read_quota;
-use sys::threads::topology::read_topology;
+use sys::threads::neighbours::{PinnedThread, pinned_neighbours};
 use sys::threads::{cpu, stopwatch, thread};
 
 /// Some tens of milliseconds. No other thread needs the core, and a sleep in a short pause of the
@@ -41,23 +47,26 @@ pub(super) struct Layout {
 impl Layout {
     /// Decides, and keeps all other threads off the cores of the pinned ones. Called before any
     /// thread starts.
-    pub(super) fn reserve(config: &Config, gateways: GatewayCount) -> anyhow::Result<Self> {
+    pub(super) fn reserve(config: &Config, assignment: Assignment) -> anyhow::Result<Self> {
         let host = &config.host;
         let mut reserved = cpu::allowed_cores().context("cannot read the cores of this process")?;
-        let mut layout = if host.dedicated {
-            let plan = plan_this_host(config, gateways)?;
-            tracing::info!("host.dedicated: {plan}");
-            if !plan.may_spin {
-                tracing::warn!(
-                    "host.dedicated: the CPU quota is too small for hot threads that spin"
-                );
+        let mut layout = if let Some(plan) = assignment.plan {
+            if host.dedicated {
+                log_plan(&plan);
             }
             reserved.retain(|cpu| !plan.shared.contains(cpu));
             let is_fused = plan.cpus_of(Thread::Fused).next().is_some();
             let placement = if is_fused { Placement::Fused } else { Placement::Split };
             Self { cores: plan.cores, placement, is_exclusive: plan.may_spin, plan: Some(plan) }
         } else {
-            let layout = Self::as_configured(config, &reserved)?;
+            let mut foreign = assignment.pinned_on_host;
+            foreign.retain(|cpu| !named_cores(host, host.placement).any(|own| own == *cpu));
+            if !reserve(&foreign).context("cannot leave the cores of the other partitions")? {
+                tracing::warn!(
+                    "other partitions are pinned to every core, and this one delays them"
+                );
+            }
+            let layout = Self::as_configured(config, &cpu::allowed_cores()?)?;
             reserved = named_cores(host, layout.placement).collect();
             layout
         };
@@ -75,7 +84,7 @@ impl Layout {
         // Isolated cores are not in the mask, but the process can pin to them.
         let cpus = mask.iter().copied().chain(named_cores(host, host.placement));
         let cpus = Vec::from_iter(BTreeSet::from_iter(cpus));
-        let cores = match read_machine(&cpus) {
+        let cores = match Machine::read(&cpus) {
             Ok(machine) => machine.count_cores(&machine.cpus),
             Err(error) => {
                 tracing::warn!("each CPU counts as a core without a quota: {error}");
@@ -154,78 +163,19 @@ impl Layout {
     }
 }
 
-/// Checks the cores against this host. Returns the plan of `host.dedicated` as text.
-///
-/// # Errors
-/// Why the venue would not start here.
-pub(crate) fn describe_plan(
-    config: &Config,
-    gateways: GatewayCount,
-) -> Result<Option<String>, ConfigError> {
-    if config.host.dedicated {
-        return plan_this_host(config, gateways).map(|plan| Some(plan.to_string()));
+/// Logs the plan, and what keeps it from having its effect.
+fn log_plan(plan: &Plan) {
+    tracing::info!("host.dedicated: {plan}");
+    if !plan.may_spin {
+        tracing::warn!("host.dedicated: the CPU quota is too small for hot threads that spin");
     }
-    check_named_cores(config, config.host.placement).map(|()| None)
-}
-
-fn check_named_cores(config: &Config, placement: Placement) -> Result<(), ConfigError> {
-    config.check_placement(placement)?;
-    let mut named = named_cores(&config.host, placement).peekable();
-    // Without a cpuset, pinning reports the kernel's error.
-    let Some(Ok(usable)) = named.peek().map(|_| cpuset()) else { return Ok(()) };
-    let Some(core) = named.find(|core| !usable.contains(core)) else { return Ok(()) };
-    let is_engine = config.host.engine_core == Some(core);
-    let key = if is_engine { "host.engine_core" } else { "host.gateway_core" };
-    let problem = format!("cannot pin a thread to core {core}: this process may use {usable:?}");
-    Err(config.error(key, problem, "choose one of these, or use dedicated = true instead"))
-}
-
-fn plan_this_host(config: &Config, gateways: GatewayCount) -> Result<Plan, ConfigError> {
-    let error = |problem: String, fix| config.error("host.dedicated", problem, fix);
-    // Options may have overridden the file.
-    config.check_dedicated()?;
-    config.check_placement(config.host.placement)?;
-    let machine = cpuset().and_then(|cpus| read_machine(&cpus)).map_err(|cause| {
-        let fix = "let the process read /sys and /proc, or use gateway_core and engine_core";
-        error(format!("cannot read the topology: {cause}"), fix)
-    })?;
-    let is_preloaded = sys::preload::network_stack().is_some();
-    let has_publisher = config.feed.own_thread != Some(false);
-    let constraints =
-        Constraints { has_publisher, ..constraints(&config.host, gateways, is_preloaded) };
-    plan::plan(&machine, constraints).map_err(|cause| match cause {
-        PlanError::TooFewCpus { needed, usable } => error(
-            format!("the threads need {needed} CPUs, and this process has {usable}"),
-            "give it more CPUs, remove placement and gateways if they are set, or remove the key",
-        ),
-        PlanError::OnlyIsolated => error(
-            "the affinity mask has only isolated CPUs, and unpinned threads need another".into(),
-            "add a CPU that is not isolated (taskset, CPUAffinity=), or remove the mask",
-        ),
-    })
-}
-
-fn read_machine(cpus: &[usize]) -> io::Result<Machine> {
-    let root = Path::new("/");
-    let mask = cpu::allowed_cores()?;
-    let quota = read_quota(root)?;
-    Ok(Machine { cpus: read_topology(root, cpus)?, mask, quota })
-}
-
-fn constraints(host: &Host, gateways: GatewayCount, is_preloaded: bool) -> Constraints {
-    // Gateways share their ports. AF_XDP cannot, and a preloaded stack needs its own setup for it.
-    let can_share = host.transport != Transport::Xdp && !is_preloaded;
-    let is_open = gateways == GatewayCount::Open && host.gateways == 1 && can_share;
-    Constraints {
-        placement: host.placement,
-        gateways: (!is_open).then_some(host.gateways),
-        has_publisher: true,
+    let is_planned = |thread: &PinnedThread| plan.pinned.iter().any(|(_, cpu)| *cpu == thread.cpu);
+    if let Some(PinnedThread { process, cpu }) = pinned_neighbours().into_iter().find(is_planned) {
+        tracing::warn!(
+            "host.dedicated: process {process} has also pinned a thread to CPU {cpu}\n  fix: restart \
+             it if it began with an earlier file or version, or give each process its own affinity mask"
+        );
     }
-}
-
-fn named_cores(host: &Host, placement: Placement) -> impl Iterator<Item = usize> {
-    let engine = host.engine_core.filter(|_| placement != Placement::Fused);
-    host.gateway_core.iter().flat_map(Cores::all).copied().chain(engine)
 }
 
 /// Resolves `auto`. Siblings and a quota do not cancel an `engine_core`.
@@ -270,11 +220,18 @@ pub(super) fn pin(core: Option<usize>) -> anyhow::Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use super::host::constraints;
     use super::*;
+    use crate::server::config::Transport;
+    use config::ConfigFile;
     use testkit::rig::Config as Builder;
 
     fn parsed(builder: Builder) -> Result<Config, ConfigError> {
         Config::parse(&builder.to_string(), "venue.toml")
+    }
+
+    fn file_of(builder: Builder) -> ConfigFile {
+        ConfigFile::of(parsed(builder.clone()).unwrap(), &builder.to_string())
     }
 
     fn dedicated() -> Builder {
@@ -283,18 +240,14 @@ mod tests {
 
     #[test]
     fn the_plan_chooses_gateways_only_if_the_key_is_absent_and_ports_can_be_shared() {
-        let gateways = |builder: Builder| {
-            let count = GatewayCount::of(&builder.to_string());
-            let host = parsed(builder).unwrap().host;
-            constraints(&host, count, false).gateways
-        };
+        let gateways = |builder| constraints(&file_of(builder), false).gateways;
         assert_eq!(gateways(dedicated()), None);
         assert_eq!(gateways(dedicated().set("host.gateways", 1)), Some(1));
         assert_eq!(gateways(dedicated().set("host.gateways", 4)), Some(4));
-        let mut host = parsed(dedicated()).unwrap().host;
-        assert_eq!(constraints(&host, GatewayCount::Open, true).gateways, Some(1));
-        host.transport = Transport::Xdp;
-        assert_eq!(constraints(&host, GatewayCount::Open, false).gateways, Some(1));
+        let mut file = file_of(dedicated());
+        assert_eq!(constraints(&file, true).gateways, Some(1));
+        file.config.host.transport = Transport::Xdp;
+        assert_eq!(constraints(&file, false).gateways, Some(1));
     }
 
     #[test]
@@ -309,8 +262,7 @@ mod tests {
     #[test]
     fn a_core_that_this_host_lacks_or_that_two_threads_share_is_found_before_startup() {
         let split = || Builder::demo().set("host.placement", "split");
-        let key_of =
-            |builder| describe_plan(&parsed(builder).unwrap(), GatewayCount::Set).unwrap_err().key;
+        let key_of = |builder| Assignment::preview(&[file_of(builder)]).remove(0).unwrap_err().key;
         for key in ["host.gateway_core", "host.engine_core"] {
             assert_eq!(key_of(split().set(key, 1023)), key);
         }
@@ -335,17 +287,6 @@ mod tests {
     fn a_follower_uses_the_core_that_is_reserved_for_its_engine() {
         let config = parsed(Builder::demo().set("host.gateway_core", 1)).unwrap();
         assert_eq!(follower_core(&config, Placement::Fused), Some(1));
-    }
-
-    #[test]
-    fn hot_threads_spin_only_within_the_quota() {
-        let cpus = read_topology(Path::new("/nowhere"), &[0, 1, 2]).unwrap();
-        for (quota, may_spin) in [(None, true), (Some(2), true), (Some(1), false)] {
-            let machine = Machine { cpus: cpus.clone(), mask: vec![0, 1, 2], quota };
-            let any =
-                Constraints { placement: Placement::Auto, gateways: None, has_publisher: true };
-            assert_eq!(plan::plan(&machine, any).unwrap().may_spin, may_spin);
-        }
     }
 
     #[test]
