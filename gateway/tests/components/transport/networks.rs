@@ -180,3 +180,40 @@ fn a_connection_survives_the_replacement_of_the_interface(network: Network) {
     bench.connect();
     network.assert_xdp(|it| it.attachments == 2 && it.sockets.len() == 6);
 }
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn xdp_serves_every_client_of_a_card_with_more_receive_queues_than_send_queues() {
+    let Some(veth) = Veth::new() else { return };
+    veth.on_server(Host::current).run("ethtool -L v0 rx 2 tx 1");
+    let mut bench = Bench::new(super::xdp::plain(&veth), limits(32));
+    for mut connection in Vec::from_iter((0..32).map(|_| bench.connect())) {
+        assert_delivers(&mut bench, &mut connection);
+    }
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn xdp_has_an_outage_while_its_frames_are_not_completed() {
+    let Some(network) = Network::new(TransportKind::Xdp) else { return };
+    // A frame is completed when the kernel frees it, so the queue of a lower device can hold it up.
+    let own = network.address.ip();
+    network.server.run(&format!(
+        "ip addr flush dev s0; ip link add m0 link s0 up type macvlan
+         echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore
+         ip addr add {own}/24 dev m0; ip route add default via 10.81.0.2"
+    ));
+    let mut bench = network.listen();
+    let (mut client, conn) = bench.connect();
+    let is_up = || xdp_statuses().iter().any(|it| it.address == own && it.is_up);
+    assert!(is_up());
+    network.server.run("tc qdisc add dev s0 root tbf rate 8bit burst 1600 limit 1000000");
+    bench.server_sends(conn, &[0; 4000]);
+    bench.until("it is an outage", |_| !is_up());
+    network.server.run("tc qdisc del dev s0 root");
+    let mut received = Vec::new();
+    bench.until("it has recovered", |bench| {
+        bench.rig.recv(&mut client, &mut received);
+        is_up() && received.len() == 4000
+    });
+}

@@ -13,7 +13,7 @@ use crate::multicast::frame::Mac;
 const ETHTOOL_GCHANNELS: u32 = 0x3C;
 
 /// An Ethernet interface.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(crate) struct Interface {
     pub(crate) name: String,
     pub(crate) index: u32,

@@ -61,7 +61,6 @@ pub(super) struct Flow {
     pub(super) previous_hop: Mac,
     /// No challenge ACK is sent earlier.
     pub(super) challenge_due_ns: u64,
-    pub(super) queue: usize,
     /// Sequence number of the SYN, or of the latest segment with new bytes.
     pub(super) peer_seq: TcpSeqNumber,
     pub(super) sockets: SocketSet<'static>,
@@ -82,7 +81,6 @@ impl Flow {
             path: Path::new(Ipv4Addr::UNSPECIFIED, MTU_FIRST, 0),
             previous_hop: [0; 6],
             challenge_due_ns: 0,
-            queue: 0,
             peer_seq: TcpSeqNumber(0),
             sockets,
             handle,

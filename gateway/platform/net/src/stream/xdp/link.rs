@@ -16,6 +16,8 @@ use super::program::{Attachment, Program, SocketMap};
 use crate::multicast::interfaces::Interface;
 use crate::socket_option;
 
+/// The map exists before the program is attached, and so before the number of queues is known.
+const QUEUES_MAX: u32 = 4096;
 /// Options that not every architecture of libc has.
 const SO_MEMINFO: i32 = 55;
 const MEMINFO_VALUES: usize = libc::SK_MEMINFO_DROPS as usize + 1;
@@ -52,11 +54,11 @@ impl Link {
     }
 
     /// Returns the map, in which the caller puts the socket of each queue.
-    pub(super) fn attach(&mut self, to: &Interface, queues: u32) -> io::Result<Arc<SocketMap>> {
+    pub(super) fn attach(&mut self, to: &Interface) -> io::Result<Arc<SocketMap>> {
         if self.is_closed {
             return Err(io::Error::other("the transport is closed"));
         }
-        let map = Arc::new(socket_map(queues)?);
+        let map = Arc::new(socket_map(QUEUES_MAX)?);
         let attachment = (self.load(&map, &self.ports())?.attach(to.index))
             .map_err(|error| explain(&format!("attach an XDP program to {}", to.name), &error))?;
         self.program = Some((Arc::clone(&map), attachment));

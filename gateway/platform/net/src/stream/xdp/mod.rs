@@ -11,6 +11,7 @@
 
 pub mod arp;
 pub mod bond;
+mod completions;
 mod device;
 mod error;
 mod fence;

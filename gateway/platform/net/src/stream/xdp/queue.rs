@@ -13,6 +13,7 @@ use xdp::socket::{SocketError, XdpSocket, XdpSocketBuilder};
 use xdp::umem::{FrameSize, UmemCfgBuilder};
 use xdp::{CompletionRing, FillRing, RingConfigBuilder, RxRing, TxRing, Umem};
 
+use super::completions::{Completions, Progress};
 use crate::socket_option;
 use crate::stream::busy_poll;
 
@@ -36,6 +37,7 @@ pub(super) struct Queue {
     /// The kernel may not know of all frames in `tx`.
     pub(super) has_unsent: bool,
     pub(super) is_zero_copy: bool,
+    pub(super) completions: Completions,
 }
 
 impl Queue {
@@ -91,6 +93,7 @@ impl Queue {
             completed: rings.completion_ring,
             memory,
             has_unsent: false,
+            completions: Completions::default(),
         })
     }
 
@@ -131,8 +134,24 @@ impl Queue {
 
     /// Whether a frame is free for [`Self::send`].
     pub(super) fn can_send(&mut self) -> bool {
-        self.completed.dequeue(&mut self.memory, SEND_FRAMES as usize);
+        self.reclaim_sent_frames();
         self.memory.allocatable() > 0
+    }
+
+    fn reclaim_sent_frames(&mut self) {
+        let frames = self.completed.dequeue(&mut self.memory, SEND_FRAMES as usize);
+        self.completions.on_completed(frames);
+    }
+
+    /// `None`: no check is due.
+    pub(super) fn check_completions(&mut self, now_ns: u64) -> Option<Progress> {
+        if now_ns < self.completions.check_due_ns() {
+            return None;
+        }
+        self.reclaim_sent_frames();
+        // A driver may report completions only when it is asked to transmit.
+        self.has_unsent |= self.completions.in_flight > 0;
+        Some(self.completions.check(now_ns))
     }
 
     /// Queues a frame of `bytes` that `write` fills. Requires [`Self::can_send`].
@@ -149,6 +168,7 @@ impl Queue {
         let queued = unsafe { self.tx.send(&mut one) };
         assert_eq!(queued, 1, "the ring holds all frames");
         self.has_unsent = true;
+        self.completions.on_queued();
         result
     }
 

@@ -16,6 +16,7 @@ use smoltcp::time::Instant;
 use smoltcp::wire::{IPV4_HEADER_LEN, IpProtocol, Ipv4Packet, Ipv4Repr, TCP_HEADER_LEN, TcpPacket};
 use sys::threads::doorbell::Doorbell;
 
+use super::completions::Progress;
 use super::device::{Device, Segment, TooLarge};
 use super::error::{explain, unusable_address};
 use super::fence::Fence;
@@ -38,12 +39,13 @@ const NS_PER_STACK_MICROSECOND: u64 = 200;
 const SEQ_DISTANCE_MAX: u32 = 1 << 30;
 /// Delay after the interface has taken no more frames.
 const SEND_RETRY_NS: u64 = 1_000_000;
-/// System calls for one queue in one round.
-const TRANSMIT_CALLS_MAX: usize = 32;
+/// System calls in one round.
+const TRANSMIT_CALLS_MAX: u64 = 32;
 
 pub(super) struct Stack {
     pub(super) tcp: Tcp,
-    /// Empty while the interface is gone.
+    /// Empty while the interface is gone. Only the first one sends: a card may have more receive
+    /// queues than send queues, and Linux then accepts frames that it never transmits.
     pub(super) queues: Box<[Queue]>,
     from_watch: Receiver<Attached>,
 }
@@ -117,15 +119,14 @@ impl Stack {
     fn follow_interface(&mut self) {
         while let Ok(Attached { queues, mac, mtu }) = self.from_watch.try_recv() {
             self.queues = queues;
+            self.tcp.fence.counters.is_send_stalled.store(false, Relaxed);
             if self.queues.is_empty() {
                 continue;
             }
             self.tcp.mac = mac;
             self.tcp.mtu = mtu.min(MTU_FIRST);
             for id in self.tcp.flows.ids() {
-                let flow = self.tcp.flows.at(id);
-                flow.queue %= self.queues.len();
-                flow.path.lower_mtu(mtu);
+                self.tcp.flows.at(id).path.lower_mtu(mtu);
             }
         }
     }
@@ -133,16 +134,19 @@ impl Stack {
     /// Processes received frames, and calls `on_change` with the slots that they belong to.
     pub(super) fn receive(&mut self, now_ns: u64, mut on_change: impl FnMut(u16)) {
         self.follow_interface();
-        for (number, queue) in self.queues.iter_mut().enumerate() {
-            queue.receive(|frame, queue| match Segment::parse(frame) {
-                // Without a frame for the reply, the segment is dropped as on a congested link.
-                Some(_) if !queue.can_send() => self.tcp.count_drop(),
-                Some(segment) => {
-                    let slot = self.tcp.on_segment(&segment, number, queue, now_ns);
-                    slot.into_iter().for_each(&mut on_change);
-                }
-                None => self.tcp.on_too_large(frame),
-            });
+        let Some((sender, others)) = self.queues.split_first_mut() else { return };
+        let mut on_frame = |frame: &[u8], sender: &mut Queue| match Segment::parse(frame) {
+            // Without a frame for the reply, the segment is dropped as on a congested link.
+            Some(_) if !sender.can_send() => self.tcp.count_drop(),
+            Some(segment) => {
+                let slot = self.tcp.on_segment(&segment, sender, now_ns);
+                slot.into_iter().for_each(&mut on_change);
+            }
+            None => self.tcp.on_too_large(frame),
+        };
+        sender.receive(&mut on_frame);
+        for queue in others {
+            queue.receive(|frame, _| on_frame(frame, sender));
         }
     }
 
@@ -150,16 +154,17 @@ impl Stack {
     pub(super) fn send(&mut self, now_ns: u64) -> u64 {
         self.tcp.flows.schedule_expired(now_ns);
         while let Some(id) = self.tcp.flows.next_scheduled() {
-            let queue = self.queues.get_mut(self.tcp.flows.at(id).queue);
-            self.tcp.dispatch(id, queue, now_ns);
+            self.tcp.dispatch(id, self.queues.first_mut(), now_ns);
+        }
+        let Some(sender) = self.queues.first_mut() else { return 0 };
+        if let Some(progress) = sender.check_completions(now_ns) {
+            self.tcp.fence.counters.is_send_stalled.store(progress == Progress::Stalled, Relaxed);
         }
         let mut calls = 0;
-        for queue in self.queues.iter_mut().filter(|queue| queue.has_unsent) {
-            for _ in 0..TRANSMIT_CALLS_MAX {
-                calls += 1;
-                if !queue.transmit() {
-                    break;
-                }
+        while sender.has_unsent && calls < TRANSMIT_CALLS_MAX {
+            calls += 1;
+            if !sender.transmit() {
+                break;
             }
         }
         calls
@@ -167,27 +172,25 @@ impl Stack {
 
     /// When [`Self::send`] is due even if nothing arrives.
     pub(super) fn next_timer_ns(&self, now_ns: u64) -> u64 {
-        let is_blocked = self.queues.iter().any(|queue| queue.has_unsent);
-        self.tcp.flows.next_timer_ns.min(if is_blocked { now_ns + SEND_RETRY_NS } else { u64::MAX })
+        let of_sender = match self.queues.first() {
+            Some(sender) if sender.has_unsent => now_ns + SEND_RETRY_NS,
+            Some(sender) => sender.completions.check_due_ns(),
+            None => u64::MAX,
+        };
+        self.tcp.flows.next_timer_ns.min(of_sender)
     }
 }
 
 impl Tcp {
     /// Returns the slot that the segment belongs to.
-    fn on_segment(
-        &mut self,
-        segment: &Segment<'_>,
-        queue_number: usize,
-        queue: &mut Queue,
-        now_ns: u64,
-    ) -> Option<u16> {
+    fn on_segment(&mut self, segment: &Segment<'_>, queue: &mut Queue, now_ns: u64) -> Option<u16> {
         let now = stack_time(now_ns);
         let mut device = Device::new(self.mac, segment.source, queue);
         device.received = Some(segment.packet);
         let id = match self.flows.find(segment.key) {
             Some(id) => id,
             None if self.is_listening && segment.tcp.syn() && !segment.tcp.ack() => {
-                self.on_syn(segment, queue_number, now_ns)?
+                self.on_syn(segment, now_ns)?
             }
             None => {
                 // Without a socket, smoltcp replies with a reset.
@@ -233,14 +236,13 @@ impl Tcp {
         None
     }
 
-    fn on_syn(&mut self, syn: &Segment<'_>, queue: usize, now_ns: u64) -> Option<FlowId> {
+    fn on_syn(&mut self, syn: &Segment<'_>, now_ns: u64) -> Option<FlowId> {
         let Some(id) = self.flows.open(syn.key, now_ns) else {
             self.accept_errors += 1;
             return None;
         };
         let flow = self.flows.at(id);
         flow.previous_hop = syn.source;
-        flow.queue = queue;
         flow.peer_seq = syn.tcp.seq_number();
         let seed = self.secret.hash_one((syn.key, now_ns));
         flow.path = Path::new(self.fence.address, self.mtu, seed);

@@ -1,8 +1,8 @@
 //! What monitoring reads of a stack, from any thread. `ss` and `tcpdump` do not see it.
 
 use std::net::Ipv4Addr;
-use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::Duration;
 
 use sys::threads::clock::monotonic_ns;
@@ -17,6 +17,7 @@ pub(super) struct Counters {
     pub(super) mtu_reductions: AtomicU64,
     pub(super) challenge_acks: AtomicU64,
     pub(super) attachments: AtomicU64,
+    pub(super) is_send_stalled: AtomicBool,
     /// 0: the link is up.
     down_since_ns: AtomicU64,
 }
@@ -49,7 +50,7 @@ const SOCKET_STATISTICS: [&str; 6] = [
 pub struct XdpStatus {
     /// Of its listeners.
     pub address: Ipv4Addr,
-    /// It is attached to an interface that has a carrier.
+    /// It is attached to an interface that has a carrier, and that transmits.
     pub is_up: bool,
     /// Times it has attached, with the first.
     pub attachments: u64,

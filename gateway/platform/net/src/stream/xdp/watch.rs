@@ -55,7 +55,10 @@ struct Card {
 impl Card {
     fn with(address: Ipv4Addr) -> io::Result<Self> {
         bond::check(address)?;
-        let interface = Interface::with(address).map_err(unusable_address)?;
+        Self::of(Interface::with(address).map_err(unusable_address)?)
+    }
+
+    fn of(interface: Interface) -> io::Result<Self> {
         let query = |error| explain(&format!("query {}", interface.name), &error);
         let mtu = interface.mtu();
         let queues = interface.receive_queues();
@@ -105,7 +108,7 @@ pub(super) fn start(
     if let Some(problem) = arp::problem_on_this_host(&card.interface.name) {
         tracing::warn!("AF_XDP: {problem}\n  fix: {}", arp::FIX);
     }
-    watch.attach(fence, card)?;
+    watch.attach(fence, &card.interface)?;
     let fence = Arc::downgrade(fence);
     thread::spawn("xdp watch", move || watch.run(&fence));
     Ok(())
@@ -145,17 +148,28 @@ impl Watch {
         let gone = |_| io::Error::other(format!("no interface that is up has {}", fence.address));
         let card = card.map_err(gone)?;
         let has_carrier = card.interface.has_carrier()?;
-        let name = card.interface.name.clone();
+        let name = &card.interface.name;
         if self.card.is_none() {
-            self.attach(fence, card).inspect_err(|_| _ = fence.link().detach())?;
+            self.attach(fence, &card.interface).inspect_err(|_| _ = fence.link().detach())?;
         }
-        if has_carrier { Ok(()) } else { Err(io::Error::other(format!("{name} has no carrier"))) }
+        if !has_carrier {
+            return Err(io::Error::other(format!("{name} has no carrier")));
+        }
+        if fence.counters.is_send_stalled.load(Relaxed) {
+            return Err(io::Error::other(format!(
+                "{name} accepts frames, but does not transmit them\n  fix: see `dmesg`, and reset \
+                 the interface, or use a transport other than xdp"
+            )));
+        }
+        Ok(())
     }
 
-    fn attach(&mut self, fence: &Fence, card: Card) -> io::Result<()> {
-        let Card { interface: Interface { name, index, mac }, mtu, queues: count } = &card;
+    fn attach(&mut self, fence: &Fence, interface: &Interface) -> io::Result<()> {
         // Some drivers offer zero-copy only while a program is attached.
-        let map = fence.link().attach(&card.interface, *count)?;
+        let map = fence.link().attach(interface)?;
+        // The program can change the card: virtio-net then has more receive queues.
+        let card = Card::of(interface.clone())?;
+        let Card { interface: Interface { name, index, mac }, mtu, queues: count } = &card;
         let bind = |number| {
             Queue::open(*index, number, self.busy_polls)
                 .and_then(|queue| map.insert(number, queue.descriptor()).map(|()| queue))
