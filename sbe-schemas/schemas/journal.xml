@@ -1361,6 +1361,11 @@
     <field name="head" id="1" type="CommandHead"/>
     <field name="waitsForOperator" id="2" type="Boolean" description="No extension widens the price range"/>
   </sbe:message>
+  <sbe:message name="IdsSkip" id="172" description="Since rules 18: skips the ExecIDs and trade ids that a lost end of the log may have used">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="resumesAt" id="2" type="uint64" description="Time of the start. Its batch can have an earlier one"/>
+    <field name="timeline" id="3" type="uint32" description="Timeline of the log. A later one skips more"/>
+  </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>
   </sbe:message>

@@ -289,4 +289,6 @@ conditions! {
     has_market_edges: 18,
     /// Extensions widen an auction and end by themselves, unless the venue waits for its operator.
     ends_extensions: 18,
+    /// A log that may have lost its end skips ExecIDs and trade ids.
+    skips_lost_ids: 18,
 }

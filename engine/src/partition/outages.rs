@@ -6,9 +6,11 @@
 //! when the link has caught up. Next: `state/recovery.rs`.
 
 use super::carrier::LINK_TIMEOUT_NS;
+use crate::log::Rules;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
 use crate::state::recovery::{Causes, OUTAGE_MS_MIN};
+use sbe_schemas::header::Message;
 use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::journal as j;
 
@@ -23,6 +25,8 @@ const DRAIN_NS: u64 = 100 * NS_PER_MS;
 pub struct OutagePolicy {
     /// `serve --halted`.
     pub starts_halted: bool,
+    /// The timeline of the log, if it may have lost commands whose reports were sent.
+    pub shortened_timeline: Option<u32>,
     /// Added to the timeouts of a running process, as it is to that of the link.
     pub slack_ns: u64,
 }
@@ -63,6 +67,15 @@ impl OutageWatch {
                 if starts_halted { causes.with(Causes::OPERATOR) } else { causes }
             }
         }
+    }
+
+    /// The command with which the first term on a shortened log begins.
+    pub(super) fn take_ids_skip(&mut self, rules: Rules, now: u64) -> Option<j::IdsSkip> {
+        if !rules.skips_lost_ids() {
+            return None;
+        }
+        let timeline = self.policy.as_mut()?.shortened_timeline.take()?;
+        Some(j::IdsSkip { resumes_at: now.into(), timeline: timeline.into(), ..Message::ZERO })
     }
 
     /// The ports are open, and turns follow each other from now on.

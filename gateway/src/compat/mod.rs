@@ -102,7 +102,18 @@ pub(crate) mod in_startup {
         let options = config::VenueOptions::default();
         let file = config::ConfigFile { config: config.clone(), gateways, options };
         let threads = Assignment::of(&[file], 0, Launch::Separate)?;
-        run(config, Start { is_first, is_halted: false, threads, options, simulated: None }, out)
+        run(
+            config,
+            Start {
+                is_first,
+                is_halted: false,
+                is_restored: false,
+                threads,
+                options,
+                simulated: None,
+            },
+            out,
+        )
     }
 }
 

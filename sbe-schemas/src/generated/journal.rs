@@ -1657,6 +1657,16 @@ sbe_messages! {
         waits_for_operator: BooleanCode => waitsForOperator,
     }
 
+    /// Since rules 18: skips the ExecIDs and trade ids that a lost end of the log may have used.
+    pub struct IdsSkip = 172, 52 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Time of the start. Its batch can have an earlier one.
+        resumes_at: U64 => resumesAt,
+        /// Timeline of the log. A later one skips more.
+        timeline: U32,
+    }
+
     /// Since rules 17: the regulatory fields of an order, which its reports return.
     pub struct Annotation = 106, 117 bytes {
         /// FIX fields, each a code from 128 on and its text; zero padded.

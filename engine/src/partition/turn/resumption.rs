@@ -4,7 +4,7 @@
 //! from before the gap, holds them until the disconnects and the halt have been applied:
 //!
 //! ```text
-//! old time: TimersHold │ new time: TermStarted RecoverySet TimersHold(release) … TermReady
+//! old time: IdsSkip TimersHold │ new time: TermStarted RecoverySet TimersHold(release) … TermReady
 //! ```
 
 use super::{Partition, Role, run_of};
@@ -52,8 +52,16 @@ impl<L: Log> Partition<L> {
         let causes = if has_recovery { causes } else { Causes::NONE };
         let holds_timers = has_recovery && self.must_hold_timers(causes, now);
         let mut newer_rules = self.newer_rules().as_ref().map(run_of);
-        if holds_timers {
+        let mut ids_skip = self.outages.take_ids_skip(Rules::new(self.log.rules()), now);
+        // Timers and disconnects take ids. An empty log has neither, and begins with its definitions.
+        let early_skip = ids_skip.take_if(|_| self.engine.seq() != 0);
+        if holds_timers || early_skip.is_some() {
             self.early_run = newer_rules.take().unwrap_or_default();
+        }
+        if let Some(skip) = early_skip {
+            append_slot(&skip, &mut self.early_run);
+        }
+        if holds_timers {
             append_slot(&hold_timers(Boolean::True), &mut self.early_run);
         }
         self.priority_runs
@@ -66,6 +74,7 @@ impl<L: Log> Partition<L> {
             self.release_timers(now);
         }
         self.priority_runs.extend(runs);
+        self.priority_runs.extend(ids_skip.as_ref().map(run_of));
         self.add_windows(now.max(self.last_time));
         self.delays_logons = causes.with(self.engine.recovery.causes) != Causes::NONE;
         if !self.delays_logons {

@@ -18,14 +18,13 @@ use crate::log::command::head;
 use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use crate::state::market::trades::ID_BITS;
+use crate::state::partitions::FIRST;
 use crate::state::partitions::funds::sharing_peers;
 use crate::state::partitions::link::Link;
 use crate::state::partitions::reconciliation::{Reconciliation, unreconciled_peers};
 use crate::state::partitions::resources::Resource;
 use crate::state::partitions::routed::Notice;
 use crate::state::partitions::volumes::LOST;
-use crate::state::partitions::{EPOCH_MAX, FIRST};
 use crate::state::recovery::Causes;
 use crate::state::tasks::{Walk, WalkPurpose};
 use sbe_schemas::header::Message;
@@ -35,25 +34,16 @@ use sbe_schemas::{journal as j, order_entry as oe};
 /// BusinessRejectReason of the notice that every session gets.
 pub const VENUE_RESTORED: u8 = BusinessRejectReason::VenueRestored as u8;
 
-/// An epoch skips more ids than a log can have lost. All skips take half of a partition's.
-const EPOCH_ID_BITS: u32 = ID_BITS - 1 - EPOCH_MAX.ilog2();
-
-/// Two restores of one backup can use the same epoch, so the ids also follow the log's time: by
-/// this many a second, for 34 years from 2026. That takes another quarter of a partition's ids.
-const IDS_PER_SECOND: u64 = 1 << 17;
-const ID_SECONDS_MAX: u64 = (1 << (ID_BITS - 2)) / IDS_PER_SECOND;
-const ID_ORIGIN_SECONDS: u64 = 1_767_225_600;
-
 impl Engine {
     /// Resets all links. Either side may have lost any entry, so the sessions' states are sent
     /// again. `epochs` is the rise of the epoch's number.
     pub(super) fn begin_epoch(&mut self, epochs: u32, sink: &mut Output<'_>) {
         let reconciles = self.rules.reconciles_epochs();
         // Clients drop a report whose ExecID they know, and this log may have lost some.
-        self.counters.exec_id += self.ids_to_skip(self.counters.exec_id, epochs);
+        self.counters.exec_id += self.ids_to_skip_for_epochs(self.counters.exec_id, epochs);
         self.disconnect_links();
         if reconciles {
-            self.skip_trade_ids(self.ids_to_skip(self.trade_id, epochs));
+            self.skip_trade_ids(self.ids_to_skip_for_epochs(self.trade_id, epochs));
             self.note_ends_of_links();
             self.partitions.links.iter_mut().for_each(|link| link.drop_entries(is_restated));
         }
@@ -68,26 +58,6 @@ impl Engine {
         if reconciles {
             self.begin_reconciliation(sink);
         }
-    }
-
-    fn ids_to_skip(&self, last_id: u64, epochs: u32) -> u64 {
-        let for_epochs = u64::from(epochs) << EPOCH_ID_BITS;
-        if !self.rules.reconciles_epochs() {
-            return for_epochs;
-        }
-        let seconds = (self.now / 1_000_000_000).saturating_sub(ID_ORIGIN_SECONDS);
-        let first_id = (u64::from(self.partitions.number - 1) << ID_BITS)
-            + (u64::from(self.partitions.epoch - 1) << EPOCH_ID_BITS)
-            + seconds.min(ID_SECONDS_MAX) * IDS_PER_SECOND;
-        for_epochs.max(first_id.saturating_sub(last_id))
-    }
-
-    fn skip_trade_ids(&mut self, count: u64) {
-        self.trades.skip(self.trade_id, count);
-        self.trade_id += count;
-        // The budget of steps includes the trade id, so it moves too.
-        let progress = &mut self.backlog.progress;
-        progress.deadline = progress.deadline.saturating_add(count);
     }
 
     fn note_ends_of_links(&mut self) {

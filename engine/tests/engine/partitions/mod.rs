@@ -6,6 +6,7 @@ mod funds;
 mod handovers;
 mod ids;
 mod links;
+mod lost_ids;
 mod outages;
 mod recovery;
 mod rejects;

@@ -251,7 +251,7 @@ fn a_halted_start_takes_only_cancels_through_restarts_until_it_is_reopened() {
     let mut rig = rig(1, 0, false);
     rig.buy(1, "a", 1);
     for starts_halted in [true, false] {
-        rig.venue.policy = Some(OutagePolicy { starts_halted, slack_ns: 0 });
+        rig.venue.policy = Some(OutagePolicy { starts_halted, ..OutagePolicy::default() });
         rig.venue.crash(0, 0);
         rig.venue.run(200);
     }

@@ -16,7 +16,20 @@ impl Config {
             || self.account.iter().any(|account| account.open_notional_max.is_some())
             || self.firm.iter().any(|firm| firm.open_notional_max.is_some());
         let unrated = missing_rates(quotes.collect(), rated.collect()).filter(|_| needs_rates);
-        self.unfunded_beside_funded().into_iter().chain(unrated).collect()
+        self.unfunded_beside_funded()
+            .into_iter()
+            .chain(unrated)
+            .chain(self.fixed_epoch_warning())
+            .collect()
+    }
+
+    /// A warning if the feed's epoch cannot rise by itself.
+    pub fn fixed_epoch_warning(&self) -> Option<String> {
+        (self.feed.epoch != 0).then(|| {
+            "feed.epoch is fixed: after a power loss or a restore, sequence numbers of the feed \
+             can repeat, and subscribers keep wrong books; remove the key, or raise it then"
+                .into()
+        })
     }
 
     /// A warning if an instrument that is not closed has expired by this time.

@@ -3,6 +3,7 @@
 //! Subscribers drop their books when the epoch rises, so a new log needs a higher one than every
 //! log before it, in whatever directory they were. The seconds since 1970 are one.
 
+use crate::derived::feed_history::move_to_epoch;
 use std::io;
 use std::path::Path;
 use sys::{Access, Disk, DiskFile};
@@ -51,6 +52,24 @@ pub fn feed_epoch<D: Disk>(disk: &D, data: &Path, chosen: u32, now_ns: u64) -> i
 /// An error of the file system, or the file is damaged.
 pub fn stored_epoch<D: Disk>(disk: &D, data: &Path) -> io::Result<u32> {
     Ok(kept(disk, &data.join("journal"), EPOCH_FILE)?.unwrap_or(FIRST))
+}
+
+/// Gives the log in `data` a higher epoch. Its feed history stays valid, and moves to that epoch.
+///
+/// # Errors
+/// An error of the file system, or the file is damaged.
+#[doc(hidden)]
+pub fn raise_epoch<D: Disk>(disk: &D, data: &Path, now_ns: u64) -> io::Result<()> {
+    let old = stored_epoch(disk, data)?;
+    let new = epoch_after(old, now_ns)?;
+    keep(disk, &data.join("journal"), new)?;
+    move_to_epoch(disk, data, old, new)
+}
+
+/// Another copy of the log may have raised the epoch since, so the time counts too.
+pub(crate) fn epoch_after(old: u32, now_ns: u64) -> io::Result<u32> {
+    let next = old.checked_add(1).ok_or(io::Error::other("the feed epoch is at its maximum"))?;
+    Ok(next.max((now_ns / 1_000_000_000) as u32))
 }
 
 fn kept<D: Disk>(disk: &D, directory: &Path, name: &str) -> io::Result<Option<u32>> {

@@ -7,6 +7,7 @@
 //! | [`log_stream`] | the log for consumers and other hosts |
 //! | [`membership`] | the cluster's members and this host's vote; Raft itself is in `cluster` |
 //! | [`recovery`] | restores all of it at startup |
+//! | `lost_end` | whether the log may lack commands that clients have seen |
 //! | [`retention`] | what must be kept for readers that lag |
 //! | [`applying`], [`truncation`] | name and remove a batch that stops the engine |
 #![forbid(unsafe_code)]
@@ -18,6 +19,8 @@ pub mod feed_epoch;
 pub mod identity;
 pub mod journal;
 pub mod log_stream;
+#[doc(hidden)]
+pub mod lost_end;
 pub mod membership;
 pub mod recovery;
 pub mod retention;

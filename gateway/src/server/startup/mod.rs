@@ -20,6 +20,7 @@ mod leader;
 mod line_b;
 mod link_dialer;
 mod log_stream;
+mod lost_end;
 pub mod open_feed;
 mod placement;
 mod process;
@@ -35,6 +36,7 @@ use config::{ConfigFile, GatewayCount, VenueOptions};
 use engine::partition::outages::OutagePolicy;
 use engine::{Log, Rules};
 use leader::Leader;
+use lost_end::LogEnd;
 pub use placement::{Assignment, Launch};
 use process::{ColdThreads, Process};
 use sandbox::venue::protocol::Clock;
@@ -54,6 +56,7 @@ pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result
     let start = Start {
         is_first: false,
         is_halted: false,
+        is_restored: false,
         threads: Assignment::of(&[fixed], 0, Launch::Separate)?,
         options: file.options,
         simulated: Some(clock),
@@ -68,6 +71,8 @@ pub struct Start {
     pub is_first: bool,
     /// The venue takes only cancels until `operate reopen`.
     pub is_halted: bool,
+    /// The log is a copy that may lack commands which clients have seen.
+    pub is_restored: bool,
     /// This partition's part of the plan for the host's cores.
     pub threads: Assignment,
     /// The keys of `[venue]` that the configuration has no field for.
@@ -81,10 +86,10 @@ pub struct Start {
 /// # Errors
 /// What prevents the start, or ends the venue because a commit can no longer be guaranteed.
 pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
-    let Start { is_first, is_halted, threads, options, simulated } = start;
+    let Start { is_first, is_halted, options, simulated, .. } = start;
     let out = &mut out;
     let channel = config.venue.partitions.map_or(1, |_| 2 * config.venue.partition as u16 - 1);
-    let (mut process, loaded) = Process::start(config, threads, options, channel)?;
+    let (mut process, loaded) = Process::start(config, start.threads.clone(), options, channel)?;
     let data = process.data.path();
     let stop = &process.flags.stop;
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {
@@ -96,10 +101,21 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
             "--halted takes effect only if this host is the first to lead, so give it to all hosts. {HALT_INSTEAD}"
         );
     }
+    let log_end = LogEnd::examine(config, data, &start)?;
+    if let Some(warning) = config.fixed_epoch_warning()
+        && simulated.is_none()
+    {
+        tracing::warn!("{warning}");
+    }
     let config = &process.complete(&loaded.config)?;
     let mut standby = Standby::open(&mut process, config, loaded, cluster, simulated)?;
     if simulated.is_none() {
-        let policy = OutagePolicy { starts_halted: is_halted, slack_ns: with_slack_ns(0) };
+        log_end.begin_run(config, standby.log.recovered.commands)?;
+        let policy = OutagePolicy {
+            starts_halted: is_halted,
+            shortened_timeline: log_end.shortened_timeline,
+            slack_ns: with_slack_ns(0),
+        };
         standby.engine.partition.detect_outages(policy);
     }
     let engine = match standby.wait_for_election(&mut process, config, simulated, out)? {
@@ -110,19 +126,26 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
                     "--halted has no effect while a host runs an earlier version. {HALT_INSTEAD}"
                 );
             }
+            log_end.make_skip_durable(standby.engine.partition.log_mut())?;
             let leader =
                 Leader::open(&mut process, config, standby, elected, simulated.is_some(), out)?;
             leader.run(&process.flags, config, simulated)?
         }
     };
-    end(engine, process.cold, out)
+    end(engine, process.cold, &log_end, out)
 }
 
 /// Writes everything and stops the other threads.
-fn end(mut engine: EnginePart, cold: ColdThreads, out: &mut impl Write) -> anyhow::Result<()> {
+fn end(
+    mut engine: EnginePart,
+    cold: ColdThreads,
+    log_end: &LogEnd,
+    out: &mut impl Write,
+) -> anyhow::Result<()> {
     let synced = engine.partition.log_mut().end();
     cold.join()?;
     synced.context("the journal could not be synced at the end")?;
+    log_end.end_run()?;
     writeln!(out, "stopped in good order at sequence {}", engine.partition.engine().seq())?;
     Ok(())
 }

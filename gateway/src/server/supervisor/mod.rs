@@ -35,6 +35,9 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 /// The partitions of a supervisor that was killed usually stop within this time.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// The log keeps their effect, so a restart omits them.
+const FIRST_START_OPTIONS: [&str; 2] = ["--halted", "--restored"];
+
 /// A line of the standard output of the partition at this position.
 type Line = (usize, String);
 
@@ -180,10 +183,9 @@ impl Partition {
         // An upgrade may have replaced the file of the running program.
         let program = std::env::current_exe().ok().filter(|path| path.exists());
         let mut command = Command::new(program.unwrap_or_else(|| "/proc/self/exe".into()));
-        // The log keeps the halt of the first start, unless the operator has lifted it since.
-        let arguments = std::env::args_os()
-            .skip(1)
-            .filter(|argument| !self.has_started || argument != "--halted");
+        let arguments = std::env::args_os().skip(1).filter(|argument| {
+            !self.has_started || !FIRST_START_OPTIONS.iter().any(|it| argument == it)
+        });
         command.args(arguments).arg(format!("--only={}", self.at + 1));
         command
             .arg(format!("--supervisor={}", std::process::id()))

@@ -26,7 +26,7 @@ pub struct Feed {
     ///
     /// Range: 0 to 255.
     pub ttl: u8,
-    /// Subscribers drop their books when it rises. 0: it rises by itself with every new log.
+    /// Subscribers drop their books when it rises. 0: it rises by itself with a new or shortened log.
     ///
     /// Default: 0.
     /// Range: 0 or more.

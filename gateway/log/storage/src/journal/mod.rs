@@ -382,7 +382,8 @@ impl<D: Disk> Journal<D> {
             return Ok(()); // Every batch is durable already.
         }
         let Some(current) = self.segments.current_number() else { return Ok(()) };
-        for number in self.layout.number(self.end.position)..=current {
+        // An earlier process that was killed may have left its segments to the kernel too.
+        for number in self.layout.numbers(&self.disk)?.into_iter().filter(|it| *it <= current) {
             match self.disk.open(&self.layout.path(number), Access::Write) {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {} // The segment was reused.
                 opened => opened?.sync()?,

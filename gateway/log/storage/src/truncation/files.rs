@@ -30,7 +30,7 @@ pub(crate) fn write<D: Disk>(disk: &D, path: &Path, bytes: &[u8]) -> io::Result<
 }
 
 /// Removes a file if it exists.
-pub(super) fn remove<D: Disk>(disk: &D, path: &Path) -> io::Result<()> {
+pub(crate) fn remove<D: Disk>(disk: &D, path: &Path) -> io::Result<()> {
     match disk.remove(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         _ => disk.sync_dir(directory_of(path)),

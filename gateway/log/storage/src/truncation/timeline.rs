@@ -6,8 +6,9 @@
 //! The marker lists the changes, so an interrupted run can be completed. No venue starts meanwhile.
 
 use super::{FileChange, RETIRED_MEMBERS, files, read_json, retired_members};
-use crate::feed_epoch::{EPOCH_FILE, RETIRED_EPOCH_FILE, stored_epoch};
+use crate::feed_epoch::{EPOCH_FILE, RETIRED_EPOCH_FILE, epoch_after, stored_epoch};
 use crate::identity::{IDENTITY_FILE, Identity, random_id};
+use crate::lost_end::SKIP_FILE;
 use crate::membership::StoredVote;
 use crate::membership::vote_file::HostState;
 use anyhow::{Context, bail};
@@ -65,11 +66,11 @@ impl NewTimeline {
         };
         let journal = Path::new("journal");
         let old = stored_epoch(disk, data)?;
-        let next = old.checked_add(1).context("the feed epoch is at its maximum")?;
-        let feed_epoch = next.max((now_ns / 1_000_000_000) as u32);
+        let feed_epoch = epoch_after(old, now_ns)?;
         let mut changes = vec![
             write(journal.join(EPOCH_FILE), format!("{feed_epoch}\n"))?,
             write(journal.join(RETIRED_EPOCH_FILE), format!("{old}\n"))?,
+            write(journal.join(SKIP_FILE), String::new())?,
         ];
         for ending in [".idx", ".hist"] {
             for history in disk.list(&data.join("feed"), ending)? {

@@ -209,6 +209,7 @@ fn is_of_operator(command: &[u8]) -> bool {
         j::LinkState::TEMPLATE_ID,
         j::LinkPeer::TEMPLATE_ID,
         j::TimersHold::TEMPLATE_ID,
+        j::IdsSkip::TEMPLATE_ID,
         j::RecoverySet::TEMPLATE_ID,
         j::LinkCredit::TEMPLATE_ID,
         j::LinkFunds::TEMPLATE_ID,

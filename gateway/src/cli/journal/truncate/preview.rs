@@ -12,7 +12,7 @@ use std::io::{self, Write};
 use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation};
 
 /// Commands without a session that the operator never needs to repeat.
-const ROUTINE: [u16; 19] = [
+const ROUTINE: [u16; 20] = [
     j::LinkEpoch::TEMPLATE_ID,
     j::LinkPosition::TEMPLATE_ID,
     j::LinkHandover::TEMPLATE_ID,
@@ -23,6 +23,7 @@ const ROUTINE: [u16; 19] = [
     j::LinkDebt::TEMPLATE_ID,
     j::ReferenceClaim::TEMPLATE_ID,
     j::TimersHold::TEMPLATE_ID,
+    j::IdsSkip::TEMPLATE_ID,
     j::RecoverySet::TEMPLATE_ID,
     j::LinkPeer::TEMPLATE_ID,
     j::AdminData::TEMPLATE_ID,

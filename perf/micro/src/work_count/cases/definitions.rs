@@ -58,6 +58,7 @@ pub(super) fn terms(rig: &mut Rig, Roles { taker: fix_sessions, .. }: Roles) {
     rig.linear_in(Instruments, "it announces every instrument");
     rig.linear_in(Accounts, "it ends the subscriptions to every account");
     rig.case("a second").operate(command!(RecoveryDefine { outage_ms: 1000_u32 }));
+    rig.case("lost end").operate(command!(IdsSkip { timeline: 1_u32 }));
     rig.case("hold").operate(command!(TimersHold { is_held: Boolean::True }));
     rig.case("begin")
         .operate(Causes::OUTAGE.begin())

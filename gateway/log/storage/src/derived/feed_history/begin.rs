@@ -6,13 +6,14 @@
 //! again. All checks are done before the first change.
 
 use crate::derived::feed_history::file::{HistoryFile, NextMatch};
-use crate::derived::feed_history::layout::{HEADER_BYTES, Part};
+use crate::derived::feed_history::layout::{HEADER_BYTES, Header, Layout, Part};
 use crate::derived::feed_history::{Current, Full, History, HistoryError, RUN_BYTES};
 use std::collections::VecDeque;
 use std::io;
+use std::path::Path;
 use sys::{Access, Disk, DiskFile};
-use zerocopy::IntoBytes;
 use zerocopy::little_endian::U64;
+use zerocopy::{FromZeros, IntoBytes};
 
 /// The part of the newest file that is kept.
 struct Tail {
@@ -20,6 +21,22 @@ struct Tail {
     /// Bytes up to the end of the last message that is kept.
     bytes: u64,
     index: Vec<U64>,
+}
+
+/// Changes the epoch of each intact file from `old` to `new`. [`History::begin_at`] judges the others.
+pub(crate) fn move_to_epoch<D: Disk>(disk: &D, data: &Path, old: u32, new: u32) -> io::Result<()> {
+    let layout = Layout::new(data);
+    for first in layout.firsts(disk, Part::Messages)? {
+        let file = disk.open(&layout.path(first, Part::Messages), Access::Write)?;
+        let mut header = Header::new_zeroed();
+        file.read_at(header.as_mut_bytes(), 0)?;
+        let partition = header.partition.get();
+        if header.as_bytes() == Header::new(partition, old, first).as_bytes() {
+            file.write_at(Header::new(partition, new, first).as_bytes(), 0)?;
+            file.sync()?;
+        }
+    }
+    Ok(())
 }
 
 impl<D: Disk> History<D> {

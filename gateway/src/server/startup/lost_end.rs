@@ -1,0 +1,103 @@
+//! A start on a log that may have gone back: after a power loss, a restore or a truncation.
+//!
+//! It says so, raises the feed epoch, and has the engine skip ids, so that nothing that clients have
+//! seen is used again. `storage::lost_end` has the files.
+
+use super::Start;
+use crate::server::config::Config;
+use anyhow::Context;
+use cluster::venue_log::VenueLog;
+use std::io;
+use std::path::Path;
+use storage::feed_epoch::raise_epoch;
+use storage::identity::Identity;
+use storage::lost_end::LossMarks;
+use storage::truncation::Membership;
+use sys::RealDisk;
+use sys::host::boot;
+use sys::threads::clock::utc_now_ns;
+
+const MARKS_FAILED: &str = "cannot record whether the log is complete";
+
+/// What this start knows about the end of its log.
+pub(super) struct LogEnd {
+    marks: LossMarks<RealDisk>,
+    /// Why commands may be missing. A truncation has told the operator already.
+    cause: Option<&'static str>,
+    /// See `OutagePolicy::shortened_timeline`.
+    pub(super) shortened_timeline: Option<u32>,
+}
+
+impl LogEnd {
+    /// Called before the feed epoch is read.
+    pub(super) fn examine(config: &Config, data: &Path, start: &Start) -> anyhow::Result<Self> {
+        let marks = LossMarks::on(RealDisk, data);
+        // A member of a cluster gets what it lacks from the others, and shares their feed epoch.
+        let is_sole_copy = config.cluster.is_none()
+            || start.is_first
+                && matches!(Membership::read(&RealDisk, data)?, Membership::Standalone);
+        let mut cause = None;
+        if is_sole_copy {
+            cause = cause_of_loss(&marks, start).context(MARKS_FAILED)?;
+        } else if start.is_restored {
+            tracing::warn!("--restored has no effect on a host that is in a cluster, or joins one");
+        }
+        if cause.is_some() {
+            marks.require_skip().context(MARKS_FAILED)?;
+        }
+        // A restored partition starts halted, and publishes before its link epoch declares the restore.
+        let may_await_epoch = is_sole_copy && start.is_halted && config.venue.partitions.is_some();
+        if (cause.is_some() || may_await_epoch) && config.feed.epoch == 0 {
+            raise_epoch(&RealDisk, data, utc_now_ns()).context("cannot raise the feed epoch")?;
+        }
+        let mut shortened_timeline = None;
+        if marks.is_skip_required().context(MARKS_FAILED)? {
+            shortened_timeline = Some(Identity::read(&RealDisk, data)?.map_or(1, |it| it.timeline));
+        }
+        Ok(Self { marks, cause, shortened_timeline })
+    }
+
+    /// The journal ends at `last_seq`, and nothing has been appended yet.
+    pub(super) fn begin_run(&self, config: &Config, last_seq: u64) -> anyhow::Result<()> {
+        if let Some(cause) = self.cause {
+            tracing::warn!(
+                "{cause}: acknowledged orders, cancels, trades and admin commands after sequence \
+                 {last_seq} may be lost. Their trade ids and ExecIDs are skipped\n  fix: have members \
+                 reconcile their orders and trades; see \"Lost commands\" in docs/outages.md"
+            );
+        }
+        match config.cluster {
+            None => self.marks.begin_run(&boot(), config.host.durability),
+            Some(_) => self.marks.end_run(),
+        }
+        .context(MARKS_FAILED)
+    }
+
+    /// Called before any client can connect, so that another power loss cannot undo the skip.
+    pub(super) fn make_skip_durable(&self, log: &mut VenueLog) -> anyhow::Result<()> {
+        if self.shortened_timeline.is_none() {
+            return Ok(());
+        }
+        if let VenueLog::Alone(journal) = log {
+            journal.sync().context("cannot sync the journal")?;
+        }
+        self.marks.confirm_skip().context(MARKS_FAILED)
+    }
+
+    /// The journal has been synced for the last time.
+    pub(super) fn end_run(&self) -> anyhow::Result<()> {
+        self.marks.end_run().context(MARKS_FAILED)
+    }
+}
+
+fn cause_of_loss(marks: &LossMarks<RealDisk>, start: &Start) -> io::Result<Option<&'static str>> {
+    if start.is_restored {
+        return Ok(Some("this log was restored"));
+    }
+    if marks.is_boot_unclean(&boot())? {
+        return Ok(Some(
+            "power loss or unclean boot while the venue ran with durability `process`",
+        ));
+    }
+    Ok(None)
+}
