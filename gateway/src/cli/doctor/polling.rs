@@ -20,6 +20,7 @@ const SOCKET_KERNEL_MIN: (u32, u32) = (6, 4);
 pub(super) struct HostSettings {
     pub(super) transport: Option<String>,
     pub(super) data: Option<PathBuf>,
+    pub(super) dedicated: bool,
     waiting: WaitingMode,
     /// The address in `fix.listen`.
     #[serde(skip)]
@@ -52,6 +53,10 @@ pub(super) fn look(facts: &impl Facts, host: &HostSettings) -> Finding {
         ("uring", _) => with_uring(facts, polls),
         ("auto", None) if facts.io_uring().is_ok() => with_uring(facts, polls),
         ("auto" | "mio", None) => with_mio(facts, polls),
+        ("xdp", _) if polls => Finding::unknown(
+            SUBJECT,
+            "depends on the driver; the server logs it at the first connection",
+        ),
         (other, _) => Finding::unknown(SUBJECT, format!("not checked for the transport {other}")),
     }
 }

@@ -78,8 +78,8 @@ fn configure_receiving(config: &Config, transport: &mut BoxedTransport) -> anyho
         && let Err(error) = transport.enable_busy_poll()
     {
         tracing::warn!(
-            "host.waiting: {name} cannot poll the network card ({error}). Hot threads spin, and \
-             packets arrive by interrupt"
+            "host.waiting: {name} cannot poll the network card ({error}), so busy polling is off. \
+             Hot threads spin, and packets arrive by interrupt"
         );
     }
     let source = match config.host.receive_timestamps {

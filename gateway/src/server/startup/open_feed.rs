@@ -4,6 +4,7 @@ use crate::server::config::{Config, FeedTransport};
 use feed::channels::OutLines;
 use marketdata::packet::PACKET_BYTES_MAX;
 use net::multicast::datagram::{BoxedDatagrams, DatagramKind, DatagramRoute, open_datagrams};
+use net::multicast::udp::SEND_BUFFER_BYTES;
 use std::io::ErrorKind;
 use std::net::SocketAddrV4;
 
@@ -50,7 +51,25 @@ fn open_lines(
     if let Some(why) = &fallback {
         tracing::warn!("AF_XDP is unavailable ({why}): feed lines A and B use sockets");
     }
+    // Loopback takes each packet at once.
+    if let Some(bytes) = lines.send_buffer_bytes()
+        && !config.feed.interface.is_loopback()
+    {
+        log_send_buffer(bytes);
+    }
     Ok((OutLines::new(lines), fallback))
+}
+
+fn log_send_buffer(bytes: usize) {
+    let kib = bytes >> 10;
+    if bytes >= SEND_BUFFER_BYTES {
+        tracing::info!("feed: the send buffer has {kib} KiB");
+    } else {
+        tracing::warn!(
+            "feed: the send buffer has only {kib} KiB, so a burst can be lost on both lines\n  fix: \
+             sysctl net.core.wmem_max={SEND_BUFFER_BYTES}, as tune-host does, and restart"
+        );
+    }
 }
 
 fn open(

@@ -110,6 +110,10 @@ impl DatagramTransport for SocketSender {
         self.groups.iter().map(MulticastSender::dropped).sum()
     }
 
+    fn send_buffer_bytes(&self) -> Option<usize> {
+        self.groups.iter().filter_map(MulticastSender::send_buffer_bytes).min()
+    }
+
     fn name(&self) -> String {
         if self.cuts { "sockets, in bursts of one length" } else { "sockets" }.to_owned()
     }

@@ -21,6 +21,10 @@ pub trait DatagramTransport: Send {
     fn dropped(&self) -> u64;
     /// Name of the transport.
     fn name(&self) -> String;
+    /// The size of the kernel's send buffer, if it has one.
+    fn send_buffer_bytes(&self) -> Option<usize> {
+        None
+    }
 }
 
 /// Kind of the transport.

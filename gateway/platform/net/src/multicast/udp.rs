@@ -14,7 +14,7 @@ use std::time::Duration;
 use sys::interrupts::uninterrupted;
 
 use crate::socket_option;
-use socket2::{Domain, MsgHdr, Protocol, SockAddr, Socket, Type};
+use socket2::{Domain, MsgHdr, Protocol, SockAddr, SockRef, Socket, Type};
 use sys::threads::poll;
 
 /// Default timeout of [`MulticastReceiver::receive`].
@@ -24,6 +24,9 @@ const READ_TIMEOUT: Duration = Duration::from_millis(100);
 pub(super) const PACKETS_MAX: usize = 32;
 /// Those of two lines.
 const MESSAGES_MAX: usize = 2 * PACKETS_MAX;
+
+/// Room for a burst of the feed while the card sends it. Lines A and B can share one socket.
+pub const SEND_BUFFER_BYTES: usize = 16 << 20;
 
 /// Sends packets to one multicast group.
 pub struct MulticastSender {
@@ -56,10 +59,19 @@ impl MulticastSender {
         socket.set_multicast_ttl_v4(u32::from(ttl))?;
         socket.set_multicast_loop_v4(loopback)?;
         forbid_fragments(&socket)?;
+        enlarge_send_buffer(&socket)?;
+        // Otherwise a packet that the interface's queue drops counts as sent.
+        socket_option::set(&socket, libc::IPPROTO_IP, libc::IP_RECVERR, 1)?;
         // Packets can then be sent without an address. The route is still looked up for each,
         // because Linux does not cache it for connected multicast sockets.
         socket.connect(&group.into())?;
         Ok(Self { socket, group: group.into(), interface, dropped: AtomicU64::new(0) })
+    }
+
+    /// What the kernel has granted of [`SEND_BUFFER_BYTES`].
+    pub(super) fn send_buffer_bytes(&self) -> Option<usize> {
+        // Linux reports twice the size, for its overhead.
+        self.socket.send_buffer_size().ok().map(|bytes| bytes / 2)
     }
 
     /// Sends one packet. If the kernel has no room, the packet is dropped and counted.
@@ -260,6 +272,7 @@ impl UnicastSocket {
     pub fn bind(address: SocketAddr) -> io::Result<Self> {
         let socket = std::net::UdpSocket::bind(address)?;
         socket.set_nonblocking(true)?;
+        enlarge_send_buffer(&SockRef::from(&socket))?;
         if address.is_ipv4() {
             forbid_fragments(&socket)?;
         }
@@ -313,6 +326,15 @@ fn must_be_multicast(group: SocketAddrV4) -> io::Result<()> {
     }
     let text = format!("{} is not a multicast group (224.0.0.0 to 239.255.255.255)", group.ip());
     Err(io::Error::new(io::ErrorKind::InvalidInput, text))
+}
+
+/// Without CAP_NET_ADMIN the limit is `net.core.wmem_max`.
+fn enlarge_send_buffer(socket: &Socket) -> io::Result<()> {
+    if socket.send_buffer_size()? >= 2 * SEND_BUFFER_BYTES {
+        return Ok(());
+    }
+    socket_option::set(socket, libc::SOL_SOCKET, libc::SO_SNDBUFFORCE, SEND_BUFFER_BYTES as i32)
+        .or_else(|_| socket.set_send_buffer_size(SEND_BUFFER_BYTES))
 }
 
 fn forbid_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {
@@ -386,6 +408,15 @@ mod tests {
         assert_eq!(sender.dropped(), 1);
         sender.send(&[0; 1472]).unwrap();
         assert_eq!(sender.dropped(), 1);
+    }
+
+    #[test]
+    fn a_sender_has_the_largest_buffer_that_the_host_allows() {
+        // Some kernels show the limit only in the first network namespace.
+        let limit = std::fs::read_to_string("/proc/sys/net/core/wmem_max");
+        let limit = limit.map_or(212_992, |text| text.trim().parse().unwrap());
+        let granted = sender(group(5, free_port())).send_buffer_bytes().unwrap();
+        assert!(granted >= SEND_BUFFER_BYTES.min(limit), "{granted}");
     }
 
     #[test]

@@ -7,13 +7,38 @@
 //! sockets do the same.
 
 use crate::socket_option;
-use socket2::{Domain, Socket, Type};
+use socket2::{Domain, SockAddr, SockRef, Socket, Type};
 use std::io;
 use std::os::fd::AsFd;
+use std::sync::Once;
 
-/// Whether the packets of a connection come from a queue that can be polled. Loopback has none.
+/// Whether the packets of a socket come from a queue that can be polled. The kernel knows that only
+/// once one has arrived. The first result of each kind is logged.
+#[cold]
 pub(super) fn has_queue(socket: impl AsFd) -> bool {
-    socket_option::get(socket, libc::SOL_SOCKET, libc::SO_INCOMING_NAPI_ID).is_ok_and(|id| id != 0)
+    static CONFIRMATION: Once = Once::new();
+    static WARNING: Once = Once::new();
+    let queue = socket_option::get(&socket, libc::SOL_SOCKET, libc::SO_INCOMING_NAPI_ID);
+    let has_queue = queue.is_ok_and(|id| id != 0);
+    if has_queue {
+        CONFIRMATION.call_once(|| tracing::info!("host.waiting: busy polling is in effect"));
+    } else if !is_from_this_host(&SockRef::from(&socket)) {
+        WARNING.call_once(|| {
+            tracing::warn!(
+                "host.waiting: busy polling has no effect, because the card's driver offers no \
+                 queue for it. Packets arrive by interrupt\n  fix: do not defer the card's \
+                 interrupts, or try another transport"
+            );
+        });
+    }
+    has_queue
+}
+
+/// Such a connection passes no card.
+fn is_from_this_host(socket: &Socket) -> bool {
+    let ip = |address: io::Result<SockAddr>| Some(address.ok()?.as_socket()?.ip().to_canonical());
+    let own = ip(socket.local_addr());
+    ip(socket.peer_addr()).is_some_and(|peer| peer.is_loopback() || Some(peer) == own)
 }
 
 /// Makes reads poll the queue. Accepted sockets inherit this from their listener.

@@ -22,7 +22,7 @@ use std::os::fd::AsRawFd;
 use std::time::Duration;
 
 use io_uring::squeue::Entry;
-use io_uring::types::{Fd, Napi, SubmitArgs, Timespec};
+use io_uring::types::{Fd, Napi};
 use io_uring::{IoUring, cqueue, opcode};
 use socket2::Socket;
 
@@ -178,13 +178,9 @@ impl UringTransport {
             self.arm_doorbell();
         }
         self.connections.stats.enters += 1;
-        let submitter = self.ring.submitter();
         let result = match timeout {
-            None => submitter.submit(),
-            Some(timeout) => {
-                let timeout = Timespec::from(timeout);
-                submitter.submit_with_args(1, &SubmitArgs::new().timespec(&timeout))
-            }
+            None => self.ring.submit(),
+            Some(timeout) => setup::submit_and_wait(&mut self.ring, timeout),
         };
         match result.map_err(|error| (error.raw_os_error(), error)) {
             Ok(_) => Ok(()),

@@ -1,4 +1,4 @@
-//! Creates rings, checks whether this host allows them, and cancels operations in flight.
+//! Creates and enters rings, checks whether this host allows them, and cancels operations in flight.
 
 use std::fmt;
 use std::io;
@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use io_uring::squeue::Entry;
 use io_uring::types::{SubmitArgs, Timespec};
-use io_uring::{IoUring, Probe, cqueue, opcode};
+use io_uring::{EnterFlags, IoUring, Probe, cqueue, opcode};
 
 use crate::stream::uring::provided::{Counts, Provided};
 use sys::threads::{clock, cpu};
@@ -51,7 +51,7 @@ impl fmt::Display for ProbeError {
             (_, libc::ENOSYS) => "; a seccomp filter (containers) or a kernel without io_uring",
             (_, libc::EPERM) => "; a seccomp filter or kernel.io_uring_disabled",
             (_, libc::EACCES) => "; a policy of SELinux or AppArmor",
-            (_, _) => "; Linux 6.6 or newer is needed",
+            (_, _) => "; Linux 6.1 or newer is needed",
         };
         write!(f, "io_uring: {step}: {error}{hint}")
     }
@@ -140,6 +140,18 @@ pub(super) fn confine_workers(ring: &IoUring) -> io::Result<()> {
     register(ring).or_else(|_| register(&IoUring::new(1)?))
 }
 
+/// Submits what is queued, and waits for a completion. Before Linux 6.15, the wait counts as iowait.
+pub(super) fn submit_and_wait(ring: &mut IoUring, timeout: Duration) -> io::Result<usize> {
+    let mut flags = EnterFlags::GETEVENTS | EnterFlags::EXT_ARG;
+    flags.set(EnterFlags::NO_IOWAIT, ring.params().is_feature_no_iowait());
+    let queued = ring.submission().len() as u32;
+    let timeout = Timespec::from(timeout);
+    let arguments = SubmitArgs::new().timespec(&timeout);
+    // WHY: the crate's safe calls take no flags.
+    // SAFETY: `arguments` has the layout that EXT_ARG announces. It and `timeout` outlive the call.
+    unsafe { ring.submitter().enter(queued, 1, flags.bits(), Some(&arguments)) }
+}
+
 /// Submits `cancel`, which must cancel everything, and processes completions until nothing is in
 /// flight. False: something still is (timeout, or called on another thread than the ring's).
 pub(super) fn cancel_all(
@@ -156,8 +168,7 @@ pub(super) fn cancel_all(
             pushed = unsafe { ring.submission().push(&cancel) }.is_ok();
             in_flight += usize::from(pushed);
         }
-        let pause = Timespec::from(Duration::from_millis(10));
-        let entered = ring.submitter().submit_with_args(1, &SubmitArgs::new().timespec(&pause));
+        let entered = submit_and_wait(ring, Duration::from_millis(10));
         for completion in ring.completion() {
             in_flight -= usize::from(!cqueue::more(completion.flags()));
         }

@@ -208,11 +208,9 @@ impl StreamTransport for XdpTransport {
 
     fn busy_poll(&mut self) {
         let queues = self.stack.iter().flat_map(|stack| &stack.queues);
-        if self.busy_polls {
-            for queue in queues {
-                self.streams.stats.enters += 1;
-                queue.busy_poll();
-            }
+        for queue in queues.filter(|queue| queue.can_busy_poll()) {
+            self.streams.stats.enters += 1;
+            queue.busy_poll();
         }
     }
 

@@ -26,6 +26,15 @@ const _: () = assert!(RING_ENTRIES > RECEIVE_FRAMES + SEND_FRAMES);
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(5);
 const RELEASE_RETRY: Duration = Duration::from_millis(20);
 
+/// Whether the gateway's thread runs the driver.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Polling {
+    Off,
+    /// The first frame will show whether the driver supports it.
+    Requested,
+    Confirmed,
+}
+
 pub(super) struct Queue {
     // Dropped in this order: the socket, the rings, the memory.
     socket: XdpSocket,
@@ -38,6 +47,7 @@ pub(super) struct Queue {
     pub(super) has_unsent: bool,
     pub(super) is_zero_copy: bool,
     pub(super) completions: Completions,
+    polling: Polling,
 }
 
 impl Queue {
@@ -56,7 +66,10 @@ impl Queue {
                 {
                     std::thread::sleep(RELEASE_RETRY);
                 }
-                Ok(queue) if busy_polls => return busy_poll::enable(queue.fd()).map(|()| queue),
+                Ok(queue) if busy_polls => {
+                    busy_poll::enable(queue.fd())?;
+                    return Ok(Self { polling: Polling::Requested, ..queue });
+                }
                 result => return result,
             }
         }
@@ -94,6 +107,7 @@ impl Queue {
             memory,
             has_unsent: false,
             completions: Completions::default(),
+            polling: Polling::Off,
         })
     }
 
@@ -109,7 +123,11 @@ impl Queue {
         self.fd().try_clone_to_owned()
     }
 
-    /// Runs the driver for this queue on the calling thread, if it was opened for that.
+    pub(super) fn can_busy_poll(&self) -> bool {
+        self.polling != Polling::Off
+    }
+
+    /// Runs the driver for this queue on the calling thread.
     pub(super) fn busy_poll(&self) {
         // Its errors are those of a lost link, which `watch.rs` handles.
         let _ = rustix::net::recv(self.fd(), &mut [0; 0], rustix::net::RecvFlags::DONTWAIT);
@@ -124,6 +142,10 @@ impl Queue {
             // SAFETY: the frame is returned to `memory` below.
             unsafe { self.rx.recv(&self.memory, &mut received) };
             let Some(frame) = received.pop_back() else { return };
+            if self.polling == Polling::Requested {
+                self.polling =
+                    if busy_poll::has_queue(self.fd()) { Polling::Confirmed } else { Polling::Off };
+            }
             on_frame(&frame, self);
             self.memory.free_packet(frame);
             // WHY: the kernel needs a frame in exchange.

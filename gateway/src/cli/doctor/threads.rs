@@ -1,0 +1,39 @@
+//! The plan of `host.dedicated` for this host, as `serve` would make it.
+
+use crate::cli::doctor::Finding;
+use crate::server::config::ConfigError;
+use crate::server::startup::Assignment;
+use config::ConfigFile;
+use config::partitions::PartitionedFile;
+use std::path::Path;
+
+const SUBJECT: &str = "CPUs";
+
+/// One finding for each partition that has a plan, or that cannot get its cores.
+pub(super) fn look(config: &Path) -> Vec<Finding> {
+    let files = match read(config) {
+        Ok(files) => files,
+        Err(ConfigError { key, problem, .. }) => {
+            return vec![Finding::unknown(SUBJECT, format!("no plan: {key}: {problem}"))];
+        }
+    };
+    let mut findings = Vec::new();
+    for (number, threads) in (1..).zip(Assignment::preview(&files)) {
+        let subject = match files.len() {
+            1 => SUBJECT.into(),
+            _ => format!("partition {number} {SUBJECT}"),
+        };
+        findings.extend(match threads {
+            Ok(threads) => threads.describe().map(|plan| Finding::pass(&subject, plan)),
+            Err(error) => Some(Finding::warn(&subject, error.problem, error.fix)),
+        });
+    }
+    findings
+}
+
+fn read(config: &Path) -> Result<Vec<ConfigFile>, ConfigError> {
+    match PartitionedFile::read(config)? {
+        Some(file) => file.parse(None, None),
+        None => Ok(vec![ConfigFile::read(config, None)?]),
+    }
+}
