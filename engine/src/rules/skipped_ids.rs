@@ -27,16 +27,16 @@ impl Engine {
         self.skip_trade_ids(self.ids_to_skip_for_loss(self.trade_id, skip));
     }
 
-    /// The lost end may have had skips too. So the count grows with the time since the log's end,
-    /// also for ids that are ahead of the time, and with each truncation.
+    /// The lost end may have had skips too. So the next id is that of the time plus whole margins:
+    /// those by which the log was ahead of its time, and one for each timeline.
     fn ids_to_skip_for_loss(&self, last_id: u64, skip: &j::IdsSkip) -> u64 {
         let used = last_id % (1 << ID_BITS);
-        let until_end = ids_until(self.now).saturating_sub(used);
-        let since_end = ids_until(skip.resumes_at.get()).saturating_sub(ids_until(self.now));
+        let ahead = used.saturating_sub(ids_until(self.now)).next_multiple_of(MARGIN_IDS);
+        let of_time = ids_until(skip.resumes_at.get().max(self.now));
         let margin = MARGIN_IDS * u64::from(skip.timeline.get());
         // No number of skips reaches the ids of the next partition.
         let half_of_rest = ((1 << ID_BITS) - used) / 2;
-        margin.saturating_add(until_end + since_end).min(half_of_rest)
+        margin.saturating_add(of_time + ahead - used).min(half_of_rest)
     }
 
     pub(crate) fn ids_to_skip_for_epochs(&self, last_id: u64, epochs: u32) -> u64 {

@@ -78,8 +78,17 @@ fn print_valid(
         warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));
     };
     shortages(config).into_iter().for_each(&mut warn);
-    let plan = threads.map_err(warn).ok().and_then(|threads| threads.describe());
     let partition = has_siblings.then_some(config.venue.partition);
+    let plan = match threads {
+        Ok(threads) => threads.describe(),
+        Err(mut error) => {
+            if let Some(partition) = partition {
+                error.problem = format!("partition {partition}: {}", error.problem);
+            }
+            warn(error);
+            None
+        }
+    };
     if as_json {
         let file = &config.file;
         let mut reported =

@@ -65,6 +65,8 @@ impl LogEnd {
                  {last_seq} may be lost. Their trade ids and ExecIDs are skipped\n  fix: have members \
                  reconcile their orders and trades; see \"Lost commands\" in docs/outages.md"
             );
+        } else if self.shortened_timeline.is_some() {
+            tracing::info!("the log has lost its end: trade ids and ExecIDs are skipped");
         }
         match config.cluster {
             None => self.marks.begin_run(&boot(), config.host.durability),

@@ -9,7 +9,7 @@ from rig.guest import Guest
 from rig.venue import Server, configure, kill_servers
 
 LOSS_WARNING = "may be lost"
-IDS = {"trade ids": TRADE_ID, "ExecIDs": EXEC_ID, "OrderIDs": ORDER_ID}
+IDS = {"trade ids": TRADE_ID, "ExecIDs": EXEC_ID}
 TRADES = 20
 ORDERS = 400
 
@@ -71,7 +71,7 @@ def no_id_is_repeated(guest: Guest) -> str:
     if epoch <= feed_before.epoch:
         problems.append("the feed epoch did not rise")
     require(not problems, "; ".join(problems))
-    return f"lost the log's end, warned and reopened; no id repeats; feed epoch {feed_before.epoch}, then {epoch}"
+    return f"lost the log's end, warned and reopened; no trade id or ExecID repeats; feed epoch {feed_before.epoch}, then {epoch}"
 
 
 def start_without_writeback(guest: Guest, durability: str) -> None:

@@ -162,7 +162,9 @@ fn a_rebooted_client_connects_from_the_same_port(network: Network) {
     SockRef::from(&before).set_linger(Some(Duration::ZERO)).unwrap();
     drop(before);
     let after = Socket::new(Domain::IPV4, Type::STREAM, None).unwrap();
-    after.bind(&own.into()).and_then(|()| after.set_nonblocking(true)).unwrap();
+    // A process that another test is starting holds a copy of the socket until its `exec`.
+    testkit::wait_until("the port is free", || after.bind(&own.into()).is_ok());
+    after.set_nonblocking(true).unwrap();
     assert!(after.connect(&network.address.into()).is_err(), "it is in progress");
     network.client.run("nft delete table ip off");
     let mut connection = (after.into(), bench.accept());

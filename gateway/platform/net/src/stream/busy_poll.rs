@@ -15,7 +15,7 @@ use std::sync::Once;
 /// Whether the packets of a socket come from a queue that can be polled. The kernel knows that only
 /// once one has arrived. The first result of each kind is logged.
 #[cold]
-pub(super) fn has_queue(socket: impl AsFd) -> bool {
+pub(super) fn check_queue(socket: impl AsFd) -> bool {
     static CONFIRMATION: Once = Once::new();
     static WARNING: Once = Once::new();
     let queue = socket_option::get(&socket, libc::SOL_SOCKET, libc::SO_INCOMING_NAPI_ID);

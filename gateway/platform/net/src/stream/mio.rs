@@ -189,7 +189,7 @@ impl MioTransport {
         let slot = self.connections.admit(listener, peer, io)?;
         let stream = self.connections.at(slot).io.stream.insert(stream);
         if let Some(slots) = &mut self.busy_polled
-            && busy_poll::has_queue(&*stream)
+            && busy_poll::check_queue(&*stream)
         {
             slots.push_back(slot);
         }

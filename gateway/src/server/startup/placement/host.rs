@@ -135,7 +135,17 @@ fn plan_this_host(
         Err(_) if launch == Launch::Demo => {
             Ok(plan_without_spare_core(&machine, &wanted).unwrap_or_default())
         }
-        Err(cause) => Err(explain(cause, first, partitions.len())),
+        Err(cause) => {
+            let mut error = explain(cause, first, partitions.len());
+            if !named.is_empty() {
+                error.problem += " beside those of other partitions' gateway_core and engine_core";
+            }
+            if launch == Launch::Separate && partitions.len() > 1 {
+                error.problem +=
+                    "; partitions whose links have addresses of this host share a plan";
+            }
+            Err(error)
+        }
     }
 }
 

@@ -132,7 +132,7 @@ impl UringTransport {
             self.connections.stats.accept_errors += 1;
             return;
         };
-        self.has_napi_queue |= self.is_napi_registered && busy_poll::has_queue(&socket);
+        self.has_napi_queue |= self.is_napi_registered && busy_poll::check_queue(&socket);
         let io = Io { socket: Some(socket), ..Io::default() };
         self.connections.admit(number as u8, peer, io);
     }

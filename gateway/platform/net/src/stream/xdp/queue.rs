@@ -32,7 +32,7 @@ enum Polling {
     Off,
     /// The first frame will show whether the driver supports it.
     Requested,
-    Confirmed,
+    Checked,
 }
 
 pub(super) struct Queue {
@@ -143,8 +143,8 @@ impl Queue {
             unsafe { self.rx.recv(&self.memory, &mut received) };
             let Some(frame) = received.pop_back() else { return };
             if self.polling == Polling::Requested {
-                self.polling =
-                    if busy_poll::has_queue(self.fd()) { Polling::Confirmed } else { Polling::Off };
+                busy_poll::check_queue(self.fd());
+                self.polling = Polling::Checked;
             }
             on_frame(&frame, self);
             self.memory.free_packet(frame);
