@@ -63,6 +63,8 @@ enum Command {
     Flow(recorded::FlowCommand),
     /// Measure matching throughput without network, log or threads.
     Match(matching::MatchArgs),
+    /// Measure a subscriber of the feed, from packets to order books.
+    Subscribe(matching::subscriber::SubscribeArgs),
     /// Measure order decoding and report encoding.
     Codec(codec::CodecArgs),
     /// Measure market data packing, sending and order book reconstruction.
@@ -95,6 +97,7 @@ fn main() -> ExitCode {
         Command::Answers(args) => responder::run(&args),
         Command::Flow(args) => recorded::run(&args),
         Command::Match(args) => matching::run(&args),
+        Command::Subscribe(args) => matching::subscriber::run(&args),
         Command::Codec(args) => codec::run(&args),
         Command::Feed(args) => feed::run(&args),
         Command::Report(args) => page::run(&args),

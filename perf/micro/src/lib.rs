@@ -4,7 +4,7 @@
 //! have a checksum, so a fast but wrong result is noticed.
 //!
 //! - `flow/`: the flow, generated or converted from a real market, and its reference matcher
-//! - `matching/`: the engine, or its book alone, on a flow
+//! - `matching/`: the engine, its book alone, or a subscriber of its feed, on a flow
 //! - `instructions/`: the instructions of one operation on the order path, by `callgrind.rs`
 //! - `work_count/`: how the instructions of each command grow with the size of the venue
 #![doc(hidden)]

@@ -7,7 +7,7 @@
 //! - `encode.rs`: events to FIX reports
 //! - `traffic.rs`: the orders that both are about
 //! - `path.rs`: a lone order from receive to send
-//! - `matching/counted.rs`: the order book and the engine
+//! - `matching/counted.rs`: the order book, the engine and a subscriber
 
 mod decode;
 mod encode;
@@ -21,12 +21,13 @@ use clap::builder::PossibleValuesParser;
 /// The name by which callgrind finds [`counted`].
 const COUNTED: &str = concat!(module_path!(), "::counted");
 
-const GROUPS: [Group; 5] = [
+const GROUPS: [Group; 6] = [
     Group { name: "book", collected: "*BookLayer*replay*", run: matching::counted::book },
     Group { name: "engine", collected: "*EngineLayer*apply*", run: matching::counted::engine },
     Group { name: "decode", collected: COUNTED, run: decode::run },
     Group { name: "encode", collected: COUNTED, run: encode::run },
     Group { name: "path", collected: "*FusedVenue*serve_request*", run: path::run },
+    Group { name: "subscriber", collected: COUNTED, run: matching::counted::subscriber },
 ];
 
 /// Cases that share one run of valgrind.

@@ -1,10 +1,11 @@
-//! The cases of `portcullis-perf instructions` for the order book and the engine.
+//! The cases of `portcullis-perf instructions` for the order book, the engine and a subscriber.
 //!
 //! The engine is counted in its steady state, in which the ClOrdID history of every session is full
 //! and each completed order evicts another. Few sessions reach that state soon.
 
 use super::book_layer::BookLayer;
 use super::engine_layer::{EngineLayer, finished_kept};
+use super::subscriber::RecordedFeed;
 use super::watch::Total;
 use super::{Checksums, Layer, Plan, Segments, check, plan};
 use crate::flow::generate::{FlowArgs, draw};
@@ -40,6 +41,17 @@ pub(crate) fn engine(cases: &mut Cases) -> anyhow::Result<()> {
     count::<EngineLayer>(cases, "engine/unfunded", &flow, Accounts::Unfunded)?;
     count::<EngineLayer>(cases, "engine/funded", &flow, Accounts::Funded)?;
     count::<EngineLayer>(cases, "engine/funded/named-account", &flow, Accounts::ClOrdIdKey)
+}
+
+pub(crate) fn subscriber(cases: &mut Cases) -> anyhow::Result<()> {
+    let feed = RecordedFeed::of(&flow())?;
+    let mut subscriber = feed.prefilled_subscriber();
+    cases
+        .count("subscriber/message".into(), feed.messages, || feed.apply_measured(&mut subscriber));
+    cases.count("subscriber/snapshot-order".into(), feed.orders, || {
+        feed.apply_cycle(&mut subscriber)
+    });
+    feed.check(&subscriber)
 }
 
 fn flow() -> Flow {

@@ -153,9 +153,9 @@ impl EngineLayer {
         Self::make(script, None, Some(Vec::new()))
     }
 
-    /// The feed messages, and the ends of batches.
-    pub(crate) fn feed_events(self) -> Vec<Event> {
-        self.ring.feed_events.unwrap_or_default()
+    /// The feed messages, and the ends of batches, since the last call.
+    pub(crate) fn take_feed_events(&mut self) -> Vec<Event> {
+        self.ring.feed_events.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
     /// The engine in its current state.

@@ -15,6 +15,7 @@ mod memory;
 #[cfg(feature = "files")]
 pub mod recover;
 mod report;
+pub mod subscriber;
 #[cfg(test)]
 mod tests;
 pub(crate) mod watch;
@@ -267,7 +268,7 @@ pub fn feed_events(args: &FlowArgs) -> anyhow::Result<Vec<engine::Event>> {
     let mut tape = Tape::default();
     layer.replay(flow, &script, segments.prefill, &mut watch, &mut tape)?;
     layer.replay(flow, &script, segments.measured, &mut watch, &mut tape)?;
-    Ok(layer.feed_events())
+    Ok(layer.take_feed_events())
 }
 
 /// One repetition.
