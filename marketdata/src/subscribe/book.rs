@@ -5,14 +5,14 @@
 //! message that gave the order its place. A message that contradicts the book is rejected and
 //! changes nothing. A crossed book is valid: outside continuous trading, books stay crossed until
 //! the uncross. The caller first checks whether a message is the next one ([`Book::rpt_seq`]):
-//! `instrument.rs`.
+//! `instrument.rs`. Next: `order_store.rs`.
 
+use super::order_store::{ORDERS_MAX, OrderStore, Slot};
 use sbe_schemas::checksum::order_sum;
 use sbe_schemas::header::{self, Message};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, Side, SideCode};
-use std::collections::BTreeMap;
-use std::ops::Bound;
+use std::fmt;
 
 /// A message that concerns the book of one instrument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -132,17 +132,16 @@ impl RestingOrder {
         order_sum(self.order_id, self.side.code(), price, qty, self.priority)
     }
 
-    fn place(&self) -> Place {
-        Place { rank: rank(self.side, self.price), priority: self.priority }
-    }
-}
-
-/// Rank of a price: lower is better, on both sides.
-fn rank(side: Side, price: Decimal8) -> i64 {
-    match side {
-        // `!` reverses the order of all i64 without overflow, so the highest bid comes first.
-        Side::Buy => !price.get(),
-        Side::Sell => price.get(),
+    /// The order of a snapshot; `None`: its side is unknown.
+    #[inline]
+    pub(crate) fn of_snapshot(m: &md::SnapshotOrder) -> Option<Self> {
+        Some(Self {
+            order_id: m.order_id.get(),
+            side: m.side.known()?,
+            price: m.price,
+            qty: m.qty,
+            priority: m.priority.get(),
+        })
     }
 }
 
@@ -157,20 +156,43 @@ pub struct Level {
     pub orders: u32,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Place {
-    rank: i64,
-    priority: u64,
+/// What a message has done to a book.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Effect {
+    /// The order before the change, if it existed.
+    pub(crate) before: Option<RestingOrder>,
+    /// The order's level after the change, also if it has no order left.
+    pub(crate) level: Option<Level>,
 }
 
 /// The book of one instrument.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Default)]
 pub struct Book {
-    bids: BTreeMap<Place, RestingOrder>,
-    asks: BTreeMap<Place, RestingOrder>,
-    by_id: BTreeMap<u64, (Side, Place)>,
+    /// `None` before the first order, because most books of a large venue are empty.
+    store: Option<Box<OrderStore>>,
     rpt_seq: u64,
     checksum: u64,
+}
+
+impl PartialEq for Book {
+    fn eq(&self, other: &Self) -> bool {
+        self.rpt_seq == other.rpt_seq
+            && self.checksum == other.checksum
+            && self.walk().eq(other.walk())
+    }
+}
+
+impl Eq for Book {}
+
+impl fmt::Debug for Book {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Book")
+            .field("bids", &Vec::from_iter(self.side(Side::Buy)))
+            .field("asks", &Vec::from_iter(self.side(Side::Sell)))
+            .field("rpt_seq", &self.rpt_seq)
+            .field("checksum", &self.checksum)
+            .finish()
+    }
 }
 
 impl Book {
@@ -191,12 +213,12 @@ impl Book {
 
     /// Number of resting orders.
     pub fn orders(&self) -> usize {
-        self.by_id.len()
+        self.store().len()
     }
 
     /// The orders of one side in priority order: best price first, then the queue.
     pub fn side(&self, side: Side) -> impl Iterator<Item = &RestingOrder> {
-        self.orders_of(side).values()
+        self.store().orders(side, None)
     }
 
     /// All orders, bids first, each side in priority order.
@@ -206,16 +228,12 @@ impl Book {
 
     /// The price levels of one side, best price first.
     pub fn levels(&self, side: Side) -> impl Iterator<Item = Level> {
-        let mut orders = self.side(side).peekable();
-        std::iter::from_fn(move || {
-            let first = orders.next()?;
-            let mut level = Level { price: first.price, qty: first.qty.get().into(), orders: 1 };
-            while let Some(order) = orders.next_if(|order| order.price == level.price) {
-                level.qty += i128::from(order.qty.get());
-                level.orders += 1;
-            }
-            Some(level)
-        })
+        self.store().levels(side, None)
+    }
+
+    /// The price levels of one side that are worse than `price`, best first.
+    pub fn levels_after(&self, side: Side, price: Decimal8) -> impl Iterator<Item = Level> {
+        self.store().levels(side, Some(price))
     }
 
     /// The orders of one side after the place (`price`, `priority`), in priority order.
@@ -225,9 +243,8 @@ impl Book {
         price: Decimal8,
         priority: u64,
     ) -> impl Iterator<Item = &RestingOrder> {
-        let after = Place { rank: rank(side, price), priority };
-        let behind = (Bound::Excluded(after), Bound::Unbounded);
-        self.orders_of(side).range(behind).map(|(_, order)| order)
+        let store = self.store();
+        store.rest_of_queue(side, price, priority).chain(store.orders(side, Some(price)))
     }
 
     /// Applies the next message, or compares the checksum. `room`: number of further orders for
@@ -248,30 +265,34 @@ impl Book {
         message: &BookMessage,
         room: usize,
     ) -> Result<Option<RestingOrder>, BookError> {
+        self.apply_with_effect(message, room).map(|effect| effect.before)
+    }
+
+    pub(crate) fn apply_with_effect(
+        &mut self,
+        message: &BookMessage,
+        room: usize,
+    ) -> Result<Effect, BookError> {
         if message.follows() != self.rpt_seq {
             return Err(BookError::RptSeq { at: self.rpt_seq, seen: message.rpt_seq() });
         }
-        let before = match message {
-            BookMessage::Add(m) => self.add(m, room).map(|()| None),
-            BookMessage::Reduce(m) => self.reduce(m).map(Some),
-            BookMessage::Delete(m) => {
-                let order = self.known(m.order_id.get(), m.side)?;
-                self.take_away(&order);
-                Ok(Some(order))
-            }
-            BookMessage::Execute(m) => self.execute(m).map(Some),
+        let effect = match message {
+            BookMessage::Add(m) => self.add(m, room),
+            BookMessage::Reduce(m) => self.reduce(m),
+            BookMessage::Delete(m) => self.find(m.order_id.get(), m.side).map(|it| self.remove(it)),
+            BookMessage::Execute(m) => self.execute(m),
             BookMessage::Clear(_) => {
                 *self = Self::default();
-                Ok(None)
+                Ok(Effect::default())
             }
             BookMessage::Checksum(m) => {
                 let same = m.checksum.get() == self.checksum
                     && usize::try_from(m.orders.get()) == Ok(self.orders());
-                if same { Ok(None) } else { Err(BookError::Checksum) }
+                if same { Ok(Effect::default()) } else { Err(BookError::Checksum) }
             }
         }?;
         self.rpt_seq = message.rpt_seq();
-        Ok(before)
+        Ok(effect)
     }
 
     /// Applies a message to a book that lacks orders. Its `rptSeq` becomes that of the message.
@@ -294,15 +315,20 @@ impl Book {
     /// `Side`, `Qty`, `KnownOrder`; `RptSeq`: its priority is after this book's `rptSeq`, or
     /// belongs to another order.
     pub fn put(&mut self, m: &md::SnapshotOrder) -> Result<(), BookError> {
-        let order = RestingOrder {
-            order_id: m.order_id.get(),
-            side: m.side.known().ok_or(BookError::Side)?,
-            price: m.price,
-            qty: m.qty,
-            priority: m.priority.get(),
-        };
-        let taken = self.orders_of(order.side).contains_key(&order.place());
-        if order.priority > self.rpt_seq || taken {
+        self.put_order(RestingOrder::of_snapshot(m).ok_or(BookError::Side)?)
+    }
+
+    /// Inserts the orders of `other` that this book lacks, as far as they fit in.
+    pub(crate) fn complete_from(&mut self, other: &Self) {
+        for order in other.walk() {
+            if self.store().find(order.order_id).is_none() {
+                let _ = self.put_order(*order); // The checksum shows whether an order is missing.
+            }
+        }
+    }
+
+    pub(crate) fn put_order(&mut self, order: RestingOrder) -> Result<(), BookError> {
+        if order.priority > self.rpt_seq || self.store().has_place_of(&order) {
             return Err(BookError::RptSeq { at: self.rpt_seq, seen: order.priority });
         }
         self.check_new(&order)?;
@@ -310,7 +336,7 @@ impl Book {
         Ok(())
     }
 
-    fn add(&mut self, m: &md::OrderAdd, room: usize) -> Result<(), BookError> {
+    fn add(&mut self, m: &md::OrderAdd, room: usize) -> Result<Effect, BookError> {
         let order = RestingOrder {
             order_id: m.order_id.get(),
             side: m.side.known().ok_or(BookError::Side)?,
@@ -322,21 +348,21 @@ impl Book {
         if room == 0 {
             return Err(BookError::Full);
         }
-        self.insert(order);
-        Ok(())
+        Ok(self.insert(order))
     }
 
-    fn reduce(&mut self, m: &md::OrderReduce) -> Result<RestingOrder, BookError> {
-        let order = self.known(m.order_id.get(), m.side)?;
+    fn reduce(&mut self, m: &md::OrderReduce) -> Result<Effect, BookError> {
+        let slot = self.find(m.order_id.get(), m.side)?;
+        let order = self.store().order(slot);
         if m.qty.get() <= 0 || m.qty.get() >= order.qty.get() {
             return Err(BookError::Qty);
         }
-        self.set_qty(&order, m.qty);
-        Ok(order)
+        Ok(self.set_qty(slot, m.qty))
     }
 
-    fn execute(&mut self, m: &md::OrderExecute) -> Result<RestingOrder, BookError> {
-        let order = self.known(m.order_id.get(), m.side)?;
+    fn execute(&mut self, m: &md::OrderExecute) -> Result<Effect, BookError> {
+        let slot = self.find(m.order_id.get(), m.side)?;
+        let order = self.store().order(slot);
         // Any order can trade next (pro-rata, auctions, all-or-none), and an uncross can give it a
         // better price.
         let is_worse = match order.side {
@@ -352,61 +378,55 @@ impl Book {
         if traded <= 0 || traded > open || open - traded != leaves {
             return Err(BookError::Qty);
         }
-        if leaves == 0 {
-            self.take_away(&order)
-        } else {
-            self.set_qty(&order, m.leaves_qty)
-        }
-        Ok(order)
+        Ok(if leaves == 0 { self.remove(slot) } else { self.set_qty(slot, m.leaves_qty) })
     }
 
-    fn orders_of(&self, side: Side) -> &BTreeMap<Place, RestingOrder> {
-        match side {
-            Side::Buy => &self.bids,
-            Side::Sell => &self.asks,
-        }
+    #[inline]
+    fn store(&self) -> &OrderStore {
+        static EMPTY: OrderStore = OrderStore::new();
+        self.store.as_deref().unwrap_or(&EMPTY)
     }
 
-    fn orders_of_mut(&mut self, side: Side) -> &mut BTreeMap<Place, RestingOrder> {
-        match side {
-            Side::Buy => &mut self.bids,
-            Side::Sell => &mut self.asks,
-        }
+    fn store_mut(&mut self) -> &mut OrderStore {
+        self.store.get_or_insert_with(|| Box::new(OrderStore::new()))
     }
 
     fn check_new(&self, order: &RestingOrder) -> Result<(), BookError> {
         if order.qty.get() <= 0 {
             return Err(BookError::Qty);
         }
-        if self.by_id.contains_key(&order.order_id) {
+        if self.store().find(order.order_id).is_some() {
             return Err(BookError::KnownOrder);
+        }
+        if self.orders() == ORDERS_MAX {
+            return Err(BookError::Full);
         }
         Ok(())
     }
 
-    fn known(&self, order_id: u64, reported: SideCode) -> Result<RestingOrder, BookError> {
-        let (side, place) = self.by_id.get(&order_id).ok_or(BookError::UnknownOrder)?;
-        if reported.known() != Some(*side) {
+    fn find(&self, order_id: u64, reported: SideCode) -> Result<Slot, BookError> {
+        let slot = self.store().find(order_id).ok_or(BookError::UnknownOrder)?;
+        if reported.known() != Some(self.store().order(slot).side) {
             return Err(BookError::Side);
         }
-        self.orders_of(*side).get(place).copied().ok_or(BookError::UnknownOrder)
+        Ok(slot)
     }
 
-    fn insert(&mut self, order: RestingOrder) {
+    fn insert(&mut self, order: RestingOrder) -> Effect {
         self.checksum = self.checksum.wrapping_add(order.sum());
-        self.by_id.insert(order.order_id, (order.side, order.place()));
-        self.orders_of_mut(order.side).insert(order.place(), order);
+        Effect { before: None, level: Some(self.store_mut().insert(order)) }
     }
 
-    fn take_away(&mut self, order: &RestingOrder) {
-        self.checksum = self.checksum.wrapping_sub(order.sum());
-        self.by_id.remove(&order.order_id);
-        self.orders_of_mut(order.side).remove(&order.place());
+    fn remove(&mut self, slot: Slot) -> Effect {
+        let before = *self.store().order(slot);
+        self.checksum = self.checksum.wrapping_sub(before.sum());
+        Effect { before: Some(before), level: Some(self.store_mut().remove(slot)) }
     }
 
-    fn set_qty(&mut self, before: &RestingOrder, qty: Decimal8) {
-        let after = RestingOrder { qty, ..*before };
+    fn set_qty(&mut self, slot: Slot, qty: Decimal8) -> Effect {
+        let before = *self.store().order(slot);
+        let after = RestingOrder { qty, ..before };
         self.checksum = self.checksum.wrapping_sub(before.sum()).wrapping_add(after.sum());
-        self.orders_of_mut(before.side).insert(after.place(), after);
+        Effect { before: Some(before), level: Some(self.store_mut().set_qty(slot, qty)) }
     }
 }

@@ -248,6 +248,7 @@ impl Statistics {
         )
     }
 
+    #[inline(always)]
     pub(crate) fn count(&mut self, event: &FeedEvent<'_>) {
         match event {
             FeedEvent::Message { .. } => self.messages += 1,

@@ -13,8 +13,9 @@
 //! book is live at once. During a recovery, messages are kept and applied after the snapshot.
 
 use super::description::DescriptionTracker;
+use super::listener::Listener;
 use super::recap::RecapTracker;
-use crate::book::{Book, BookError, BookMessage};
+use crate::book::{Book, BookError, BookMessage, Effect};
 use crate::feed_event::{FeedEvent, SnapshotUse, State};
 use crate::pieces::Piece;
 use sbe_schemas::description::Description;
@@ -127,7 +128,7 @@ impl Instrument {
         &mut self,
         sequence: u64,
         definition: &md::InstrumentDefinition,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         let reported = (sequence, definition.phase);
         let (at, phase) = self.phase.filter(|(known, _)| *known > sequence).unwrap_or(reported);
@@ -141,7 +142,7 @@ impl Instrument {
         let definition = &md::InstrumentDefinition { phase, bands, flags, ..newest };
         if self.definition.as_ref() != Some(definition) {
             self.definition = Some(*definition);
-            report(FeedEvent::Defined { definition });
+            report.on_event(FeedEvent::Defined { definition });
         }
         // A subscriber that has received every message since the first knows that the book is
         // empty.
@@ -155,7 +156,7 @@ impl Instrument {
         &mut self,
         begin: &md::SnapshotBegin,
         next: u64,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         if !self.is_early(begin.sequence.get(), next) {
             self.recap.on_definition(begin.sequence.get(), begin.phase.known());
@@ -180,14 +181,14 @@ impl Instrument {
         &mut self,
         sequence: u64,
         status: &md::TradingStatus,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         self.phase = Some((sequence, status.phase));
         self.recap.on_status(sequence, status);
         if let Some(definition) = &mut self.definition {
             definition.phase = status.phase;
         }
-        report(FeedEvent::Phase { status });
+        report.on_event(FeedEvent::Phase { status });
     }
 
     /// Handles the bands in message `sequence`.
@@ -195,17 +196,17 @@ impl Instrument {
         &mut self,
         sequence: u64,
         reported: &md::PriceBands,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         self.bands = Some((sequence, reported.bands));
         if let Some(definition) = &mut self.definition {
             definition.bands = reported.bands;
         }
-        report(FeedEvent::Bands { told: reported });
+        report.on_event(FeedEvent::Bands { told: reported });
     }
 
     /// The next messages of the channel are late and were requested.
-    pub(crate) fn on_doubt(&mut self, report: &mut impl FnMut(FeedEvent<'_>)) {
+    pub(crate) fn on_doubt(&mut self, report: &mut impl Listener) {
         self.is_doubted = true;
         if self.state == State::Live {
             self.is_waiting = true;
@@ -214,7 +215,7 @@ impl Instrument {
     }
 
     /// The late messages have arrived, and those of this instrument are applied.
-    pub(crate) fn on_whole(&mut self, report: &mut impl FnMut(FeedEvent<'_>)) {
+    pub(crate) fn on_whole(&mut self, report: &mut impl Listener) {
         self.is_doubted = false;
         if std::mem::take(&mut self.is_waiting) && self.state == State::Stale {
             self.become_state(State::Live, report);
@@ -222,7 +223,7 @@ impl Instrument {
     }
 
     /// Messages of the channel below `to` were lost. Some may have concerned this instrument.
-    pub(crate) fn on_loss(&mut self, to: u64, report: &mut impl FnMut(FeedEvent<'_>)) {
+    pub(crate) fn on_loss(&mut self, to: u64, report: &mut impl Listener) {
         // The kept messages are before the gap: no snapshot can connect them to what follows.
         self.waiting.clear();
         self.piece = None;
@@ -240,7 +241,7 @@ impl Instrument {
         sequence: u64,
         message: BookMessage,
         room: Memory,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         if self.state == State::Recovering {
             return self.keep(sequence, message, room);
@@ -261,7 +262,7 @@ impl Instrument {
         begin: &md::SnapshotBegin,
         snapshot: Book,
         room: Memory,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         let instrument = self.number;
         let rpt_seq = snapshot.rpt_seq();
@@ -282,7 +283,7 @@ impl Instrument {
             let fits = snapshot.orders() <= room.orders.saturating_add(self.book.orders());
             if reaches && !older && fits { SnapshotUse::Adopted } else { SnapshotUse::Unused }
         };
-        report(FeedEvent::Snapshot { instrument, rpt_seq, used });
+        report.on_event(FeedEvent::Snapshot { instrument, rpt_seq, used });
         if matches!(used, SnapshotUse::Adopted | SnapshotUse::Differs) {
             let room = Memory {
                 orders: (room.orders + self.book.orders()).saturating_sub(snapshot.orders()),
@@ -304,7 +305,7 @@ impl Instrument {
         mut piece: Piece,
         next: u64,
         mut room: Memory,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         if self.state == State::Live {
             return;
@@ -328,7 +329,7 @@ impl Instrument {
 
     /// Applies the kept messages. If they do not follow either, the instrument waits for the next
     /// snapshot.
-    fn catch_up(&mut self, mut room: Memory, report: &mut impl FnMut(FeedEvent<'_>)) {
+    fn catch_up(&mut self, mut room: Memory, report: &mut impl Listener) {
         for (sequence, message) in std::mem::take(&mut self.waiting) {
             let before = self.book.orders();
             self.on_message(sequence, message, room, report);
@@ -341,32 +342,35 @@ impl Instrument {
         sequence: u64,
         message: &BookMessage,
         room: Memory,
-        report: &mut impl FnMut(FeedEvent<'_>),
+        report: &mut impl Listener,
     ) {
         let instrument = self.number;
         let rpt_seq = message.rpt_seq();
-        match (self.book.change(message, room.orders), message) {
+        match (self.book.apply_with_effect(message, room.orders), message) {
             (Ok(_), BookMessage::Checksum(_)) => {
-                report(FeedEvent::Checksum { instrument, rpt_seq, verified: true });
+                report.on_event(FeedEvent::Checksum { instrument, rpt_seq, verified: true });
                 self.become_live(report);
             }
-            (Ok(before), _) => {
-                report(FeedEvent::Changed { instrument, message, before });
+            (Ok(Effect { before, level }), _) => {
+                if let Some(level) = level {
+                    report.on_level(level);
+                }
+                report.on_event(FeedEvent::Changed { instrument, message, before });
                 self.become_live(report);
             }
             (Err(BookError::Checksum), _) => {
-                report(FeedEvent::Checksum { instrument, rpt_seq, verified: false });
+                report.on_event(FeedEvent::Checksum { instrument, rpt_seq, verified: false });
                 self.distrust(sequence, report);
             }
             (Err(error), _) => {
-                report(FeedEvent::Refused { instrument, sequence, error });
+                report.on_event(FeedEvent::Refused { instrument, sequence, error });
                 self.distrust(sequence, report);
             }
         }
     }
 
     /// The book is wrong and must be recovered from a snapshot that includes `sequence`.
-    fn distrust(&mut self, sequence: u64, report: &mut impl FnMut(FeedEvent<'_>)) {
+    fn distrust(&mut self, sequence: u64, report: &mut impl Listener) {
         self.book = Book::default();
         self.complete_from = sequence.saturating_add(1);
         self.become_state(State::Recovering, report);
@@ -384,17 +388,17 @@ impl Instrument {
     }
 
     /// No message is missing. The book becomes live, unless the channel is behind.
-    fn become_live(&mut self, report: &mut impl FnMut(FeedEvent<'_>)) {
+    fn become_live(&mut self, report: &mut impl Listener) {
         self.is_waiting = self.is_doubted;
         self.piece = None;
         let state = if self.is_doubted { State::Stale } else { State::Live };
         self.become_state(state, report);
     }
 
-    fn become_state(&mut self, state: State, report: &mut impl FnMut(FeedEvent<'_>)) {
+    fn become_state(&mut self, state: State, report: &mut impl Listener) {
         if self.state != state {
             self.state = state;
-            report(FeedEvent::State { instrument: self.number, state });
+            report.on_event(FeedEvent::State { instrument: self.number, state });
         }
     }
 }
@@ -424,7 +428,7 @@ mod tests {
         for (sequence, tick, expected) in [(1, 10, 10), (9, 5, 5), (8, 10, 5), (12, 1, 1)] {
             let definition =
                 md::InstrumentDefinition { tick_size: Decimal8::new(tick), ..Message::ZERO };
-            instrument.define(sequence, &definition, &mut |_| {});
+            instrument.define(sequence, &definition, &mut |_: FeedEvent<'_>| {});
             assert_eq!(instrument.definition().map(|d| d.tick_size.get()), Some(expected));
         }
     }

@@ -8,10 +8,13 @@
 pub mod arbiter;
 pub(crate) mod auction;
 pub mod book;
+mod books;
 pub(crate) mod description;
 pub mod feed_event;
 pub mod gap_recovery;
 pub mod instrument;
+pub(crate) mod listener;
+mod order_store;
 pub(crate) mod pieces;
 mod recap;
 pub mod recovery;

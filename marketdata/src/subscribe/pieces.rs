@@ -32,17 +32,7 @@ impl Piece {
                 Err(_) => return, // The earlier snapshot is wrong.
             }
         }
-        for order in old.walk() {
-            // Fails if this snapshot has the order already.
-            let _ = self.book.put(&md::SnapshotOrder {
-                instrument: self.begin.instrument,
-                side: order.side.into(),
-                order_id: order.order_id.into(),
-                price: order.price,
-                qty: order.qty,
-                priority: order.priority.into(),
-            });
-        }
+        self.book.complete_from(&old);
     }
 
     /// Whether it has every order.

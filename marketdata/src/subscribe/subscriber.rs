@@ -1,27 +1,23 @@
 //! A subscriber: packets of three groups in, books and events out. It owns no socket and no clock.
 //!
 //! `arbiter.rs` merges lines A and B and reports lost messages, `recovery.rs` reads the snapshot
-//! channel, and `instrument.rs` has each book with its state. This file connects them: it tracks
-//! the epoch, finds the instrument of a message, and limits the memory. No input causes a panic,
-//! and [`SubscriberLimits`] bounds the memory. docs/wire/feed.md describes the procedure.
+//! channel, and `books.rs` has the instruments. This file connects them, and tracks the epoch. No
+//! input causes a panic, and [`SubscriberLimits`] bounds the memory. docs/wire/feed.md describes the
+//! procedure.
 
+use super::books::Books;
 use super::description::Part;
-use super::recap::{Stamp, auction_recap};
+use super::listener::{Listener, counted};
 use super::silence::SilenceWatch;
-use crate::AuctionReader;
-use crate::arbiter::{Arbiter, Arrival, PacketOutcome};
-use crate::book::BookMessage;
+use crate::arbiter::{Arbiter, PacketOutcome};
 use crate::feed_event::{FeedEvent, Statistics};
-use crate::flags::ends_event;
 use crate::gap_recovery::{GapRequest, GapRequestLimits, Way};
-use crate::instrument::{Instrument, Memory};
+use crate::instrument::Instrument;
 use crate::packet::Packet;
-use crate::recovery::{Collected, Collector};
+use crate::recovery::Collector;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::{INDICATIVE, RESULT};
 use sbe_schemas::market_data as md;
-use sbe_schemas::types::{AuctionRecap, PacketFlags, PacketHeader, ReplayRefusal};
-use std::collections::BTreeMap;
+use sbe_schemas::types::{PacketFlags, PacketHeader, ReplayRefusal};
 
 /// The timeouts of a gap are a few of these.
 const GAP_TICK_NS: u64 = 1_000_000;
@@ -121,6 +117,18 @@ impl Subscriber {
         now: u64,
         listen: &mut impl FnMut(FeedEvent<'_>),
     ) {
+        self.on_packet_for(line, bytes, now, listen);
+    }
+
+    /// The same for any listener.
+    #[doc(hidden)]
+    pub fn on_packet_for(
+        &mut self,
+        line: Line,
+        bytes: &[u8],
+        now: u64,
+        listen: &mut impl Listener,
+    ) {
         self.check_gap(now, listen);
         match line {
             Line::A => self.statistics.packets_a += 1,
@@ -185,12 +193,12 @@ impl Subscriber {
         }
     }
 
-    fn check_gap(&mut self, now: u64, listen: &mut impl FnMut(FeedEvent<'_>)) {
+    fn check_gap(&mut self, now: u64, listen: &mut impl Listener) {
         let Self { arbiter, books, statistics, .. } = self;
         let mut report = counted(statistics, listen);
         let request = arbiter.on_tick(now, &mut |arrival| books.on_arrival(arrival, &mut report));
         if let Some(GapRequest { from, to, .. }) = request {
-            report(FeedEvent::Asked { from, to });
+            report.on_event(FeedEvent::Asked { from, to });
             self.gap_request = request;
         }
     }
@@ -267,12 +275,7 @@ impl Subscriber {
 
     /// Whether the packet belongs to this channel, group and epoch. A later epoch, or a venue that
     /// has lost its log, resets the subscriber.
-    fn is_for_us(
-        &mut self,
-        line: Line,
-        packet: &Packet<'_>,
-        listen: &mut impl FnMut(FeedEvent<'_>),
-    ) -> bool {
+    fn is_for_us(&mut self, line: Line, packet: &Packet<'_>, listen: &mut impl Listener) -> bool {
         let PacketHeader { flags, channel, epoch, .. } = *packet.header;
         let channel = channel.get();
         let epoch = epoch.get();
@@ -293,7 +296,7 @@ impl Subscriber {
             self.arbiter = arbiter(&self.limits);
             self.collector = Collector::new(self.limits.orders_max);
             self.books = Books::new(self.limits);
-            counted(&mut self.statistics, listen)(FeedEvent::Reset { epoch });
+            counted(&mut self.statistics, listen).on_event(FeedEvent::Reset { epoch });
         }
         true
     }
@@ -303,7 +306,7 @@ impl Subscriber {
         packet: &Packet<'_>,
         bytes: &[u8],
         now: u64,
-        listen: &mut impl FnMut(FeedEvent<'_>),
+        listen: &mut impl Listener,
     ) {
         let Self { arbiter, books, statistics, .. } = self;
         let outcome = {
@@ -319,7 +322,7 @@ impl Subscriber {
         }
     }
 
-    fn on_snapshot(&mut self, packet: &Packet<'_>, listen: &mut impl FnMut(FeedEvent<'_>)) {
+    fn on_snapshot(&mut self, packet: &Packet<'_>, listen: &mut impl Listener) {
         let Self { arbiter, collector, books, statistics, .. } = self;
         let fresh = {
             let mut report = counted(statistics, listen);
@@ -352,207 +355,4 @@ impl Subscriber {
 
 fn arbiter(limits: &SubscriberLimits) -> Arbiter {
     Arbiter::new(limits.late_ns, limits.ask, limits.held_bytes_max)
-}
-
-/// Wraps the listener to count all events.
-fn counted<'a>(
-    statistics: &'a mut Statistics,
-    listen: &'a mut impl FnMut(FeedEvent<'_>),
-) -> impl FnMut(FeedEvent<'_>) + 'a {
-    move |event: FeedEvent<'_>| {
-        statistics.count(&event);
-        listen(event);
-    }
-}
-
-/// All instruments, and the memory they use together.
-struct Books {
-    limits: SubscriberLimits,
-    instruments: BTreeMap<u32, Instrument>,
-    /// For new instruments: the sequence from which their messages are complete.
-    complete_from: u64,
-    /// The next messages are late.
-    is_doubted: bool,
-    /// More messages of the event follow.
-    is_amid_event: bool,
-    used: Memory,
-    auctions: AuctionReader,
-}
-
-impl Books {
-    fn new(limits: SubscriberLimits) -> Self {
-        // Until the incremental channel is joined, snapshots are too old to be of use.
-        Self {
-            limits,
-            instruments: BTreeMap::new(),
-            complete_from: u64::MAX,
-            is_doubted: false,
-            is_amid_event: false,
-            used: Memory::default(),
-            auctions: AuctionReader::default(),
-        }
-    }
-
-    fn on_arrival(&mut self, arrival: Arrival<'_>, report: &mut impl FnMut(FeedEvent<'_>)) {
-        match arrival {
-            Arrival::Joined { sequence } => self.on_loss(sequence, report),
-            Arrival::Doubt => {
-                self.is_doubted = true;
-                self.instruments.values_mut().for_each(|i| i.on_doubt(report));
-            }
-            Arrival::Whole => {
-                self.is_doubted = false;
-                self.instruments.values_mut().for_each(|i| i.on_whole(report));
-            }
-            Arrival::Lost { from, to } => {
-                report(FeedEvent::Gap { from, to });
-                self.on_loss(to, report);
-            }
-            Arrival::Message { sequence, time, bytes } => {
-                let event = FeedEvent::Message { sequence, time, bytes };
-                self.auctions.on_event(&event);
-                report(event);
-                self.on_message(Stamp { sequence, time }, bytes, report);
-                self.is_amid_event = !ends_event(bytes);
-                if !self.is_amid_event {
-                    report(FeedEvent::EndOfEvent { sequence });
-                }
-            }
-        }
-    }
-
-    fn on_loss(&mut self, to: u64, report: &mut impl FnMut(FeedEvent<'_>)) {
-        // Books affected by the lost part of an event are recovered from a snapshot, which is
-        // always taken between two events.
-        self.complete_from = to;
-        self.is_doubted = false;
-        self.is_amid_event = false;
-        for instrument in self.instruments.values_mut() {
-            instrument.on_loss(to, report);
-        }
-        self.used.waiting = 0;
-    }
-
-    fn on_message(&mut self, at: Stamp, bytes: &[u8], report: &mut impl FnMut(FeedEvent<'_>)) {
-        let Stamp { sequence, time } = at;
-        if let Some(message) = BookMessage::decode(bytes) {
-            self.with(message.instrument(), report, |instrument, room, report| {
-                if let BookMessage::Execute(m) = &message {
-                    instrument.recap.on_trade(at, m.trade_id.get(), m.price, m.qty);
-                }
-                instrument.on_message(sequence, message, room, report);
-            });
-        } else if let Ok((definition, ..)) = md::InstrumentDefinition::decode(bytes) {
-            self.define(sequence, definition, report);
-        } else if let Ok((status, ..)) = md::TradingStatus::decode(bytes) {
-            self.with(status.instrument.get(), report, |instrument, _, report| {
-                instrument.on_status(sequence, status, report);
-            });
-        } else if let Ok((bands, ..)) = md::PriceBands::decode(bytes) {
-            self.with(bands.instrument.get(), report, |instrument, _, report| {
-                instrument.on_bands(sequence, bands, report);
-            });
-        } else if let Ok((summary, ..)) = md::TradeSummary::decode(bytes) {
-            report(FeedEvent::Summary { summary });
-        } else if let Ok((trade, ..)) = md::Trade::decode(bytes) {
-            if let Some(instrument) = self.instruments.get_mut(&trade.instrument.get()) {
-                instrument.recap.on_trade(at, trade.trade_id.get(), trade.price, trade.qty);
-            }
-            report(FeedEvent::Trade { trade });
-        } else if let Ok((bust, ..)) = md::TradeBust::decode(bytes) {
-            if let Some(instrument) = self.instruments.get_mut(&bust.instrument.get()) {
-                instrument.recap.on_bust(bust.trade_id.get());
-            }
-            report(FeedEvent::Bust { bust });
-        } else if let Ok((indicative, ..)) = md::AuctionIndicative::decode(bytes) {
-            let price = indicative.price;
-            let exact = self.auctions.indicative(indicative);
-            let auction = auction_recap(INDICATIVE, price, indicative.imbalance_side, exact, time);
-            self.on_auction(indicative.instrument.get(), sequence, auction);
-            report(FeedEvent::Indicative { indicative });
-        } else if let Ok((result, ..)) = md::AuctionResult::decode(bytes) {
-            let auction =
-                auction_recap(RESULT, result.price, 0, self.auctions.result(result), time);
-            self.on_auction(result.instrument.get(), sequence, auction);
-            report(FeedEvent::AuctionResult { result });
-        } else if let Some(part) = Part::decode(bytes) {
-            self.describe(sequence, &part, report);
-        }
-    }
-
-    fn describe(&mut self, sequence: u64, part: &Part<'_>, report: &mut impl FnMut(FeedEvent<'_>)) {
-        self.with(part.origin().0, report, |it, _, _| it.description.apply(sequence, part));
-    }
-
-    fn on_auction(&mut self, number: u32, sequence: u64, auction: AuctionRecap) {
-        if let Some(instrument) = self.instruments.get_mut(&number) {
-            instrument.recap.on_auction(sequence, auction);
-        }
-    }
-
-    /// `next`: sequence of the next message of the incremental channel.
-    fn on_collected(
-        &mut self,
-        collected: Collected,
-        next: u64,
-        report: &mut impl FnMut(FeedEvent<'_>),
-    ) {
-        match collected {
-            Collected::Begun(begin) => {
-                self.with(begin.instrument.get(), report, |instrument, _, report| {
-                    instrument.define_by_snapshot(&begin, next, report);
-                });
-            }
-            Collected::Complete(begin, snapshot) => {
-                self.with(begin.instrument.get(), report, |instrument, room, report| {
-                    instrument.on_snapshot(&begin, snapshot, room, report);
-                });
-            }
-            Collected::Cut(begin) => {
-                report(FeedEvent::SnapshotCut { instrument: begin.instrument.get() });
-            }
-            Collected::Wrong(begin) => report(FeedEvent::SnapshotWrong {
-                instrument: begin.instrument.get(),
-                rpt_seq: begin.rpt_seq.get(),
-            }),
-        }
-    }
-
-    fn define(
-        &mut self,
-        sequence: u64,
-        definition: &md::InstrumentDefinition,
-        report: &mut impl FnMut(FeedEvent<'_>),
-    ) {
-        self.with(definition.instrument.get(), report, |instrument, _, report| {
-            instrument.recap.on_definition(sequence, definition.phase.known());
-            instrument.define(sequence, definition, report);
-        });
-    }
-
-    /// Changes a known or new instrument, and updates the memory in use.
-    fn with<T: FnMut(FeedEvent<'_>)>(
-        &mut self,
-        number: u32,
-        report: &mut T,
-        act: impl FnOnce(&mut Instrument, Memory, &mut T),
-    ) {
-        let is_known = self.instruments.contains_key(&number);
-        if !is_known && self.instruments.len() >= self.limits.instruments_max {
-            return report(FeedEvent::Ignored { instrument: number });
-        }
-        let complete_from = self.complete_from;
-        let is_doubted = self.is_doubted;
-        let new = || Instrument::new(number, complete_from, is_doubted);
-        let instrument = self.instruments.entry(number).or_insert_with(new);
-        let room = Memory {
-            orders: self.limits.orders_max.saturating_sub(self.used.orders),
-            waiting: self.limits.waiting_max.saturating_sub(self.used.waiting),
-        };
-        let before = instrument.memory();
-        act(instrument, room, report);
-        let after = instrument.memory();
-        self.used.orders = self.used.orders - before.orders + after.orders;
-        self.used.waiting = self.used.waiting - before.waiting + after.waiting;
-    }
 }

@@ -4,7 +4,7 @@ use marketdata::{Book, BookError, BookMessage};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, FeedFlags, Side};
 
-fn add(rpt_seq: u64, order_id: u64, side: Side, price: i64, qty: i64) -> BookMessage {
+pub(crate) fn add(rpt_seq: u64, order_id: u64, side: Side, price: i64, qty: i64) -> BookMessage {
     BookMessage::Add(md::OrderAdd {
         instrument: 1.into(),
         flags: FeedFlags::EMPTY,
@@ -17,7 +17,7 @@ fn add(rpt_seq: u64, order_id: u64, side: Side, price: i64, qty: i64) -> BookMes
     })
 }
 
-fn reduce(rpt_seq: u64, order_id: u64, side: Side, qty: i64) -> BookMessage {
+pub(crate) fn reduce(rpt_seq: u64, order_id: u64, side: Side, qty: i64) -> BookMessage {
     BookMessage::Reduce(md::OrderReduce {
         instrument: 1.into(),
         flags: FeedFlags::EMPTY,
@@ -29,7 +29,7 @@ fn reduce(rpt_seq: u64, order_id: u64, side: Side, qty: i64) -> BookMessage {
     })
 }
 
-fn delete(rpt_seq: u64, order_id: u64, side: Side) -> BookMessage {
+pub(crate) fn delete(rpt_seq: u64, order_id: u64, side: Side) -> BookMessage {
     BookMessage::Delete(md::OrderDelete {
         instrument: 1.into(),
         flags: FeedFlags::EMPTY,

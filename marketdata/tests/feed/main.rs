@@ -15,6 +15,7 @@ mod hostile;
 mod loss;
 mod network;
 mod pacing;
+mod plain_book;
 mod scripts;
 mod snapshot_cycle;
 mod venue;

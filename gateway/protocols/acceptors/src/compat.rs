@@ -35,6 +35,82 @@ pub(crate) mod in_books {
     pub use crate::fix_market_data::books::ChangeKind as What;
 }
 
+/// `Listed` has no access to its book, so its former methods need a copy of the levels. The server
+/// keeps none.
+pub(crate) mod level_copy {
+    use crate::fix_market_data::books::{Level, Listed};
+    use crate::fix_market_data::streams::{Due, Progress, Stream, Wants};
+    use sbe_schemas::types::{Decimal8, Side};
+    use std::collections::BTreeMap;
+    use std::ops::Bound::{Excluded, Unbounded};
+
+    #[derive(Debug, Default)]
+    pub(crate) struct LevelCopy {
+        pub(crate) is_kept: bool,
+        /// The bids and the asks, best first.
+        sides: [BTreeMap<i64, (Decimal8, Level)>; 2],
+    }
+
+    fn rank(side: Side, price: Decimal8) -> i64 {
+        if side == Side::Buy { !price.get() } else { price.get() }
+    }
+
+    impl LevelCopy {
+        pub(crate) fn clear(&mut self) {
+            self.sides = Default::default();
+        }
+
+        pub(crate) fn fill(&mut self, book: &marketdata::Book) {
+            for side in [Side::Buy, Side::Sell] {
+                book.levels(side).for_each(|level| self.set(side, level.price, Level::of(level)));
+            }
+        }
+
+        pub(crate) fn set(&mut self, side: Side, price: Decimal8, level: Level) {
+            if !self.is_kept {
+                return;
+            }
+            let levels = &mut self.sides[usize::from(side == Side::Sell)];
+            if level.orders == 0 {
+                levels.remove(&rank(side, price));
+            } else {
+                levels.insert(rank(side, price), (price, level));
+            }
+        }
+    }
+
+    impl Listed {
+        #[deprecated(note = "use `Book::levels` of `Books::orders`")]
+        pub fn levels(&self, side: Side) -> impl Iterator<Item = (Decimal8, Level)> {
+            self.level_copy.sides[usize::from(side == Side::Sell)].values().copied()
+        }
+
+        #[deprecated(note = "use `Book::levels_after` of `Books::orders`")]
+        pub fn levels_after(
+            &self,
+            side: Side,
+            price: Decimal8,
+        ) -> impl Iterator<Item = (Decimal8, Level)> {
+            let levels = &self.level_copy.sides[usize::from(side == Side::Sell)];
+            levels.range((Excluded(rank(side, price)), Unbounded)).map(|(_, level)| *level)
+        }
+    }
+
+    impl Stream {
+        #[deprecated(note = "`FixFeed` drives its streams itself")]
+        pub fn on_sent(
+            &mut self,
+            now: u64,
+            due: Due,
+            progress: Progress,
+            listed: &Listed,
+            wants: &Wants,
+        ) {
+            self.record_sent(now, due, progress, listed, |side| listed.levels(side), wants);
+        }
+    }
+}
+
 pub(crate) mod in_requests {
     use crate::fix_market_data::requests::Subscriptions;
 

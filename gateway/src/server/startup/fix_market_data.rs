@@ -93,6 +93,7 @@ fn open_with(
     let packets = Packets { incremental, snapshots };
     let settings = config.market_data_settings(table);
     let mut feed = FixFeed::new(settings, transport, table.connections_max, auth, packets);
+    feed.omit_level_copies();
     feed.read_history_in(&config.host.data);
     Ok(Some((
         Opened { feed, checker, bell, address, secrets, over_tls },

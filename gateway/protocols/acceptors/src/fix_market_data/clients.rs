@@ -8,7 +8,7 @@ use crate::fix_market_data::messages::{
 };
 use crate::fix_market_data::requests::{ELSEWHERE, Subscriptions, UpdateKind};
 use crate::fix_market_data::session::{Rules, Session};
-use crate::fix_market_data::streams::{Due, MESSAGE_ENTRIES_MAX};
+use crate::fix_market_data::streams::{Due, MESSAGE_ENTRIES_MAX, levels_in};
 use crate::message_log::Tap;
 use crate::reference::Grant;
 use codecs::fix::outbound::description::Entry as InstrumentEntry;
@@ -362,7 +362,7 @@ impl Client {
             if let Due::Later(due_at) = due {
                 self.next_due_at = self.next_due_at.min(due_at);
             }
-            stream.on_sent(now, due, progress, listed, &wants);
+            stream.record_sent(now, due, progress, listed, |side| levels_in(book, side), &wants);
             if sent.is_some() {
                 subscription.turn = number;
                 break;

@@ -187,7 +187,7 @@ impl Stream {
     }
 
     /// Composes the next message and writes its entries to `entries`. The stream changes only in
-    /// [`Self::on_sent`].
+    /// `record_sent`.
     pub fn next(
         &self,
         now: u64,
@@ -211,7 +211,10 @@ impl Stream {
 
         // A snapshot, for a stream that begins or takes only full refreshes.
         if !has_begun || !wants.incremental {
-            if has_begun && figures == self.figures && !self.has_relevant_change(listed, wants) {
+            if has_begun
+                && figures == self.figures
+                && !self.has_relevant_change(listed, book, wants)
+            {
                 return (Due::Unconcerned, progress);
             }
             if has_begun && now < self.refresh_at {
@@ -232,7 +235,7 @@ impl Stream {
         match &self.sent {
             Sent::Window(sent) if progress.cursor == listed.end() => {
                 for (side, sent) in SIDES.into_iter().zip(sent) {
-                    let best = listed.levels(side).take(wants.depth);
+                    let best = levels_in(book, side).take(wants.depth);
                     if wants.kinds.has_side(side) {
                         write_level_differences(side, sent, best, entries);
                     }
@@ -244,7 +247,7 @@ impl Stream {
                 progress.walked = *walked;
                 for (side, walked) in SIDES.into_iter().zip(&mut progress.walked) {
                     let room = ENTRIES_MAX.saturating_sub(entries.len());
-                    *walked = walk(*walked, side, room, listed, book, wants, entries);
+                    *walked = walk(*walked, side, room, book, wants, entries);
                 }
             }
             Sent::Full(walked) => progress.walked = *walked,
@@ -258,12 +261,13 @@ impl Stream {
     }
 
     /// Records that the message was sent, or that none was needed.
-    pub fn on_sent(
+    pub(crate) fn record_sent<Levels: Iterator<Item = (Decimal8, Level)>>(
         &mut self,
         now: u64,
         due: Due,
         progress: Progress,
         listed: &Listed,
+        levels_of: impl Fn(Side) -> Levels,
         wants: &Wants,
     ) {
         match due {
@@ -285,7 +289,7 @@ impl Stream {
             Sent::Window(sent) if progress.cursor == listed.end() => {
                 for (side, sent) in SIDES.into_iter().zip(sent) {
                     sent.clear();
-                    sent.extend(listed.levels(side).take(wants.depth));
+                    sent.extend(levels_of(side).take(wants.depth));
                 }
             }
             Sent::Full(walked) => *walked = progress.walked,
@@ -331,11 +335,11 @@ impl Stream {
     }
 
     /// Whether a change after the cursor has a type that the subscription includes.
-    fn has_relevant_change(&self, listed: &Listed, wants: &Wants) -> bool {
+    fn has_relevant_change(&self, listed: &Listed, book: &Book, wants: &Wants) -> bool {
         let window_differs = |sent: &[Vec<(Decimal8, Level)>; 2]| {
             SIDES.into_iter().zip(sent).any(|(side, sent)| {
                 wants.kinds.has_side(side)
-                    && !sent.iter().copied().eq(listed.levels(side).take(wants.depth))
+                    && !sent.iter().copied().eq(levels_in(book, side).take(wants.depth))
             })
         };
         let mut changes = (self.cursor..listed.end()).filter_map(|number| listed.change(number));
@@ -440,6 +444,15 @@ fn figure_entries(sent: Figures, now: Figures, entries: &mut Vec<Entry>) {
 /// Marks an entry that is not sent. Not a value of MDUpdateAction.
 const ACTION_NONE: u8 = 9;
 
+/// The price levels of a side, best first.
+pub(super) fn levels_in(book: &Book, side: Side) -> impl Iterator<Item = (Decimal8, Level)> {
+    book.levels(side).map(priced)
+}
+
+fn priced(level: marketdata::Level) -> (Decimal8, Level) {
+    (level.price, Level::of(level))
+}
+
 /// Writes a snapshot. Returns how far each side was sent.
 fn snapshot(listed: &Listed, book: &Book, wants: &Wants, entries: &mut Vec<Entry>) -> [Walk; 2] {
     let mut walked = [Walk::All; 2];
@@ -453,10 +466,10 @@ fn snapshot(listed: &Listed, book: &Book, wants: &Wants, entries: &mut Vec<Entry
         let room = if wants.depth == 0 { SIDE_MAX } else { wants.depth };
         let before = entries.len();
         if wants.aggregated {
-            let levels = listed.levels(side).take(room);
+            let levels = levels_in(book, side).take(room);
             entries.extend(levels.map(|(price, level)| entry_of_level(NEW, side, price, level)));
-            let next = listed.levels(side).nth(room);
-            if let Some((price, _)) = next.and_then(|_| listed.levels(side).nth(room - 1)) {
+            let next = levels_in(book, side).nth(room);
+            if let Some((price, _)) = next.and_then(|_| levels_in(book, side).nth(room - 1)) {
                 *walked = Walk::To { price, priority: 0 };
             }
         } else {
@@ -485,7 +498,6 @@ fn walk(
     from: Walk,
     side: Side,
     room: usize,
-    listed: &Listed,
     book: &Book,
     wants: &Wants,
     entries: &mut Vec<Entry>,
@@ -494,7 +506,7 @@ fn walk(
     let before = entries.len();
     let mut to = from;
     if wants.aggregated {
-        for (price, level) in listed.levels_after(side, price).take(room) {
+        for (price, level) in book.levels_after(side, price).map(priced).take(room) {
             entries.push(entry_of_level(NEW, side, price, level));
             to = Walk::To { price, priority: 0 };
         }

@@ -12,6 +12,12 @@ pub struct Level {
     pub orders: u32,
 }
 
+impl Level {
+    pub(crate) fn of(level: marketdata::Level) -> Self {
+        Self { qty: level.qty, orders: level.orders }
+    }
+}
+
 /// A change of an order, and of its level.
 #[derive(Clone, Copy, Debug)]
 pub struct BookChange {

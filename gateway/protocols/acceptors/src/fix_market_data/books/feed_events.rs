@@ -1,19 +1,39 @@
 //! Applies the subscriber's events to the instruments. Next: `instrument.rs`.
 
-use super::{AuctionOutcome, Listed, PublishedTrade};
+use super::{AuctionOutcome, Level, Listed, PublishedTrade};
+use marketdata::internal::Listener;
 use marketdata::{AuctionReader, BookMessage, FeedEvent};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use std::collections::BTreeMap;
 
-/// Applies one event of the subscriber. `time` keeps the time of the current batch.
-pub(super) fn on_event(
-    listed: &mut BTreeMap<u32, Listed>,
-    partition: u8,
-    auctions: &AuctionReader,
-    time: &mut u64,
-    event: &FeedEvent<'_>,
-) {
+/// The listener for one packet of a partition.
+pub(super) struct Updater<'a> {
+    pub(super) listed: &'a mut BTreeMap<u32, Listed>,
+    pub(super) partition: u8,
+    pub(super) auctions: &'a mut AuctionReader,
+    /// Of the current batch.
+    pub(super) time: u64,
+    /// Of the order whose change comes next.
+    pub(super) level: Level,
+    pub(super) has_rebuilds: bool,
+}
+
+impl Listener for Updater<'_> {
+    fn on_event(&mut self, event: FeedEvent<'_>) {
+        self.has_rebuilds |= needs_rebuild(&event);
+        self.auctions.on_event(&event);
+        on_event(self, &event);
+    }
+
+    fn on_level(&mut self, level: marketdata::Level) {
+        self.level = Level::of(level);
+    }
+}
+
+fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
+    let partition = updater.partition;
+    let Updater { listed, auctions, time, level, .. } = updater;
     match event {
         FeedEvent::Message { time: of_batch, bytes, .. } => {
             *time = *of_batch;
@@ -43,7 +63,7 @@ pub(super) fn on_event(
         FeedEvent::Changed { instrument, message, before } => {
             let live = listed.get_mut(instrument).filter(|listed| !listed.rebuild);
             if let Some(listed) = live {
-                listed.on_change(message, *before);
+                listed.on_change(message, *before, *level);
             }
         }
         FeedEvent::Trade { trade: body } => {
@@ -137,8 +157,8 @@ fn on_definition(
     }
 }
 
-/// Whether the levels of an instrument must be rebuilt after this event.
-pub(super) fn needs_rebuild(event: &FeedEvent<'_>) -> bool {
+/// Whether the subscriptions of an instrument must start again after this event.
+fn needs_rebuild(event: &FeedEvent<'_>) -> bool {
     use marketdata::SnapshotUse;
     match event {
         FeedEvent::State { .. }

@@ -1,16 +1,17 @@
-//! Maintains the price levels and the ring of changes of one instrument.
+//! Maintains the status and the ring of changes of one instrument.
 
 use super::{
     AuctionOutcome, BookChange, CHANGES_MAX, Change, ChangeKind, Level, Listed, PublishedTrade,
     Status,
 };
+use crate::compat::level_copy::LevelCopy;
 use marketdata::{AuctionQuantities, BookMessage, State};
 use sbe_schemas::Amount;
 use sbe_schemas::header::text;
 use sbe_schemas::internal::{RESULT, Recap};
 use sbe_schemas::market_data as md;
-use sbe_schemas::types::{AuctionRecap, Decimal8, Phase, PhaseCode, PhaseReason, Side};
-use std::collections::{BTreeMap, VecDeque};
+use sbe_schemas::types::{AuctionRecap, Phase, PhaseCode, PhaseReason};
+use std::collections::VecDeque;
 
 impl Listed {
     pub(super) fn new(source: u8, definition: &md::InstrumentDefinition) -> Self {
@@ -20,7 +21,7 @@ impl Listed {
             status: Status { phase: definition.phase.known(), reason: None, count: 0 },
             is_live: false,
             generation: 0,
-            levels: Default::default(),
+            level_copy: LevelCopy::default(),
             changes: VecDeque::new(),
             first: 0,
             held_from: u64::MAX,
@@ -59,22 +60,6 @@ impl Listed {
     /// Rises whenever the book is lost or recovered.
     pub fn generation(&self) -> u64 {
         self.generation
-    }
-
-    /// Price levels of a side, best first.
-    pub fn levels(&self, side: Side) -> impl Iterator<Item = (Decimal8, Level)> {
-        self.levels_of(side).iter().map(move |(rank, level)| (price_of(side, *rank), *level))
-    }
-
-    /// Price levels of a side after `price`.
-    pub fn levels_after(
-        &self,
-        side: Side,
-        price: Decimal8,
-    ) -> impl Iterator<Item = (Decimal8, Level)> {
-        let behind = (std::ops::Bound::Excluded(rank_of(side, price)), std::ops::Bound::Unbounded);
-        let levels = self.levels_of(side).range(behind);
-        levels.map(move |(rank, level)| (price_of(side, *rank), *level))
     }
 
     /// The entry of the ring with this number, from [`Self::first`] up to but not including
@@ -119,11 +104,6 @@ impl Listed {
     /// `rptSeq` up to which the book includes changes.
     pub fn rpt_seq(&self) -> u64 {
         self.rpt_seq
-    }
-
-    pub(super) fn levels_of(&self, side: Side) -> &BTreeMap<i64, Level> {
-        let [bids, asks] = &self.levels;
-        if side == Side::Buy { bids } else { asks }
     }
 
     pub(super) fn push_change(&mut self, seq: u64, subject: ChangeKind) {
@@ -191,9 +171,9 @@ impl Listed {
         ];
     }
 
-    /// Rebuilds the levels from the orders. Every subscription starts again with a snapshot.
-    pub(super) fn rebuild_levels(&mut self, known: Option<&marketdata::Instrument>) {
-        self.levels = Default::default();
+    /// Takes the state of the book. Every subscription starts again with a snapshot.
+    pub(super) fn begin_generation(&mut self, known: Option<&marketdata::Instrument>) {
+        self.level_copy.clear();
         self.is_live = known.is_some_and(|known| known.state() == State::Live);
         self.generation += 1;
         if let Some((recap, true)) = known.map(marketdata::Instrument::recap) {
@@ -201,37 +181,14 @@ impl Listed {
         }
         let Some(book) = known.map(marketdata::Instrument::book) else { return };
         self.rpt_seq = book.rpt_seq();
-        for order in book.walk() {
-            self.add_to_level(order.side, order.price, i128::from(order.qty.get()), 1);
-        }
-    }
-
-    /// Adds to a level; returns the level before and after.
-    pub(super) fn add_to_level(
-        &mut self,
-        side: Side,
-        price: Decimal8,
-        qty: i128,
-        orders: i32,
-    ) -> (Level, Level) {
-        let [bids, asks] = &mut self.levels;
-        let levels = if side == Side::Buy { bids } else { asks };
-        let rank = rank_of(side, price);
-        let before = levels.get(&rank).copied().unwrap_or_default();
-        let after =
-            Level { qty: before.qty + qty, orders: before.orders.saturating_add_signed(orders) };
-        if after.orders == 0 {
-            levels.remove(&rank);
-            return (before, Level::default());
-        }
-        levels.insert(rank, after);
-        (before, after)
+        self.level_copy.fill(book);
     }
 
     pub(super) fn on_change(
         &mut self,
         message: &BookMessage,
         before: Option<marketdata::RestingOrder>,
+        level: Level,
     ) {
         let (qty, seq) = match message {
             BookMessage::Add(body) => (body.qty.get(), body.seq.get()),
@@ -252,7 +209,11 @@ impl Listed {
         let open_before = before.map_or(0, |order| order.qty.get());
         let orders = i32::from(qty > 0) - i32::from(was_in_book);
         let qty_change = i128::from(qty) - i128::from(open_before);
-        let (level_before, level) = self.add_to_level(side, price, qty_change, orders);
+        let level_before = Level {
+            qty: level.qty - qty_change,
+            orders: level.orders.wrapping_add_signed(-orders),
+        };
+        self.level_copy.set(side, price, level);
         self.rpt_seq = message.rpt_seq();
         let change = BookChange {
             side,
@@ -305,13 +266,4 @@ impl Listed {
         }
         self.status = Status { phase, reason, count: self.status.count + 1 };
     }
-}
-
-/// Rank of a price: lower is better, on both sides.
-fn rank_of(side: Side, price: Decimal8) -> i64 {
-    if side == Side::Buy { !price.get() } else { price.get() }
-}
-
-fn price_of(side: Side, rank: i64) -> Decimal8 {
-    Decimal8::new(if side == Side::Buy { !rank } else { rank })
 }

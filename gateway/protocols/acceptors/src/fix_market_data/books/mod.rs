@@ -1,6 +1,6 @@
 //! Books for FIX market data: price levels and recent changes, built from the feed's packets.
 //!
-//! A `marketdata::Subscriber` keeps the orders. This module adds both sides' price levels and a
+//! A `marketdata::Subscriber` keeps the orders and the price levels. This module adds a
 //! ring of the last changes, each with its effect on the order and on the level. Every subscription
 //! reads the ring with its own cursor (`streams.rs`), so a thousand subscriptions need no more
 //! memory than one. A cursor that the ring has overtaken starts again with a snapshot. The
@@ -16,7 +16,8 @@ pub use changes::{AuctionOutcome, BookChange, Change, ChangeKind, Level, Publish
 
 use super::gaps::Follower;
 use super::statistics::Figures;
-use feed_events::{needs_rebuild, on_event};
+use crate::compat::level_copy::LevelCopy;
+use feed_events::Updater;
 use marketdata::{AuctionReader, Line, Subscriber, SubscriberLimits};
 use sbe_schemas::description::Description;
 use sbe_schemas::header::Message;
@@ -60,8 +61,7 @@ pub struct Listed {
     status: Status,
     is_live: bool,
     generation: u64,
-    /// Keyed by rank; a lower rank is a better price.
-    levels: [BTreeMap<i64, Level>; 2],
+    pub(crate) level_copy: LevelCopy,
     changes: VecDeque<Change>,
     /// Number of the first entry of the ring.
     first: u64,
@@ -81,7 +81,7 @@ pub struct Listed {
     /// Log sequence of the last event received.
     seq: u64,
     rpt_seq: u64,
-    /// The levels must be rebuilt from the orders: the changes do not lead to them.
+    /// A new generation must begin: the changes do not lead to the book.
     rebuild: bool,
 }
 
@@ -104,6 +104,8 @@ pub struct Books {
     no_orders: marketdata::Book,
     /// Rises with every change of any book.
     version: u64,
+    /// For the deprecated `Listed::levels`.
+    pub(super) copies_levels: bool,
 }
 
 /// The two channels of a partition.
@@ -136,7 +138,14 @@ impl Books {
             ..SubscriberLimits::default()
         };
         let sources = BTreeMap::from([(OWN, Source::new(limits, u64::MAX))]);
-        Self { limits, sources, listed: BTreeMap::new(), no_orders: Default::default(), version: 0 }
+        Self {
+            limits,
+            sources,
+            listed: BTreeMap::new(),
+            no_orders: Default::default(),
+            version: 0,
+            copies_levels: true,
+        }
     }
 
     /// Applies a packet that arrived on `line`.
@@ -149,19 +158,16 @@ impl Books {
         let Self { sources, listed, version, .. } = self;
         let Some(source) = sources.get_mut(&partition) else { return };
         let Source { subscriber, auctions, .. } = source;
-        let mut time = 0;
-        let mut has_rebuilds = false;
-        subscriber.on_packet(line, packet, now, &mut |event| {
-            has_rebuilds |= needs_rebuild(&event);
-            auctions.on_event(&event);
-            on_event(listed, partition, auctions, &mut time, &event);
-        });
+        let level = Level::default();
+        let mut updater =
+            Updater { listed, partition, auctions, time: 0, level, has_rebuilds: false };
+        subscriber.on_packet_for(line, packet, now, &mut updater);
         *version += 1;
-        for (number, instrument) in
-            listed.iter_mut().filter(|(_, it)| has_rebuilds && it.source == partition)
-        {
+        let candidates = updater.has_rebuilds.then(|| listed.iter_mut()).into_iter().flatten();
+        for (number, instrument) in candidates.filter(|(_, it)| it.source == partition) {
             if std::mem::take(&mut instrument.rebuild) {
-                instrument.rebuild_levels(subscriber.instrument(*number));
+                instrument.level_copy.is_kept = self.copies_levels;
+                instrument.begin_generation(subscriber.instrument(*number));
             }
         }
         if line == Line::Snapshot
@@ -197,7 +203,7 @@ impl Books {
             self.listed.values_mut().filter(|listed| listed.source == partition && listed.is_live)
         {
             listed.discard_changes();
-            listed.rebuild_levels(None);
+            listed.begin_generation(None);
             listed.status = Status { phase: None, reason: None, count: listed.status.count + 1 };
         }
         // Unknown figures would hold back the empty snapshot.
