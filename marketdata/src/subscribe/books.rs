@@ -3,14 +3,15 @@
 //! Called by `subscriber.rs` with each message once and in order. Next: `instrument.rs`.
 
 use super::description::Part;
+use super::digest::Digest;
 use super::listener::Listener;
 use super::recap::{Stamp, auction_recap};
 use crate::arbiter::Arrival;
 use crate::book::BookMessage;
-use crate::feed_event::FeedEvent;
+use crate::feed_event::{FeedEvent, State};
 use crate::flags::ends_event;
 use crate::instrument::{Instrument, Memory};
-use crate::recovery::Collected;
+use crate::recovery::{Collected, SnapshotSink};
 use crate::{AuctionReader, SubscriberLimits};
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::{INDICATIVE, RESULT};
@@ -145,12 +146,7 @@ impl Books {
     }
 
     /// `next`: sequence of the next message of the incremental channel.
-    pub(super) fn on_collected(
-        &mut self,
-        collected: Collected,
-        next: u64,
-        report: &mut impl Listener,
-    ) {
+    fn on_collected(&mut self, collected: Collected, next: u64, report: &mut impl Listener) {
         match collected {
             Collected::Begun(begin) => {
                 self.with(begin.instrument.get(), report, |instrument, _, report| {
@@ -210,5 +206,31 @@ impl Books {
         let after = instrument.memory();
         self.used.orders = self.used.orders - before.orders + after.orders;
         self.used.waiting = self.used.waiting - before.waiting + after.waiting;
+    }
+}
+
+/// Passes the snapshots of one packet to the books.
+pub(super) struct SnapshotUser<'a, L> {
+    pub(super) books: &'a mut Books,
+    pub(super) report: &'a mut L,
+    /// Sequence of the next message of the incremental channel.
+    pub(super) next: u64,
+    pub(super) compares_orders: bool,
+}
+
+impl<L: Listener> SnapshotSink for SnapshotUser<'_, L> {
+    fn needs_book(&self, instrument: u32) -> bool {
+        let known = self.books.instruments.get(&instrument);
+        self.compares_orders || known.is_some_and(|known| known.state() != State::Live)
+    }
+
+    fn on_collected(&mut self, collected: Collected) {
+        self.books.on_collected(collected, self.next, self.report);
+    }
+
+    fn on_digest(&mut self, digest: &Digest) {
+        self.books.with(digest.begin.instrument.get(), self.report, |instrument, room, report| {
+            instrument.on_digest(digest, room, report);
+        });
     }
 }

@@ -32,7 +32,7 @@ impl State {
 pub enum SnapshotUse {
     /// It replaced the book.
     Adopted,
-    /// The live book was equal, order by order.
+    /// The live book had the same checksum and number of orders.
     Verified,
     /// The live book had the same `rptSeq` but other orders. The snapshot replaced it.
     Differs,
@@ -225,7 +225,7 @@ pub struct Statistics {
     pub checksums_failed: u64,
     /// Snapshots that became the book.
     pub snapshots_adopted: u64,
-    /// Snapshots equal to a live book, order by order.
+    /// Snapshots equal to a live book.
     pub snapshots_verified: u64,
     /// Snapshots that were not needed or not usable.
     pub snapshots_unused: u64,

@@ -13,6 +13,7 @@
 //! book is live at once. During a recovery, messages are kept and applied after the snapshot.
 
 use super::description::DescriptionTracker;
+use super::digest::Digest;
 use super::listener::Listener;
 use super::recap::RecapTracker;
 use crate::book::{Book, BookError, BookMessage, Effect};
@@ -295,6 +296,30 @@ impl Instrument {
             self.waiting.retain(|(sequence, _)| *sequence > begin.sequence.get());
             self.become_live(report);
             self.catch_up(room, report);
+        }
+    }
+
+    /// Handles a snapshot that began while the book was live.
+    pub(super) fn on_digest(&mut self, digest: &Digest, room: Memory, report: &mut impl Listener) {
+        let rpt_seq = digest.begin.rpt_seq.get();
+        let is_live = self.state == State::Live;
+        let used = if !is_live || rpt_seq != self.book.rpt_seq() {
+            SnapshotUse::Unused
+        } else if digest.has_orders_of(&self.book) {
+            SnapshotUse::Verified
+        } else {
+            SnapshotUse::Differs
+        };
+        let needs_book = !is_live || used == SnapshotUse::Differs;
+        if needs_book && let Some(book) = digest.to_book() {
+            return self.on_snapshot(&digest.begin, book, room, report);
+        }
+        let instrument = self.number;
+        if used == SnapshotUse::Differs {
+            report.on_event(FeedEvent::Checksum { instrument, rpt_seq, verified: false });
+            self.distrust(digest.begin.sequence.get(), report);
+        } else {
+            report.on_event(FeedEvent::Snapshot { instrument, rpt_seq, used });
         }
     }
 

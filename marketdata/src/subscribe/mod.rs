@@ -10,6 +10,7 @@ pub(crate) mod auction;
 pub mod book;
 mod books;
 pub(crate) mod description;
+mod digest;
 pub mod feed_event;
 pub mod gap_recovery;
 pub mod instrument;

@@ -43,9 +43,11 @@ impl Piece {
 
 /// Whether a book is the one that a snapshot describes.
 pub(crate) fn is_right(begin: &md::SnapshotBegin, end: &md::SnapshotEnd, book: &Book) -> bool {
-    end.instrument == begin.instrument
-        && end.orders == begin.orders
-        && end.rpt_seq == begin.rpt_seq
+    belong_together(begin, end)
         && end.orders.get() as usize == book.orders()
         && end.checksum.get() == book.checksum()
+}
+
+pub(crate) fn belong_together(begin: &md::SnapshotBegin, end: &md::SnapshotEnd) -> bool {
+    end.instrument == begin.instrument && end.orders == begin.orders && end.rpt_seq == begin.rpt_seq
 }

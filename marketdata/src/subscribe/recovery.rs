@@ -2,8 +2,9 @@
 //!
 //! The channel's own sequence reveals a missing packet. A snapshot without one must match its own
 //! checksum; `instrument.rs` decides how it is used. What has arrived of an incomplete one is kept:
-//! `pieces.rs` joins it with parts of later cycles.
+//! `pieces.rs` joins it with parts of later cycles. A live book needs only a digest (`digest.rs`).
 
+use super::digest::Digest;
 use crate::book::Book;
 use crate::packet::Packet;
 use crate::pieces::{Piece, is_right};
@@ -23,6 +24,29 @@ pub enum Collected {
     Wrong(md::SnapshotBegin),
 }
 
+/// Receives the collector's output.
+pub(crate) trait SnapshotSink {
+    /// Otherwise the snapshot that has just begun becomes a digest.
+    fn needs_book(&self, instrument: u32) -> bool;
+    fn on_collected(&mut self, collected: Collected);
+    /// It is complete and consistent.
+    fn on_digest(&mut self, digest: &Digest);
+}
+
+impl<F: FnMut(Collected)> SnapshotSink for F {
+    fn needs_book(&self, _: u32) -> bool {
+        true
+    }
+
+    fn on_collected(&mut self, collected: Collected) {
+        self(collected);
+    }
+
+    fn on_digest(&mut self, _: &Digest) {
+        unreachable!("this sink needs every book");
+    }
+}
+
 /// Collects snapshots.
 #[derive(Debug, Default)]
 pub struct Collector {
@@ -30,6 +54,8 @@ pub struct Collector {
     /// The previous packet: its first sequence, and the first one after it.
     last: Option<(u64, u64)>,
     under_way: Option<(md::SnapshotBegin, Book)>,
+    /// Instead of `under_way`.
+    digest: Option<Digest>,
     /// What follows a missing packet of a snapshot.
     cut: Option<(md::SnapshotBegin, Book)>,
     pieces: Vec<Piece>,
@@ -43,17 +69,21 @@ impl Collector {
 
     /// Handles a packet of the snapshot channel. `false`: a duplicate.
     pub fn on_packet(&mut self, packet: &Packet<'_>, give: &mut impl FnMut(Collected)) -> bool {
+        self.read(packet, give)
+    }
+
+    pub(crate) fn read(&mut self, packet: &Packet<'_>, sink: &mut impl SnapshotSink) -> bool {
         let start = packet.header.sequence.get();
         let end = start.wrapping_add(packet.header.message_count.get().into());
         if self.last == Some((start, end)) {
             return false;
         }
         if self.last.is_some_and(|(_, next)| next != start) {
-            self.cut(give);
+            self.cut(sink);
         }
         self.last = Some((start, end));
         for message in packet.messages() {
-            self.on_message(message, give);
+            self.on_message(message, sink);
         }
         true
     }
@@ -63,37 +93,46 @@ impl Collector {
         std::mem::take(&mut self.pieces)
     }
 
-    fn on_message(&mut self, bytes: &[u8], give: &mut impl FnMut(Collected)) {
-        let Ok(header) = header::header(bytes) else { return self.cut(give) };
+    fn on_message(&mut self, bytes: &[u8], sink: &mut impl SnapshotSink) {
+        let Ok(header) = header::header(bytes) else { return self.cut(sink) };
         match header.template_id.get() {
             md::SnapshotBegin::TEMPLATE_ID => match md::SnapshotBegin::decode(bytes) {
-                Ok((begin, ..)) => self.begin(*begin, give),
-                Err(_) => self.cut(give),
+                Ok((begin, ..)) => self.begin(*begin, sink),
+                Err(_) => self.cut(sink),
             },
             md::SnapshotOrder::TEMPLATE_ID => match md::SnapshotOrder::decode(bytes) {
-                Ok((order, ..)) => self.order(order, give),
-                Err(_) => self.cut(give),
+                Ok((order, ..)) => self.order(order, sink),
+                Err(_) => self.cut(sink),
             },
             md::SnapshotEnd::TEMPLATE_ID => match md::SnapshotEnd::decode(bytes) {
-                Ok((end, ..)) => self.end(end, give),
-                Err(_) => self.cut(give),
+                Ok((end, ..)) => self.end(end, sink),
+                Err(_) => self.cut(sink),
             },
             _ => {} // From a later version; it does not change the book.
         }
     }
 
-    fn begin(&mut self, begin: md::SnapshotBegin, give: &mut impl FnMut(Collected)) {
-        self.cut(give);
+    fn begin(&mut self, begin: md::SnapshotBegin, sink: &mut impl SnapshotSink) {
+        self.cut(sink);
         self.end_piece(None);
-        give(Collected::Begun(begin));
-        if usize::try_from(begin.orders.get()).is_ok_and(|orders| orders <= self.orders_max) {
+        sink.on_collected(Collected::Begun(begin));
+        if begin.orders.get() as usize > self.orders_max {
+            sink.on_collected(Collected::Cut(begin));
+        } else if sink.needs_book(begin.instrument.get()) {
             self.under_way = Some((begin, Book::empty_at(begin.rpt_seq.get())));
         } else {
-            give(Collected::Cut(begin));
+            self.digest = Some(Digest::new(begin));
         }
     }
 
-    fn order(&mut self, order: &md::SnapshotOrder, give: &mut impl FnMut(Collected)) {
+    fn order(&mut self, order: &md::SnapshotOrder, sink: &mut impl SnapshotSink) {
+        if let Some(digest) = &mut self.digest {
+            if !digest.add(order) {
+                sink.on_collected(Collected::Wrong(digest.begin));
+                self.digest = None;
+            }
+            return;
+        }
         if let Some((begin, book)) = &mut self.cut {
             if order.instrument != begin.instrument || book.put(order).is_err() {
                 self.cut = None; // Of another snapshot, whose beginning is missing.
@@ -106,15 +145,24 @@ impl Collector {
         if order.instrument != begin.instrument || !fits || book.put(order).is_err() {
             let begin = *begin;
             self.under_way = None;
-            give(Collected::Wrong(begin));
+            sink.on_collected(Collected::Wrong(begin));
         }
     }
 
-    fn end(&mut self, end: &md::SnapshotEnd, give: &mut impl FnMut(Collected)) {
+    fn end(&mut self, end: &md::SnapshotEnd, sink: &mut impl SnapshotSink) {
         self.end_piece(Some(*end));
+        match self.digest.take() {
+            Some(digest) if digest.is_right(end) => sink.on_digest(&digest),
+            Some(digest) => sink.on_collected(Collected::Wrong(digest.begin)),
+            None => {}
+        }
         let Some((begin, book)) = self.under_way.take() else { return };
         let right = is_right(&begin, end, &book);
-        give(if right { Collected::Complete(begin, book) } else { Collected::Wrong(begin) });
+        sink.on_collected(if right {
+            Collected::Complete(begin, book)
+        } else {
+            Collected::Wrong(begin)
+        });
     }
 
     fn end_piece(&mut self, end: Option<md::SnapshotEnd>) {
@@ -123,9 +171,12 @@ impl Collector {
         }
     }
 
-    fn cut(&mut self, give: &mut impl FnMut(Collected)) {
+    fn cut(&mut self, sink: &mut impl SnapshotSink) {
+        if let Some(digest) = self.digest.take() {
+            sink.on_collected(Collected::Cut(digest.begin));
+        }
         if let Some((begin, book)) = self.under_way.take() {
-            give(Collected::Cut(begin));
+            sink.on_collected(Collected::Cut(begin));
             self.cut = Some((begin, book));
         }
     }

@@ -5,7 +5,7 @@
 //! input causes a panic, and [`SubscriberLimits`] bounds the memory. docs/wire/feed.md describes the
 //! procedure.
 
-use super::books::Books;
+use super::books::{Books, SnapshotUser};
 use super::description::Part;
 use super::listener::{Listener, counted};
 use super::silence::SilenceWatch;
@@ -91,6 +91,7 @@ pub struct Subscriber {
     /// The next request, until the driver takes it.
     gap_request: Option<GapRequest>,
     silence: Option<SilenceWatch>,
+    compares_orders: bool,
 }
 
 impl Subscriber {
@@ -106,6 +107,7 @@ impl Subscriber {
             statistics: Statistics::default(),
             gap_request: None,
             silence: None,
+            compares_orders: false,
         }
     }
 
@@ -161,6 +163,12 @@ impl Subscriber {
             }
             Line::Snapshot => self.on_snapshot(&packet, listen),
         }
+    }
+
+    /// From now on, a live book is compared with its snapshots order by order, and not only by their
+    /// checksum. That builds every book again in each cycle.
+    pub fn compare_snapshot_orders(&mut self) {
+        self.compares_orders = true;
     }
 
     /// From now on, [`Self::on_tick`] makes all books stale once both lines have been silent for
@@ -336,8 +344,9 @@ impl Subscriber {
             for part in packet.messages().filter_map(Part::decode) {
                 books.describe(part.origin().1, &part, &mut report);
             }
-            let fresh =
-                collector.on_packet(packet, &mut |c| books.on_collected(c, next, &mut report));
+            let compares_orders = self.compares_orders;
+            let mut user = SnapshotUser { books, report: &mut report, next, compares_orders };
+            let fresh = collector.read(packet, &mut user);
             for piece in collector.take_pieces() {
                 books.with(
                     piece.begin.instrument.get(),

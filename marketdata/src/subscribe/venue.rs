@@ -29,12 +29,19 @@ pub struct VenueSubscriber {
     partitions: BTreeMap<u16, Subscriber>,
     /// Packets that name no channel of a partition.
     unreadable: u64,
+    compares_orders: bool,
 }
 
 impl VenueSubscriber {
     /// The limits apply to each partition.
     pub fn new(limits: SubscriberLimits) -> Self {
-        Self { limits, partitions: BTreeMap::new(), unreadable: 0 }
+        Self { limits, partitions: BTreeMap::new(), unreadable: 0, compares_orders: false }
+    }
+
+    /// See [`Subscriber::compare_snapshot_orders`].
+    pub fn compare_snapshot_orders(&mut self) {
+        self.compares_orders = true;
+        self.partitions.values_mut().for_each(Subscriber::compare_snapshot_orders);
     }
 
     /// Passes a packet to the subscriber of its channel. `listen` also gets that partition's number.
@@ -71,7 +78,13 @@ impl VenueSubscriber {
     /// The subscriber of a partition, which is added if it is new. Each has its own requests for lost
     /// messages.
     pub fn partition_mut(&mut self, number: u16) -> &mut Subscriber {
-        self.partitions.entry(number).or_insert_with(|| Subscriber::new(self.limits))
+        self.partitions.entry(number).or_insert_with(|| {
+            let mut subscriber = Subscriber::new(self.limits);
+            if self.compares_orders {
+                subscriber.compare_snapshot_orders();
+            }
+            subscriber
+        })
     }
 
     /// The subscriber that has an instrument. Ask it whether its books are between two events.

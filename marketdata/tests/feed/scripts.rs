@@ -290,6 +290,78 @@ fn a_snapshot_of_the_same_moment_finds_a_wrong_book_too() {
     venue.assert_followed_by(&observer.subscriber);
 }
 
+/// Both channels of a book of 5000 orders of one lot, of which the incremental one misstates the
+/// last by `error`.
+fn large_book(error: i64, cycles: u64) -> (Vec<Vec<u8>>, Vec<Vec<u8>>) {
+    use sbe_schemas::types::Decimal8;
+    const ORDERS: u64 = 5000;
+    fn push(packets: &mut Vec<Vec<u8>>, flags: PacketFlags, message: &impl Message) {
+        let mut bytes = [0; 256];
+        let length = message.encode(&mut bytes).unwrap();
+        let mut packet = PacketBuffer::new(CHANNEL, EPOCH, flags);
+        packet.push(&bytes[..length], packets.len() as u64 + 1, 0);
+        packets.push(packet.finish().to_vec());
+    }
+    let instrument = 1.into();
+    let side = Side::Buy.into();
+    let mut lines = Vec::new();
+    let mut orders = Vec::new();
+    let mut book = marketdata::Book::empty_at(ORDERS);
+    for id in 1..=ORDERS {
+        let order_id = id.into();
+        let qty = Decimal8::new(if id == ORDERS { LOT + error } else { LOT });
+        let add =
+            md::OrderAdd { instrument, side, rpt_seq: order_id, order_id, qty, ..Message::ZERO };
+        push(&mut lines, PacketFlags::EMPTY, &add);
+        let qty = Decimal8::new(LOT);
+        let order = md::SnapshotOrder {
+            instrument,
+            side,
+            order_id,
+            qty,
+            priority: order_id,
+            ..Message::ZERO
+        };
+        book.put(&order).unwrap();
+        orders.push(order);
+    }
+    let count = (ORDERS as u32).into();
+    let rpt_seq = ORDERS.into();
+    let checksum = book.checksum().into();
+    let begin = md::SnapshotBegin {
+        instrument,
+        orders: count,
+        rpt_seq,
+        sequence: rpt_seq,
+        ..Message::ZERO
+    };
+    let end = md::SnapshotEnd { instrument, orders: count, rpt_seq, checksum, ..Message::ZERO };
+    let mut snapshots = Vec::new();
+    for _ in 0..cycles {
+        push(&mut snapshots, PacketFlags::SNAPSHOT, &begin);
+        orders.iter().for_each(|order| push(&mut snapshots, PacketFlags::SNAPSHOT, order));
+        push(&mut snapshots, PacketFlags::SNAPSHOT, &end);
+    }
+    (lines, snapshots)
+}
+
+#[test]
+fn a_large_live_book_is_checked_by_its_checksum_and_repaired_by_the_next_cycle() {
+    let events = |error, compares_orders| {
+        let (lines, snapshots) = large_book(error, 2);
+        let mut observer = Observer::new(SubscriberLimits::default());
+        if compares_orders {
+            observer.subscriber.compare_snapshot_orders();
+        }
+        observer.receive(Line::A, &lines);
+        observer.receive(Line::Snapshot, &snapshots);
+        observer.events().join(", ")
+    };
+    assert_eq!(events(0, false), "live, Verified, Verified");
+    assert_eq!(events(1, false), "live, checksum at 5000 differs, recovering, Adopted, live");
+    assert_eq!(events(1, true), "live, Differs, Verified");
+}
+
 #[test]
 fn a_snapshot_that_does_not_add_up_is_not_used() {
     let (mut venue, _) = venue();

@@ -14,6 +14,8 @@ use sys::Disk;
 
 /// Packets read from the tap in one turn.
 const TURN_PACKETS_MAX: usize = 1024;
+/// Packets of the snapshot channel in one turn. Live packets and requests wait for no more.
+const TURN_SNAPSHOT_PACKETS_MAX: usize = 64;
 /// Bytes of packets that are applied to the views in one turn.
 const TURN_VIEW_BYTES: usize = 64 << 10;
 
@@ -47,7 +49,9 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
             self.supply.window.push(packet);
             done += 1;
         }
-        while let Some(packet) = self.snapshots.next_packet() {
+        // Each packet is sent to every unicast subscriber.
+        for _ in 0..TURN_SNAPSHOT_PACKETS_MAX.div_ceil(1 + self.fanout.subscribers()) {
+            let Some(packet) = self.snapshots.next_packet() else { break };
             self.fanout.send(packet, self.udp.datagrams());
             self.viewer.views.on_packet(Line::Snapshot, packet, now);
             done += 1;
