@@ -100,7 +100,8 @@ pub(crate) mod in_startup {
     pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
         let gateways = config::compat::gateway_count(&config.host);
         let options = config::VenueOptions::default();
-        let file = config::ConfigFile { config: config.clone(), gateways, options };
+        let feed = config::FeedOptions::default();
+        let file = config::ConfigFile { config: config.clone(), gateways, options, feed };
         let threads = Assignment::of(&[file], 0, Launch::Separate)?;
         run(
             config,
@@ -110,6 +111,7 @@ pub(crate) mod in_startup {
                 is_restored: false,
                 threads,
                 options,
+                feed,
                 simulated: None,
             },
             out,

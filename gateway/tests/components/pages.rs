@@ -102,7 +102,10 @@ fn the_stated_defaults_are_those_of_the_parser() {
         let options: config::VenueOptions = file["venue"].clone().try_into().unwrap();
         let venue = file["venue"].as_table_mut().unwrap();
         venue.retain(|key, _| !config::VenueOptions::KEYS.contains(&key));
-        format!("{:?} {options:?}", file.try_into::<Config>().unwrap())
+        let of_feed: config::FeedOptions = file["feed"].clone().try_into().unwrap();
+        let feed = file["feed"].as_table_mut().unwrap();
+        feed.retain(|key, _| !config::FeedOptions::KEYS.contains(&key));
+        format!("{:?} {options:?} {of_feed:?}", file.try_into::<Config>().unwrap())
     };
     let mut compared = 0;
     for table in known(&format!("{DEMO}\n[no_such_table]\n")) {

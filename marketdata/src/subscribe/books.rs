@@ -76,6 +76,12 @@ impl Books {
         }
     }
 
+    /// A late joiner of an idle venue does not even know the instruments.
+    pub(super) fn need_snapshot(&self) -> bool {
+        self.instruments.is_empty() && self.complete_from > 1
+            || self.instruments.values().any(Instrument::needs_snapshot)
+    }
+
     fn on_loss(&mut self, to: u64, report: &mut impl Listener) {
         // Books affected by the lost part of an event are recovered from a snapshot, which is
         // always taken between two events.

@@ -117,6 +117,11 @@ impl Instrument {
         &self.book
     }
 
+    /// Whether it is not live, and late messages will not make it so.
+    pub(super) fn needs_snapshot(&self) -> bool {
+        self.state == State::Recovering || self.state == State::Stale && !self.is_waiting
+    }
+
     pub(crate) fn memory(&self) -> Memory {
         let in_piece = self.piece.as_ref().map_or(0, |piece| piece.book.orders());
         Memory { orders: self.book.orders() + in_piece, waiting: self.waiting.len() }

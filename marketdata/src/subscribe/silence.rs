@@ -1,4 +1,4 @@
-//! Decides when the incremental channel has been silent for too long.
+//! Decides when a channel has been silent for too long.
 
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{PacketFlags, PacketHeader};
@@ -49,5 +49,28 @@ impl SilenceWatch {
     pub(super) fn on_tick(&mut self, now: u64) -> bool {
         self.is_silent |= self.deadline.take_if(|deadline| now >= *deadline).is_some();
         self.is_silent
+    }
+}
+
+/// Five cycles of the demo venue.
+const SNAPSHOT_SILENCE_NS: u64 = 5 * NS_PER_S;
+
+/// Notices that books wait for a snapshot channel that is silent.
+#[derive(Default)]
+pub(super) struct SnapshotWatch {
+    next_check: Option<u64>,
+    pub(super) is_lacking: bool,
+}
+
+impl SnapshotWatch {
+    pub(super) fn on_snapshot_packet(&mut self) {
+        *self = Self::default();
+    }
+
+    pub(super) fn on_incremental_packet(&mut self, now: u64, is_needed: impl FnOnce() -> bool) {
+        if self.next_check.take_if(|due| now >= *due).is_some() {
+            self.is_lacking = is_needed();
+        }
+        self.next_check.get_or_insert(now.saturating_add(SNAPSHOT_SILENCE_NS));
     }
 }

@@ -8,7 +8,7 @@
 use super::books::{Books, SnapshotUser};
 use super::description::Part;
 use super::listener::{Listener, counted};
-use super::silence::SilenceWatch;
+use super::silence::{SilenceWatch, SnapshotWatch};
 use crate::arbiter::{Arbiter, PacketOutcome};
 use crate::feed_event::{FeedEvent, Statistics};
 use crate::gap_recovery::{GapRequest, GapRequestLimits, Way};
@@ -91,6 +91,7 @@ pub struct Subscriber {
     /// The next request, until the driver takes it.
     gap_request: Option<GapRequest>,
     silence: Option<SilenceWatch>,
+    snapshot_watch: SnapshotWatch,
     compares_orders: bool,
 }
 
@@ -107,6 +108,7 @@ impl Subscriber {
             statistics: Statistics::default(),
             gap_request: None,
             silence: None,
+            snapshot_watch: SnapshotWatch::default(),
             compares_orders: false,
         }
     }
@@ -157,11 +159,15 @@ impl Subscriber {
                 }
                 let before = self.statistics.messages;
                 self.on_incremental(&packet, bytes, now, listen);
+                self.snapshot_watch.on_incremental_packet(now, || self.books.need_snapshot());
                 if matches!(line, Line::Udp | Line::Tcp) {
                     self.statistics.messages_replayed += self.statistics.messages - before;
                 }
             }
-            Line::Snapshot => self.on_snapshot(&packet, listen),
+            Line::Snapshot => {
+                self.snapshot_watch.on_snapshot_packet();
+                self.on_snapshot(&packet, listen);
+            }
         }
     }
 
@@ -180,6 +186,12 @@ impl Subscriber {
     /// Whether the books are stale for that reason.
     pub fn is_silent(&self) -> bool {
         self.silence.as_ref().is_some_and(|silence| silence.is_silent)
+    }
+
+    /// Whether books wait for a snapshot, and only the incremental channel has had packets for 5 s.
+    /// The snapshot group is then wrong or blocked, or the venue's cycles are further apart.
+    pub fn lacks_snapshots(&self) -> bool {
+        self.snapshot_watch.is_lacking
     }
 
     /// Nanoseconds until [`Self::on_tick`] is due; `None`: only a packet can change anything.

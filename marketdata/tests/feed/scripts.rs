@@ -629,3 +629,20 @@ fn bands_are_told_when_they_move_and_to_who_joins_late_by_snapshot() {
     receive(&mut subscriber, Line::Snapshot, &snapshot);
     venue.assert_followed_by(&subscriber);
 }
+
+#[test]
+fn only_a_subscriber_that_needs_snapshots_says_that_it_gets_none() {
+    let (mut venue, first) = venue();
+    let [mut early, mut late] = [(); 2].map(|()| Observer::new(SubscriberLimits::default()));
+    early.receive(Line::A, &first);
+    for second in 0..8 {
+        for observer in [&mut early, &mut late] {
+            observer.receive(Line::A, [&venue.heartbeat()]);
+            observer.wait(1000 * MS);
+        }
+        assert!(!early.subscriber.lacks_snapshots());
+        assert_eq!(late.subscriber.lacks_snapshots(), second >= 5);
+    }
+    late.receive(Line::Snapshot, &venue.snapshot());
+    assert!(!late.subscriber.lacks_snapshots());
+}

@@ -62,6 +62,8 @@ typedef enum pc_feed_event_kind {
   PC_FEED_AUCTION = 11,
   // The instrument has other `pc_feed_bands`.
   PC_FEED_BANDS = 12,
+  // Books wait for a snapshot, and none has arrived for 5 s. Check the snapshot group.
+  PC_FEED_NO_SNAPSHOT = 13,
 } pc_feed_event_kind;
 
 // What a `pc_report` is about.

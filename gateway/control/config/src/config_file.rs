@@ -1,7 +1,7 @@
 //! A configuration file as the startup code needs it: with the facts that [`Config`] has no key for.
 
 use crate::checks::first;
-use crate::{Config, ConfigError, text_of};
+use crate::{Config, ConfigError, FeedOptions, text_of};
 use admin::tables::VenueOptions;
 use serde::Deserialize;
 use std::path::Path;
@@ -42,34 +42,53 @@ pub struct ConfigFile {
     pub gateways: GatewayCount,
     /// The further keys of `[venue]`.
     pub options: VenueOptions,
+    /// The further keys of `[feed]`.
+    pub feed: FeedOptions,
 }
 
-fn venue_options(text: &str) -> Result<VenueOptions, toml::de::Error> {
-    #[derive(Deserialize)]
-    struct File {
-        venue: VenueOptions,
-    }
-    toml::from_str(text).map(|file: File| file.venue)
+#[derive(Deserialize)]
+struct Options {
+    venue: VenueOptions,
+    feed: FeedOptions,
 }
 
-/// Reads the syntax and the types of a file. It checks the keys of [`VenueOptions`], and leaves them out.
+/// The keys of a table that one of the [`Options`] has.
+struct OptionKeys {
+    table: &'static str,
+    keys: &'static [&'static str],
+    /// How an error begins its list of the table's other keys.
+    listed_first: &'static str,
+}
+
+const OPTION_KEYS: [OptionKeys; 2] = [
+    OptionKeys {
+        table: "venue",
+        keys: &VenueOptions::KEYS,
+        listed_first: "`comp_id`, `partition`, `day_end`",
+    },
+    OptionKeys { table: "feed", keys: &FeedOptions::KEYS, listed_first: "`a`, `b`, `snapshot`" },
+];
+
+/// Reads the syntax and the types of a file. It checks the keys of [`Options`], and leaves them out.
 pub(crate) fn tables_of(text: &str) -> Result<Config, toml::de::Error> {
     let mut tables = DeTable::parse(text)?;
-    if let Some(DeValue::Table(venue)) = tables.get_mut().get_mut("venue").map(|it| it.get_mut()) {
-        for key in VenueOptions::KEYS {
-            venue.remove(key);
+    for OptionKeys { table, keys, .. } in OPTION_KEYS {
+        if let Some(DeValue::Table(table)) = tables.get_mut().get_mut(table).map(|it| it.get_mut())
+        {
+            keys.iter().for_each(|key| _ = table.remove(*key));
         }
     }
     let config = Config::deserialize(Deserializer::from(tables))?;
-    venue_options(text)?;
+    toml::from_str::<Options>(text)?;
     Ok(config)
 }
 
-/// Completes the list of keys in the error about an unknown key of `[venue]`.
-pub(crate) fn with_venue_options(mut problem: String) -> String {
-    let lists_venue_keys = problem.contains("expected one of `comp_id`, `partition`, `day_end`");
-    if lists_venue_keys {
-        problem.extend(VenueOptions::KEYS.map(|key| format!(", `{key}`")));
+/// Completes the list of keys in the error about an unknown key.
+pub(crate) fn with_option_keys(mut problem: String) -> String {
+    for OptionKeys { keys, listed_first, .. } in OPTION_KEYS {
+        if problem.contains(&format!("expected one of {listed_first}")) {
+            problem.extend(keys.iter().map(|key| format!(", `{key}`")));
+        }
     }
     problem
 }
@@ -80,8 +99,8 @@ impl ConfigFile {
     /// # Panics
     /// If it was not.
     pub fn of(config: Config, text: &str) -> Self {
-        let options = venue_options(text).expect("the text has been parsed");
-        Self { config, gateways: GatewayCount::of(text), options }
+        let Options { venue, feed } = toml::from_str(text).expect("the text has been parsed");
+        Self { config, gateways: GatewayCount::of(text), options: venue, feed }
     }
 
     /// See [`Config::read_for`].

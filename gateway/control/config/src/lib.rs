@@ -21,6 +21,7 @@ use codecs::trading_day::TradingDay;
 pub use config_file::{ConfigFile, GatewayCount};
 use engine::{Limits, ReferenceData};
 pub use feed::channels::FeedTransport;
+pub use host::FeedOptions;
 pub use host::{
     Cluster, Cores, Feed, Fix, FixMarketData, Host, LogStream, Placement, ReceiveTimestamps, Sbe,
     Tls, Transport, WaitingMode,
@@ -176,7 +177,7 @@ impl Config {
     /// Reads the syntax and the types of a file.
     pub(crate) fn parse_unchecked(text: &str, file: &str) -> Result<Self, Vec<ConfigError>> {
         let mut config = config_file::tables_of(text).map_err(|error| {
-            let problem = config_file::with_venue_options(error.message().replace('\n', " "));
+            let problem = config_file::with_option_keys(error.message().replace('\n', " "));
             let is_missing = problem.starts_with("missing field");
             // A missing table is reported at the start of the file.
             let is_table = is_missing && error.span().is_some_and(|span| span.is_empty());

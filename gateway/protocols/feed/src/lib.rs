@@ -17,6 +17,7 @@ pub mod publisher;
 pub mod relay;
 pub mod replay;
 pub mod sending_thread;
+pub mod snapshot_sender;
 pub mod tap;
 pub mod unicast;
 #[cfg(not(counted))]

@@ -70,8 +70,11 @@ impl Lines for TapIn {
 impl TapIn {
     /// Whether so many packets of any size can be sent now without a loss.
     pub fn has_room(&self, packets: usize) -> bool {
-        let is_read = self.shared.is_open.load(Ordering::Acquire) && !self.ring.is_abandoned();
-        !is_read || self.ring.slots() >= packets * GRANULES_MAX
+        !self.is_read() || self.ring.slots() >= packets * GRANULES_MAX
+    }
+
+    pub(crate) fn is_read(&self) -> bool {
+        self.shared.is_open.load(Ordering::Acquire) && !self.ring.is_abandoned()
     }
 
     fn push(&mut self, packet: &[u8]) {

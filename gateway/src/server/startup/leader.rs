@@ -28,12 +28,15 @@ use engine::rules::market::extension::waits_for_operator;
 use engine::state::partitions::incarnation::Incarnation;
 use feed::channels::OutLines;
 use feed::publisher::Publisher;
+use feed::snapshot_sender::SnapshotSender;
+use feed::tap::TapIn;
 use marketdata::packer::Packer;
 use marketdata::snapshot::SnapshotCycle;
 use sandbox::venue::protocol::{Addresses, Clock};
 use service::Leading;
 use std::io::Write;
 use std::net::SocketAddr;
+use std::num::NonZeroU64;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::sync_channel;
@@ -68,7 +71,7 @@ impl Leader {
         config: &Config,
         standby: Standby,
         elected: Elected,
-        is_simulated: bool,
+        start: &super::Start,
         out: &mut impl Write,
     ) -> anyhow::Result<Self> {
         let Standby { mut host, mut engine, admin, cluster, edge, shadow, log, .. } = standby;
@@ -112,14 +115,12 @@ impl Leader {
         };
         let mut monitor = Monitor::new(config, health, feed.unsent, feed.evicted, cluster.clone());
         monitor.look(); // Before the first client.
-        let cycle = SnapshotCycle::new(process.channel + 1, config.feed.epoch);
+        let new_cycle = || SnapshotCycle::new(process.channel + 1, config.feed.epoch);
+        let bytes_per_s = NonZeroU64::new(u64::from(start.feed.snapshot_kib_per_s) << 10);
+        let sender =
+            SnapshotSender::new(new_cycle, feed.snapshots, feed.fix_snapshot_taps, bytes_per_s);
         // Its thread ends the process if it fails.
-        let _ = shadow.feed.send(SnapshotFeed {
-            cycle,
-            lines: feed.snapshots,
-            monitor,
-            begins_at: seq,
-        });
+        let _ = shadow.feed.send(SnapshotFeed { sender, monitor, begins_at: seq });
         let replay = feed.replay.map(|(address, service)| {
             process.cold.add("feed", spawn_service(service, Arc::clone(&process.cold.stop)));
             address
@@ -159,7 +160,7 @@ impl Leader {
         };
         process.declare_ready(config, &started, metrics, out)?;
         let mut over_fix = feed.over_fix;
-        if let Some(over_fix) = over_fix.take_if(|_| !is_simulated) {
+        if let Some(over_fix) = over_fix.take_if(|_| !start.simulated.is_some()) {
             let thread = over_fix.serve(Arc::clone(&process.flags.stop));
             process.cold.add("market data over FIX", thread);
         }
@@ -312,6 +313,8 @@ impl OrderEntry {
 struct Feed {
     publisher: Publisher<OutLines>,
     snapshots: OutLines,
+    /// For FIX market data, here and in partition 1.
+    fix_snapshot_taps: Vec<TapIn>,
     over_fix: Option<Opened>,
     replay: Option<(SocketAddr, Service)>,
     /// Transport of lines A and B, and why it is not the configured one.
@@ -357,11 +360,22 @@ impl Feed {
                 evicted.add(opened.evicted());
                 opened
             });
+        let fix_snapshot_taps = std::mem::take(&mut snapshots.taps);
         let replay = open_replay(config, channel, reference, &mut lines, &mut snapshots)?;
         let packer = allocations_of(|| Packer::new(channel, config.feed.epoch))
             .paced(host.packet_rule != PacketRule::EachBatch);
         let publisher = Publisher::new(events, packer, lines, config.feed.heartbeat_ms * 1_000_000);
-        Ok(Self { publisher, snapshots, over_fix, replay, sent_by, fallback, unsent, evicted })
+        Ok(Self {
+            publisher,
+            snapshots,
+            fix_snapshot_taps,
+            over_fix,
+            replay,
+            sent_by,
+            fallback,
+            unsent,
+            evicted,
+        })
     }
 }
 

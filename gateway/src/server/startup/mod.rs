@@ -32,7 +32,7 @@ mod standby;
 use crate::server::config::Config;
 use crate::server::threads::EnginePart;
 use anyhow::Context;
-use config::{ConfigFile, GatewayCount, VenueOptions};
+use config::{ConfigFile, FeedOptions, GatewayCount, VenueOptions};
 use engine::partition::outages::OutagePolicy;
 use engine::{Log, Rules};
 use leader::Leader;
@@ -59,6 +59,7 @@ pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result
         is_restored: false,
         threads: Assignment::of(&[fixed], 0, Launch::Separate)?,
         options: file.options,
+        feed: file.feed,
         simulated: Some(clock),
     };
     run(&file.config, start, &mut std::io::sink())
@@ -77,6 +78,8 @@ pub struct Start {
     pub threads: Assignment,
     /// The keys of `[venue]` that the configuration has no field for.
     pub options: VenueOptions,
+    /// The same for `[feed]`.
+    pub feed: FeedOptions,
     /// The clock of a sandbox.
     pub simulated: Option<Clock>,
 }
@@ -127,8 +130,7 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
                 );
             }
             log_end.make_skip_durable(standby.engine.partition.log_mut())?;
-            let leader =
-                Leader::open(&mut process, config, standby, elected, simulated.is_some(), out)?;
+            let leader = Leader::open(&mut process, config, standby, elected, &start, out)?;
             leader.run(&process.flags, config, simulated)?
         }
     };

@@ -5,19 +5,18 @@
 use crate::server::monitoring::monitor::Monitor;
 use crate::server::operator::Question;
 use crate::server::startup::placement::pin;
-use feed::channels::OutLines;
-use feed::publisher::Lines;
-use marketdata::snapshot::SnapshotCycle;
+use feed::snapshot_sender::SnapshotSender;
 use parking_lot::FairMutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use storage::derived::internal::SharedResender;
 use storage::derived::shadow_engine::{ShadowEngine, Stop};
 use storage::journal::{Durability, JournalReader};
 use sys::threads::background::{Bursts, pause_point};
+use sys::threads::clock::monotonic_ns;
 use sys::threads::thread::{give_way, spawn};
 use sys::{Doorbell, Sleeper};
 
@@ -35,8 +34,6 @@ const TURN_COMMANDS: u32 = 256;
 const BURST_SLEEP: Duration = Duration::from_millis(1);
 /// Interval at which the idle thread `resends` checks for a stop.
 const RESENDS_SLEEP: Duration = Duration::from_secs(1);
-/// Snapshot packets in one burst. Then the shadow engine runs again.
-const SNAPSHOT_BURST: usize = 16;
 
 /// The doorbells of these threads, and those of the gateways.
 pub(super) struct Doorbells {
@@ -47,24 +44,10 @@ pub(super) struct Doorbells {
 
 /// What the thread does beside following, once this host leads.
 pub(super) struct SnapshotFeed {
-    pub(super) cycle: SnapshotCycle,
-    pub(super) lines: OutLines,
+    pub(super) sender: SnapshotSender,
     pub(super) monitor: Monitor,
     /// Subscribers cannot use books from before this sequence.
     pub(super) begins_at: u64,
-}
-
-impl SnapshotFeed {
-    fn send_burst(&mut self) {
-        // A book that is larger than a tap would lose packets in every cycle.
-        if self.lines.taps.iter().all(|tap| tap.has_room(SNAPSHOT_BURST)) {
-            for _ in 0..SNAPSHOT_BURST {
-                let Some(packet) = self.cycle.next_packet() else { break };
-                self.lines.send(packet);
-            }
-        }
-        self.lines.flush();
-    }
 }
 
 pub(super) struct ShadowSettings {
@@ -104,7 +87,6 @@ pub(super) fn spawn_shadow_engine(
         }
 
         let mut feed = None;
-        let mut next = Instant::now();
         let mut pause = SLEEP_MAX;
         let mut bursts = Bursts::default();
         let mut is_behind = false;
@@ -126,15 +108,15 @@ pub(super) fn spawn_shadow_engine(
                 gateways.iter().for_each(Doorbell::ring);
             }
             if let Some(feed) = &mut feed {
-                if !feed.cycle.is_sending()
-                    && Instant::now() >= next
+                let now = monotonic_ns();
+                if feed.sender.is_cycle_due(now)
                     && let shadow_engine = shared.lock()
                     && shadow_engine.engine().seq() >= feed.begins_at
                 {
-                    next = Instant::now() + snapshot_interval;
-                    feed.cycle.begin(shadow_engine.engine(), pause_point);
+                    let next = now + snapshot_interval.as_nanos() as u64;
+                    feed.sender.begin_cycle(shadow_engine.engine(), now..next, pause_point);
                 }
-                feed.send_burst();
+                feed.sender.send_burst(now);
             }
             if done.is_nothing() && is_stopping {
                 let finished = shared.lock().finish_snapshot();
@@ -144,7 +126,7 @@ pub(super) fn spawn_shadow_engine(
                 let delays_orders = feed.is_some() && durability != Durability::Disk;
                 let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
                 pause = pause_after(pause, done.commands as u32).max(pause_min);
-                let is_sending = feed.as_ref().is_some_and(|feed| feed.cycle.is_sending());
+                let is_sending = feed.as_ref().is_some_and(|feed| feed.sender.is_sending());
                 let rest = if is_sending { pause.min(BURST_SLEEP) } else { pause };
                 own.wait(rest);
             }

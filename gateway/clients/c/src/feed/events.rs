@@ -33,6 +33,8 @@ pub enum pc_feed_event_kind {
     PC_FEED_AUCTION = 11,
     /// The instrument has other `pc_feed_bands`.
     PC_FEED_BANDS = 12,
+    /// Books wait for a snapshot, and none has arrived for 5 s. Check the snapshot group.
+    PC_FEED_NO_SNAPSHOT = 13,
 }
 
 /// Fields that its kind lacks are 0.
@@ -114,6 +116,7 @@ impl pc_feed_event {
             MarketEvent::Instrument(instrument) => plain(Kind::PC_FEED_INSTRUMENT, instrument),
             MarketEvent::Gap => plain(Kind::PC_FEED_GAP, 0),
             MarketEvent::Reset => plain(Kind::PC_FEED_RESET, 0),
+            MarketEvent::NoSnapshot => plain(Kind::PC_FEED_NO_SNAPSHOT, 0),
             MarketEvent::Silent => plain(Kind::PC_FEED_SILENT, 0),
             MarketEvent::Resumed => plain(Kind::PC_FEED_RESUMED, 0),
             _ => unreachable!("every event has a kind"),

@@ -43,6 +43,7 @@ class EventKind(IntEnum):
 
     `SILENT`: the venue has stopped sending, and no book is live before `RESUMED`. `INDICATIVE`, `AUCTION`: what
     an auction would trade now, or has traded; `price` is `None` if it has none. `BANDS`: new price bands.
+    `NO_SNAPSHOT`: books wait for a snapshot, and none has arrived for 5 s.
     """
 
     BOOK = 1
@@ -57,6 +58,7 @@ class EventKind(IntEnum):
     INDICATIVE = 10
     AUCTION = 11
     BANDS = 12
+    NO_SNAPSHOT = 13
 
 
 @dataclass(frozen=True)

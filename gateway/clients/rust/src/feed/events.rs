@@ -33,6 +33,8 @@ pub enum MarketEvent {
     Silent,
     /// It sends again. Each book has an event when it is live.
     Resumed,
+    /// Books wait for a snapshot, and none has arrived for 5 s. Check the snapshot group.
+    NoSnapshot,
 }
 
 pub(super) struct Events {

@@ -52,6 +52,9 @@ pub struct Feed {
     events: Events,
     event_time: u64,
     is_silent: bool,
+    /// A feed that has not joined the snapshot group expects none.
+    expects_snapshots: bool,
+    lacks_snapshots: bool,
     started: Instant,
 }
 
@@ -95,6 +98,8 @@ impl Feed {
             events: Events::new(),
             event_time: 0,
             is_silent: false,
+            expects_snapshots: options.snapshot.is_some(),
+            lacks_snapshots: false,
             started: Instant::now(),
         })
     }
@@ -201,6 +206,11 @@ impl Feed {
     }
 
     fn report_silence(&mut self) {
+        let lacks_snapshots = self.expects_snapshots && self.subscriber.lacks_snapshots();
+        if lacks_snapshots && !self.lacks_snapshots {
+            self.events.push(MarketEvent::NoSnapshot);
+        }
+        self.lacks_snapshots = lacks_snapshots;
         if self.is_silent != self.subscriber.is_silent() {
             self.is_silent = !self.is_silent;
             self.events.push(if self.is_silent {

@@ -8,7 +8,7 @@ mod feed;
 mod fix_market_data;
 mod order_entry;
 
-pub use self::feed::Feed;
+pub use self::feed::{Feed, FeedOptions};
 pub use cluster::{Cluster, LogStream};
 pub use fix_market_data::FixMarketData;
 pub(crate) use order_entry::timestamp_tolerance_s;
