@@ -7,9 +7,11 @@
 
 use crate::publisher::Lines;
 use marketdata::packet::PACKET_BYTES_MAX;
+use sbe_schemas::types::PacketHeader;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use sys::populate;
+use zerocopy::FromBytes;
 
 const GRANULE_BYTES: usize = 64;
 /// Bytes of the length before a packet.
@@ -24,6 +26,35 @@ type Granule = [u8; GRANULE_BYTES];
 struct Shared {
     is_open: AtomicBool,
     dropped: AtomicU64,
+    /// The sequence after the last message that was offered.
+    offered: OwnCacheLine,
+    /// The same for the messages that the reader has applied; 0: none since the tap opened.
+    applied: OwnCacheLine,
+}
+
+/// So that the reader's stores do not slow the hot thread.
+#[derive(Default)]
+#[repr(align(64))]
+struct OwnCacheLine(AtomicU64);
+
+/// What monitoring reads of a tap, also while its reader is stuck.
+#[derive(Clone)]
+pub struct TapGauge(Arc<Shared>);
+
+impl TapGauge {
+    /// See [`TapOut::dropped`].
+    pub fn dropped(&self) -> u64 {
+        self.0.dropped.load(Ordering::Relaxed)
+    }
+
+    /// Published messages that the reader has yet to apply. 0 while it follows no feed.
+    pub fn lag_messages(&self) -> u64 {
+        let applied = self.0.applied.0.load(Ordering::Relaxed);
+        if applied == 0 || !self.0.is_open.load(Ordering::Relaxed) {
+            return 0;
+        }
+        self.0.offered.0.load(Ordering::Relaxed).saturating_sub(applied)
+    }
 }
 
 /// The writing end, a destination of the publisher.
@@ -77,7 +108,16 @@ impl TapIn {
         self.shared.is_open.load(Ordering::Acquire) && !self.ring.is_abandoned()
     }
 
+    /// For monitoring.
+    pub fn gauge(&self) -> TapGauge {
+        TapGauge(Arc::clone(&self.shared))
+    }
+
     fn push(&mut self, packet: &[u8]) {
+        if let Ok((header, _)) = PacketHeader::ref_from_prefix(packet) {
+            let next = header.sequence.get().wrapping_add(header.message_count.get().into());
+            self.shared.offered.0.store(next, Ordering::Relaxed);
+        }
         let granules = (LENGTH_BYTES + packet.len()).div_ceil(GRANULE_BYTES);
         let bytes = self.scratch.as_flattened_mut();
         let chunk = self.ring.write_chunk_uninit(granules);
@@ -112,6 +152,11 @@ impl TapOut {
         self.scratch[a.len()..granules].copy_from_slice(b);
         chunk.commit_all();
         Some(&self.scratch.as_flattened()[LENGTH_BYTES..LENGTH_BYTES + length])
+    }
+
+    /// The reader has applied the messages before `next`; `None`: it has had none yet.
+    pub fn report_applied(&self, next: Option<u64>) {
+        self.shared.applied.0.store(next.unwrap_or(0), Ordering::Relaxed);
     }
 
     /// Packets dropped since the start because the ring was full.
@@ -171,6 +216,25 @@ mod tests {
         into.send(&[1; GRANULES_MAX * GRANULE_BYTES]);
         assert!(out.next_packet().is_none(), "longer than any packet");
         assert_eq!(out.dropped(), 4);
+    }
+
+    #[test]
+    fn the_lag_of_a_stuck_reader_grows_also_with_dropped_packets() {
+        let (mut into, mut out) = tap(1);
+        let gauge = into.gauge();
+        out.set_open(true);
+        out.report_applied(Some(1));
+        for sequence in 1..=5 {
+            let mut packet =
+                marketdata::packet::PacketBuffer::new(1, 1, sbe_schemas::types::PacketFlags::EMPTY);
+            packet.push(&[0; 1000], sequence, 0);
+            into.send(packet.finish());
+        }
+        assert_eq!([gauge.lag_messages(), gauge.dropped()], [5, 4]);
+        out.report_applied(Some(5));
+        assert_eq!(gauge.lag_messages(), 1);
+        out.set_open(false);
+        assert_eq!(gauge.lag_messages(), 0);
     }
 
     #[test]

@@ -16,9 +16,11 @@ use engine::state::inspection::{Capacity, capacities};
 use engine::state::partitions::waiting::{Waited, waited};
 use engine::state::partitions::{LinkStatus, links};
 use engine::state::recovery::{Causes, causes_of};
+use feed::tap::TapGauge;
 use parking_lot::Mutex;
 use sbe_schemas::types::OrdRejReasonCode;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -59,6 +61,8 @@ pub(crate) struct Metrics {
     pub(crate) log: JournalReaders,
     /// Packets of the feed that could not be sent.
     pub(crate) unsent: Vec<Arc<AtomicU64>>,
+    /// The taps on the incremental channel, by the name of the thread that reads each.
+    pub(crate) taps: BTreeMap<&'static str, TapGauge>,
     /// Connections that were closed because too many had not logged on.
     pub(crate) evicted: Vec<Arc<AtomicU64>>,
 }
@@ -280,6 +284,13 @@ impl Metrics {
         };
         let help = "Packets of the feed that could not be sent";
         scrape.counter("feed_unsent_packets_total", help, sum(&self.unsent));
+        for (thread, tap) in &self.taps {
+            let labels = [("thread", *thread)];
+            let help = "Published feed messages that a thread has yet to apply";
+            scrape.gauge_with("feed_lag_messages", help, &labels, tap.lag_messages());
+            let help = "Packets of the feed that a thread was too slow to take";
+            scrape.counter_with("feed_dropped_packets_total", help, &labels, tap.dropped());
+        }
         let help = "Connections closed because too many had not logged on";
         scrape.counter("evicted_connections_total", help, sum(&self.evicted));
         let help = "Connections closed because their PROXY protocol header was invalid or late";

@@ -29,11 +29,12 @@ use engine::state::partitions::incarnation::Incarnation;
 use feed::channels::OutLines;
 use feed::publisher::Publisher;
 use feed::snapshot_sender::SnapshotSender;
-use feed::tap::TapIn;
+use feed::tap::{TapGauge, TapIn};
 use marketdata::packer::Packer;
 use marketdata::snapshot::SnapshotCycle;
 use sandbox::venue::protocol::{Addresses, Clock};
 use service::Leading;
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::net::SocketAddr;
 use std::num::NonZeroU64;
@@ -111,6 +112,7 @@ impl Leader {
             reports: shadow.reports,
             log: log.readers,
             unsent: feed.unsent.counts(),
+            taps: feed.taps,
             evicted: feed.evicted.counts(),
         };
         let mut monitor = Monitor::new(config, health, feed.unsent, feed.evicted, cluster.clone());
@@ -321,6 +323,8 @@ struct Feed {
     sent_by: String,
     fallback: Option<String>,
     unsent: Counted,
+    /// By the name of the thread that reads it.
+    taps: BTreeMap<&'static str, TapGauge>,
     /// Connections evicted before their logon, including those of order entry.
     evicted: Counted,
 }
@@ -352,9 +356,11 @@ impl Feed {
             );
         }
         let unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
+        let mut taps = BTreeMap::new();
         let mut evicted = Counted::new(evicted);
         let over_fix =
             open_market_data(config, reference)?.map(|(opened, [incremental, snapshot])| {
+                taps.insert("market-data", incremental.gauge());
                 lines.taps.push(incremental);
                 snapshots.taps.push(snapshot);
                 evicted.add(opened.evicted());
@@ -362,6 +368,9 @@ impl Feed {
             });
         let fix_snapshot_taps = std::mem::take(&mut snapshots.taps);
         let replay = open_replay(config, channel, reference, &mut lines, &mut snapshots)?;
+        if replay.is_some() {
+            taps.extend(lines.taps.last().map(|tap| ("feed", tap.gauge())));
+        }
         let packer = allocations_of(|| Packer::new(channel, config.feed.epoch))
             .paced(host.packet_rule != PacketRule::EachBatch);
         let publisher = Publisher::new(events, packer, lines, config.feed.heartbeat_ms * 1_000_000);
@@ -374,6 +383,7 @@ impl Feed {
             sent_by,
             fallback,
             unsent,
+            taps,
             evicted,
         })
     }

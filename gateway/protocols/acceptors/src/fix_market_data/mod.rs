@@ -37,7 +37,7 @@ use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, next_of};
 use codecs::fix::inbound::msg_type_of;
 use feed::tap::TapOut;
-use gaps::Gaps;
+use gaps::{Follower, Gaps};
 use marketdata::{Line, SubscriberLimits};
 use messages::{ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, REPLY_BYTES_MAX, Replies};
 use net::{Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits};
@@ -337,6 +337,7 @@ impl FixFeed {
         {
             done += applied;
         }
+        packets.incremental.report_applied(books.position().map(|(_, next)| next));
         // Read after the incremental channel: a snapshot must not be older than the packets already
         // applied.
         for _ in 0..TURN_PACKETS_MAX {

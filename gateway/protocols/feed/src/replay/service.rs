@@ -59,6 +59,7 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
         self.udp.datagrams().flush();
         done += self.viewer.turn(&mut self.supply, now, utc);
         self.supply.is_whole = self.viewer.next.is_some();
+        self.tap.report_applied(self.viewer.next);
         self.fanout.expire(now);
         self.udp.turn(&mut self.supply, &mut self.fanout, now, utc);
         done + self.tcp.turn(&mut self.supply, &mut self.viewer.views, now, utc)
