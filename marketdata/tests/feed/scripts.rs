@@ -297,7 +297,7 @@ fn large_book(error: i64, cycles: u64) -> (Vec<Vec<u8>>, Vec<Vec<u8>>) {
     const ORDERS: u64 = 5000;
     fn push(packets: &mut Vec<Vec<u8>>, flags: PacketFlags, message: &impl Message) {
         let mut bytes = [0; 256];
-        let length = message.encode(&mut bytes).unwrap();
+        let length = message.encode(&mut bytes).expect("the message fits");
         let mut packet = PacketBuffer::new(CHANNEL, EPOCH, flags);
         packet.push(&bytes[..length], packets.len() as u64 + 1, 0);
         packets.push(packet.finish().to_vec());
@@ -322,7 +322,7 @@ fn large_book(error: i64, cycles: u64) -> (Vec<Vec<u8>>, Vec<Vec<u8>>) {
             priority: order_id,
             ..Message::ZERO
         };
-        book.put(&order).unwrap();
+        book.put(&order).expect("the book has room");
         orders.push(order);
     }
     let count = (ORDERS as u32).into();

@@ -131,7 +131,9 @@ mod tests {
             ..Message::ZERO
         }));
         let mut engine = Engine::new(Limits::default());
-        engine.apply_commands(&mut 1, &mut Commands::new(batch.bytes()), &mut Vec::new());
+        let step =
+            engine.apply_commands(&mut 1, &mut Commands::new(batch.bytes()), &mut Vec::new());
+        assert_eq!(step, engine::Step::Done);
         engine
     }
 

@@ -162,7 +162,7 @@ impl Leader {
         };
         process.declare_ready(config, &started, metrics, out)?;
         let mut over_fix = feed.over_fix;
-        if let Some(over_fix) = over_fix.take_if(|_| !start.simulated.is_some()) {
+        if let Some(over_fix) = over_fix.take_if(|_| start.simulated.is_none()) {
             let thread = over_fix.serve(Arc::clone(&process.flags.stop));
             process.cold.add("market data over FIX", thread);
         }
