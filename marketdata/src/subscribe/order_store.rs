@@ -121,6 +121,8 @@ pub(super) struct OrderStore {
     ladders: [BTreeMap<Rank, u32>; 2],
     /// A sample of the orders, from which any place in a long queue is a short walk away.
     signposts: BTreeMap<Place, Slot>,
+    /// No order has a later priority. A new one usually has, and joins its queue without a search.
+    priority_max: u64,
 }
 
 impl OrderStore {
@@ -131,6 +133,7 @@ impl OrderStore {
             queues: Slab::new(),
             ladders: [BTreeMap::new(), BTreeMap::new()],
             signposts: BTreeMap::new(),
+            priority_max: 0,
         }
     }
 
@@ -152,6 +155,9 @@ impl OrderStore {
 
     /// Whether an order has this side, price and priority already.
     pub(super) fn has_place_of(&self, order: &RestingOrder) -> bool {
+        if order.priority > self.priority_max {
+            return false;
+        }
         let Some(queue) = self.queue_at(order.side, order.price) else { return false };
         let last = self.last_until(Place { queue, priority: order.priority });
         last.is_some_and(|slot| self.order(slot).priority == order.priority)
@@ -191,8 +197,14 @@ impl OrderStore {
         let entry = self.ladders[ladder_of(order.side)].entry(Rank::of(order.side, order.price));
         let queue = *entry.or_insert_with(|| push(&mut self.queues, Queue::default()) as u32);
         let place = Place { queue, priority: order.priority };
-        let previous = self.last_until(place);
-        let next = self.successor(queue, previous);
+        let mut previous = self.queues[queue as usize].last;
+        let mut next = None;
+        if order.priority > self.priority_max {
+            self.priority_max = order.priority;
+        } else {
+            previous = self.last_until(place);
+            next = self.successor(queue, previous);
+        }
         let slot = Slot::of_key(push(&mut self.nodes, Node { order, queue, previous, next }));
         self.link(queue, previous, Some(slot));
         self.link(queue, Some(slot), next);
