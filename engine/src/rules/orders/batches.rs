@@ -5,8 +5,7 @@ use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use sbe_schemas::header::Message;
-use sbe_schemas::journal as j;
+use crate::state::request_kind::RequestKind;
 
 impl Engine {
     pub(crate) fn on_order_batch(&mut self, session: SessionIndex, command: Inbound<'_>) {
@@ -26,7 +25,7 @@ impl Engine {
         let slots = std::mem::take(&mut self.tasks.batched);
         let next =
             Commands::new(slots.get(offset..).unwrap_or_default()).next().and_then(Inbound::of);
-        let next = next.filter(|command| command.template == j::NewOrder::TEMPLATE_ID);
+        let next = next.filter(|command| command.kind == RequestKind::NewOrder);
         self.tasks.batch = next.map(|command| (session, offset + command.bytes.len()));
         if let Some(command) = next
             && !self.postpone_if_needed(session, command, false, sink)

@@ -5,7 +5,7 @@ use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::ClOrdId;
-use sbe_schemas::header::Message;
+use crate::state::request_kind::RequestKind;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{FieldFaultCode, Objection};
 use zerocopy::little_endian::U16;
@@ -48,7 +48,7 @@ impl Engine {
     /// Whether the state of its order proves that a cancel or replace has not been executed.
     pub(super) fn cannot_have_run(&self, command: &Inbound<'_>, target: Target) -> bool {
         let Target::Open(slot) = target else { return false };
-        let is_cancel = command.template == j::CancelOrder::TEMPLATE_ID;
+        let is_cancel = command.kind == RequestKind::Cancel;
         self.rules.admits_forgetting()
             && (is_cancel
                 || command.get::<j::ReplaceOrder>().orig_cl_ord_id == *self.ids.of_open(slot))

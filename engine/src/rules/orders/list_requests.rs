@@ -8,6 +8,7 @@ use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::{ClOrdId, Entry};
+use crate::state::request_kind::RequestKind;
 use crate::state::tasks::{LISTED_ORDERS_MAX, ListResponse};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -28,7 +29,7 @@ impl Engine {
         let response = ListResponse {
             session,
             list_id,
-            cancels: command.cancels_list(),
+            cancels: command.kind == RequestKind::ListCancel,
             sent: 0,
             is_merged: false,
         };

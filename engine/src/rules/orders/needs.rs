@@ -9,9 +9,9 @@ use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::waiting::Need;
+use crate::state::request_kind::RequestKind;
 use crate::state::risk::exposure::{Exposure, RiskReject};
 use crate::state::units::Lots;
-use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CxlRejReason, ListType, OrdRejReason, Side};
 
@@ -38,7 +38,7 @@ impl Engine {
         session: SessionIndex,
         command: &Inbound<'_>,
     ) {
-        if command.template == j::NewOrder::TEMPLATE_ID {
+        if command.kind == RequestKind::NewOrder {
             self.add_needs_of_order(needs, session, command.get(), 1);
         } else if let Ok(quote) = j::MassQuote::view(command.bytes) {
             let account = self.account_of(session, &quote.block.account);

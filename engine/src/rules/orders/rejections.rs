@@ -10,6 +10,7 @@ use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::{ClOrdId, Entry};
+use crate::state::request_kind::RequestKind;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -88,7 +89,7 @@ impl Engine {
             {
                 details.objection = RESEND_FORGOTTEN;
             }
-            if command.template == j::NewOrder::TEMPLATE_ID
+            if command.kind == RequestKind::NewOrder
                 && let Some(annotation) = self.annotation_in(command, 0)
                 && let Some(annotated) = pack(&details, &annotation)
             {
@@ -159,7 +160,7 @@ impl Engine {
         let is_accepted = self
             .find_cl_ord_id(self.cl_ord_id_key(session, orig_cl_ord_id))
             .is_some_and(|id| !self.ids.is_rejected(id));
-        let is_replace = command.template == j::ReplaceOrder::TEMPLATE_ID;
+        let is_replace = command.kind == RequestKind::Replace;
         let orig_cl_ord_id = match entry {
             Some(id) if !is_accepted => self.ids.cl_ord_id(id),
             _ => orig_cl_ord_id,

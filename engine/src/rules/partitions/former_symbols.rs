@@ -52,12 +52,7 @@ impl Engine {
         if self.is_binary(session) || !self.rules.routes_doubtful_requests() {
             return None;
         }
-        let cl_ord_id = match command.template {
-            j::CancelOrder::TEMPLATE_ID => command.get::<j::CancelOrder>().orig_cl_ord_id,
-            j::ReplaceOrder::TEMPLATE_ID => command.get::<j::ReplaceOrder>().orig_cl_ord_id,
-            j::OrderStatusRequest::TEMPLATE_ID => command.read::<j::OrderStatusRequest>().cl_ord_id,
-            _ => return None,
-        };
+        let cl_ord_id = command.subject().order?.cl_ord_id;
         let named = self.named_instruments(command).next()?;
         let mut holders = *self.partitions.symbol_holders.get(&self.instruments[named].symbol)?;
         holders.add(self.partitions.homes[named.place()]);
@@ -91,9 +86,4 @@ impl Engine {
             self.reply_to_request(session, &j::HeartbeatSent::ZERO, EventFlags::ADMIN, sink);
         }
     }
-}
-
-/// Whether a template cancels or replaces one order.
-pub(super) fn is_amendment(template: u16) -> bool {
-    matches!(template, j::CancelOrder::TEMPLATE_ID | j::ReplaceOrder::TEMPLATE_ID)
 }

@@ -6,10 +6,7 @@
 //!
 //! Next: `merge.rs`, which makes one response of the parts'.
 
-use super::former_symbols::is_amendment;
-use super::routing::{
-    Obstacle, PARTITION_DOWN, cancels, queue_request, waits_for_earlier_requests,
-};
+use super::routing::{Obstacle, PARTITION_DOWN, queue_request};
 use crate::log::command::{GRANULE_BYTES, begin_slot, slot_bytes};
 use crate::log::event::Conn;
 use crate::log::output::Output;
@@ -18,7 +15,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{GATHERS_MAX, Gather, PartitionSet, Request, Stage};
-use sbe_schemas::header::Message;
+use crate::state::request_kind::{Class, RequestKind};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AccountPart, CommandFlags, CommandHead};
 
@@ -34,10 +31,9 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> bool {
         // 1. Find the partitions that can participate.
-        let is_session_message = waits_for_earlier_requests(command.template);
+        let is_session_message = command.kind.is(Class::SessionMessage);
         // Partition 1 knows the instruments of the others.
-        let needs_all =
-            !is_session_message && command.template != j::InstrumentListRequest::TEMPLATE_ID;
+        let needs_all = !is_session_message && command.kind != RequestKind::InstrumentList;
         let mut participants = PartitionSet::default();
         let mut obstacle = None;
         for link in self.partitions.links.iter().filter(|link| peers.has(link.peer)) {
@@ -60,14 +56,14 @@ impl Engine {
             obstacle = obstacle.or(Some(Obstacle::Throttled));
         }
         if let Some(obstacle) = obstacle
-            && (!cancels(&command) || is_amendment(command.template))
+            && (!command.kind.cancels() || command.kind.is(Class::Amendment))
         {
             self.reject_for_obstacle(session, command, obstacle, sink);
             return true;
         }
 
         // 3. Store the gather, and start its parts.
-        let stage = if cancels(&command) || is_amendment(command.template) {
+        let stage = if command.kind.cancels() || command.kind.is(Class::Amendment) {
             Stage::Local
         } else if self.needs_row_count(session, command) {
             Stage::Counting
@@ -78,8 +74,8 @@ impl Engine {
         let routed = &mut self.partitions.routed[session.place()];
         let number = routed.next_gather();
         let position = routed.gathers.len();
-        let total = match command.template {
-            j::InstrumentListRequest::TEMPLATE_ID => self.instruments.len() as u32,
+        let total = match command.kind {
+            RequestKind::InstrumentList => self.instruments.len() as u32,
             _ => 0,
         };
         routed.gathers.push_back(Gather {
@@ -103,7 +99,7 @@ impl Engine {
     /// Whether each row of the response states the number of all rows, so that they must be counted
     /// first.
     fn needs_row_count(&self, session: SessionIndex, command: Inbound<'_>) -> bool {
-        command.template == j::AccountRequest::TEMPLATE_ID
+        command.kind == RequestKind::AccountQuery
             && self.gets_details(session)
             && matches!(
                 command.get::<j::AccountRequest>().part.known(),
@@ -123,7 +119,7 @@ impl Engine {
         let mut test_request = [0; TEST_REQUEST_BYTES];
         let head = CommandHead { session: session.number().into(), ..CommandHead::ZERO };
         begin_slot::<j::TestRequest>(&head, &mut test_request);
-        let command = if waits_for_earlier_requests(gather.request.template()) {
+        let command = if gather.request.kind().is(Class::SessionMessage) {
             &test_request
         } else {
             gather.request.bytes()
@@ -201,8 +197,8 @@ impl Engine {
         let Some((session, position)) = ready else { return };
         let gather = self.gather_mut(session, position);
         let Gather { number, stage, request, .. } = *gather;
-        let command = Inbound::of(request.bytes()).expect("a stored request is valid");
-        if waits_for_earlier_requests(command.template) {
+        let command = Inbound::stored(request.bytes());
+        if command.kind.is(Class::SessionMessage) {
             self.partitions.routed[session.place()].gathers.remove(position);
             if self.is_bound_to(session, command.conn()) {
                 self.execute_gather_part(session, command, 0, sink);
@@ -230,7 +226,7 @@ impl Engine {
             let mut awaited =
                 self.partitions.links.iter().filter(|link| gather.waiting.has(link.peer));
             let is_stalled = awaited.clone().any(|link| !link.is_up);
-            let are_parts_done = if waits_for_earlier_requests(gather.request.template()) {
+            let are_parts_done = if gather.request.kind().is(Class::SessionMessage) {
                 awaited.all(|link| !link.is_up)
             } else {
                 gather.waiting.is_empty()
@@ -267,7 +263,7 @@ impl Engine {
             .into_iter()
             .flat_map(|routed| &routed.gathers);
         let mut requests = gathers.filter_map(|gather| Inbound::of(gather.request.bytes()));
-        requests.any(|command| command.template == j::Logout::TEMPLATE_ID && command.conn() == conn)
+        requests.any(|command| command.kind == RequestKind::Logout && command.conn() == conn)
     }
 
     /// Whether the current list of instruments has this one. Partition 1 lists a foreign one, as

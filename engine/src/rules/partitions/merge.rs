@@ -4,9 +4,8 @@
 //! follows. Of the other final responses only the most important one is sent, with the sum of their
 //! counts.
 
-use super::former_symbols::is_amendment;
 use super::reports::Relayed;
-use super::routing::{Obstacle, PARTLY_EXECUTED, cancels};
+use super::routing::{Obstacle, PARTLY_EXECUTED};
 use crate::log::event::{DETAILS, Event};
 use crate::log::output::Output;
 use crate::rules::orders::forgotten::ORDER_FORGOTTEN;
@@ -16,6 +15,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{Gather, Response};
+use crate::state::request_kind::{Class, RequestKind};
 use crate::state::tasks::ListResponse;
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::types::{AccountResult, Boolean, EventFlags, FieldFault, MassRejReason};
@@ -135,10 +135,10 @@ impl Engine {
         obstacle: Obstacle,
     ) {
         let request = self.gather_mut(session, position).request;
-        let command = Inbound::of(request.bytes()).expect("a stored request is valid");
+        let command = Inbound::stored(request.bytes());
         let mut reject = self.business_reject_of(session, &command);
         match obstacle {
-            _ if cancels(&command) => reject.reason = PARTLY_EXECUTED,
+            _ if command.kind.cancels() => reject.reason = PARTLY_EXECUTED,
             Obstacle::Rejected(reason) => reject.reason = reason,
             Obstacle::Throttled => reject.throttled = 1,
         }
@@ -164,7 +164,7 @@ impl Engine {
             .gathers
             .remove(position)
             .expect("the gather exists");
-        let command = Inbound::of(gather.request.bytes()).expect("a stored request is valid");
+        let command = Inbound::stored(gather.request.bytes());
         if let Some(ending) = ending {
             let ack =
                 if command.is_extended() { ending.report.get::<oe::QuoteAck>() } else { None };
@@ -250,8 +250,8 @@ fn role_of(gather: &Gather, response: &Response) -> MessageRole {
             Some(AccountResult::TooManySubscriptions) | None => Ending::Failed,
         }
     } else if let Some(status) = report.read::<oe::ExecutionReportStatus>() {
-        if gather.request.template() != j::OrderStatusRequest::TEMPLATE_ID
-            && !is_amendment(gather.request.template())
+        if gather.request.kind() != RequestKind::OrderStatus
+            && !gather.request.kind().is(Class::Amendment)
         {
             return MessageRole::Row { is_last: status.is_last != 0 };
         }
@@ -287,9 +287,9 @@ fn role_of(gather: &Gather, response: &Response) -> MessageRole {
     } else if let Some(count) = report.read::<j::RequestDetails>() {
         return MessageRole::Count(count.total.get());
     } else if report.read::<j::HeartbeatSent>().is_some() {
-        if is_amendment(gather.request.template()) { Ending::Amended } else { Ending::Empty }
+        if gather.request.kind().is(Class::Amendment) { Ending::Amended } else { Ending::Empty }
     } else if let Some(reject) = report.read::<oe::CancelReject>()
-        && is_amendment(gather.request.template())
+        && gather.request.kind().is(Class::Amendment)
     {
         if reject.order_id.get() == 0 { Ending::Unknown } else { Ending::Empty }
     } else if report.read::<oe::BusinessReject>().is_some() {

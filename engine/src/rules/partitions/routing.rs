@@ -2,20 +2,19 @@
 //!
 //! The rejects are `BusinessReject`s, which claim nothing about the state of an order.
 
-use crate::log::command::Commands;
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
-use crate::state::backlog::request::instruments_of;
 use crate::state::book::slot::SLOT_BITS;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::gather::PartitionSet;
 use crate::state::partitions::link::{Link, head_mut};
 use crate::state::partitions::{FIRST, PARTITIONS_MAX};
+use crate::state::request_kind::{Class, RequestKind};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    AccountPart, CloseWhy, CommandFlags, EventFlags, LogoutReasonCode, MassActionType, RequestKind,
+    AccountPart, CloseWhy, CommandFlags, EventFlags, LogoutReasonCode, RequestKind as FixForm,
     Verdict,
 };
 
@@ -130,7 +129,7 @@ impl Engine {
             .any(|instrument| self.is_in_other_partition(instrument));
         let reason = if is_in_other_partition && !command.is_from_link() {
             OTHER_PARTITION
-        } else if enters_orders(&command)
+        } else if command.kind.enters_orders()
             && self.partitions.is_congested()
             && self.reports_over_link(session)
         {
@@ -164,15 +163,7 @@ impl Engine {
     }
 
     fn destination_of(&self, session: SessionIndex, command: Inbound<'_>) -> Destination {
-        let order_id = match command.template {
-            j::CancelOrder::TEMPLATE_ID => command.get::<j::CancelOrder>().order_id.get(),
-            j::ReplaceOrder::TEMPLATE_ID => command.get::<j::ReplaceOrder>().order_id.get(),
-            j::OrderStatusRequest::TEMPLATE_ID => {
-                command.read::<j::OrderStatusRequest>().order_id.get()
-            }
-            _ => 0,
-        };
-
+        let order_id = command.subject().order.map_or(0, |order| order.order_id);
         let issuer = issuer_of(order_id);
         if order_id != 0 && issuer <= self.partitions.count {
             return Destination::One(issuer);
@@ -193,26 +184,24 @@ impl Engine {
     }
 
     fn covers_venue(&self, command: Inbound<'_>) -> bool {
-        match command.template {
-            j::MassAction::TEMPLATE_ID => {
-                let action = command.get::<j::MassAction>();
-                action.instrument.get() == 0 || action.action != MassActionType::Cancel.into()
-            }
-            j::QuoteCancel::TEMPLATE_ID => command.get::<j::QuoteCancel>().instrument.get() == 0,
-            j::OrderMassStatusRequest::TEMPLATE_ID | j::InstrumentListRequest::TEMPLATE_ID => {
-                self.queried_instrument(command) == 0
+        use RequestKind as Kind;
+        match command.kind {
+            Kind::NewOrder | Kind::OrderList | Kind::OrderBatch | Kind::Quote => false,
+            Kind::Replace | Kind::Cancel | Kind::NoRequest => false,
+            Kind::Kill | Kind::Block | Kind::ListCancel | Kind::ListStatus => true,
+            Kind::TestRequest | Kind::Logout | Kind::FinishedSending => true,
+            Kind::MassCancel | Kind::QuoteCancel | Kind::MassStatus | Kind::InstrumentList => {
+                command.subject().instrument == 0
             }
             // A status request may have only a ClOrdID, whose order can be anywhere.
-            j::OrderStatusRequest::TEMPLATE_ID => self.named_instruments(command).next().is_none(),
-            j::AccountRequest::TEMPLATE_ID => {
+            Kind::OrderStatus => self.named_instruments(command).next().is_none(),
+            Kind::AccountQuery => {
                 let details = self.extension(&command).unwrap_or(j::RequestDetails::ZERO);
                 let part = command.get::<j::AccountRequest>().part.known();
                 let is_once = matches!(part, Some(AccountPart::Positions | AccountPart::Trades))
-                    && details.kind == RequestKind::Plain.into();
+                    && details.kind == FixForm::Plain.into();
                 details.instrument.get() == 0 || !is_once
             }
-            j::ListRequest::TEMPLATE_ID => true,
-            _ => waits_for_earlier_requests(command.template),
         }
     }
 
@@ -246,15 +235,17 @@ impl Engine {
             && self
                 .named_instruments(command)
                 .all(|instrument| instrument.0 < link.defined.instruments);
-        let bytes_max = self.partitions.queue_bytes_max() / if cancels(&command) { 1 } else { 2 };
-        let has_room =
-            link.queued_bytes() < bytes_max || waits_for_earlier_requests(command.template);
+        let bytes_max =
+            self.partitions.queue_bytes_max() / if command.kind.cancels() { 1 } else { 2 };
+        let has_room = link.queued_bytes() < bytes_max || command.kind.is(Class::SessionMessage);
         Err(match link.is_up {
-            false if !((cancels(&command) || is_resend) && is_defined && has_room) => {
+            false if !((command.kind.cancels() || is_resend) && is_defined && has_room) => {
                 Obstacle::Rejected(PARTITION_DOWN)
             }
             true if !is_defined => Obstacle::Rejected(NOT_IN_PARTITION),
-            true if link.is_suspended && enters_orders(&command) => Obstacle::Rejected(SUSPENDED),
+            true if link.is_suspended && command.kind.enters_orders() => {
+                Obstacle::Rejected(SUSPENDED)
+            }
             true if !has_room => Obstacle::Throttled,
             _ => return Ok(()),
         })
@@ -288,7 +279,7 @@ impl Engine {
             let total = self.count_positions(session, command).into();
             let count = j::RequestDetails { total, ..Message::ZERO };
             self.reply_to_request(session, &count, EventFlags::EMPTY, sink);
-        } else if is_delayed && enters_orders(&command) {
+        } else if is_delayed && command.kind.enters_orders() {
             self.reject_delayed(session, command, sink);
         } else if !self.reject_if_not_local(session, command, sink)
             && !self.postpone_if_needed(session, command, false, sink)
@@ -307,10 +298,8 @@ impl Engine {
         if !self.is_resent_order(&command) {
             return self.reject_request(session, command, DELAYED, sink);
         }
-        let has_one_order =
-            matches!(command.template, j::NewOrder::TEMPLATE_ID | j::ReplaceOrder::TEMPLATE_ID);
         let mut reason = RESEND_UNCHECKED;
-        if has_one_order && let Some(cl_ord_id) = command.cl_ord_id() {
+        if let Some(cl_ord_id) = command.cl_ord_id() {
             if self.report_status_by_cl_ord_id(session, &cl_ord_id, sink) {
                 return;
             }
@@ -326,7 +315,9 @@ impl Engine {
     }
 
     fn is_resent_order(&self, command: &Inbound<'_>) -> bool {
-        command.poss_resend() && enters_orders(command) && self.rules.routes_doubtful_requests()
+        command.poss_resend()
+            && command.kind.enters_orders()
+            && self.rules.routes_doubtful_requests()
     }
 
     /// Rejects the Logon of a session that belongs to partition 1. An SBE client gets no reason,
@@ -357,32 +348,8 @@ impl Engine {
         inbound: Inbound<'inbound>,
     ) -> impl Iterator<Item = InstrumentIndex> + use<'inbound> {
         let known = self.instruments.len();
-        let batched = (inbound.template == j::OrderBatch::TEMPLATE_ID)
-            .then(|| inbound.bytes.get(inbound.head.extension_offset()..));
-        let commands = Commands::new(batched.flatten().unwrap_or_default()).chain([inbound.bytes]);
-        let queried = InstrumentIndex::from_number(self.queried_instrument(inbound));
-        let queried = queried.filter(|instrument| instrument.place() < known);
-        commands.flat_map(move |command| instruments_of(command, known)).chain(queried)
-    }
-
-    /// The number of the instrument that a query names; 0: none.
-    fn queried_instrument(&self, command: Inbound<'_>) -> u32 {
-        let number = match command.template {
-            j::OrderStatusRequest::TEMPLATE_ID => {
-                command.read::<j::OrderStatusRequest>().instrument
-            }
-            j::OrderMassStatusRequest::TEMPLATE_ID => {
-                command.get::<j::OrderMassStatusRequest>().instrument
-            }
-            j::InstrumentListRequest::TEMPLATE_ID => {
-                command.get::<j::InstrumentListRequest>().instrument
-            }
-            j::AccountRequest::TEMPLATE_ID => {
-                self.extension(&command).unwrap_or(j::RequestDetails::ZERO).instrument
-            }
-            _ => 0.into(),
-        };
-        number.get()
+        let commands = inbound.kind.batched(inbound.bytes).chain([inbound.bytes]);
+        commands.flat_map(move |command| RequestKind::of(command).instruments(command, known))
     }
 }
 
@@ -402,55 +369,12 @@ pub(crate) fn queue_request(link: &mut Link, command: &[u8], part: u16, flags: C
 }
 
 /// Whether partition 1 can have passed on this command.
-pub(super) fn is_valid_request(inbound: &Inbound<'_>) -> bool {
-    fn is<M: Message>(inbound: &Inbound<'_>) -> bool {
-        M::decode(inbound.bytes).is_ok()
-    }
-    let is_order =
-        |command| Inbound::of(command).is_some_and(|inbound| is::<j::NewOrder>(&inbound));
-    let batch =
-        || Commands::new(inbound.bytes.get(inbound.head.extension_offset()..).unwrap_or_default());
-    let is_known = match inbound.template {
-        j::NewOrder::TEMPLATE_ID => is::<j::NewOrder>(inbound),
-        j::CancelOrder::TEMPLATE_ID => is::<j::CancelOrder>(inbound),
-        j::ReplaceOrder::TEMPLATE_ID => is::<j::ReplaceOrder>(inbound),
-        j::NewOrderList::TEMPLATE_ID => j::NewOrderList::view(inbound.bytes).is_ok(),
-        j::OrderBatch::TEMPLATE_ID => batch().all(is_order),
-        j::MassQuote::TEMPLATE_ID => j::MassQuote::view(inbound.bytes).is_ok(),
-        j::QuoteCancel::TEMPLATE_ID => is::<j::QuoteCancel>(inbound),
-        j::MassAction::TEMPLATE_ID => is::<j::MassAction>(inbound),
-        j::ListRequest::TEMPLATE_ID => is::<j::ListRequest>(inbound),
-        j::OrderStatusRequest::TEMPLATE_ID => is::<j::OrderStatusRequest>(inbound),
-        j::OrderMassStatusRequest::TEMPLATE_ID => is::<j::OrderMassStatusRequest>(inbound),
-        j::InstrumentListRequest::TEMPLATE_ID => is::<j::InstrumentListRequest>(inbound),
-        j::AccountRequest::TEMPLATE_ID => is::<j::AccountRequest>(inbound),
-        j::TestRequest::TEMPLATE_ID => is::<j::TestRequest>(inbound),
-        _ => false,
-    };
-    let may_count = inbound.template == j::AccountRequest::TEMPLATE_ID;
-    is_known && (may_count || !inbound.head.flags.has(CommandFlags::COUNTS))
-}
-
-pub(crate) fn enters_orders(command: &Inbound<'_>) -> bool {
-    matches!(
-        command.template,
-        j::NewOrder::TEMPLATE_ID
-            | j::ReplaceOrder::TEMPLATE_ID
-            | j::NewOrderList::TEMPLATE_ID
-            | j::OrderBatch::TEMPLATE_ID
-            | j::MassQuote::TEMPLATE_ID
-    )
-}
-
-/// Whether a request cancels orders. That includes blocks, and the unblocks that must follow them.
-pub(super) fn cancels(command: &Inbound<'_>) -> bool {
-    let templates =
-        [j::CancelOrder::TEMPLATE_ID, j::MassAction::TEMPLATE_ID, j::QuoteCancel::TEMPLATE_ID];
-    templates.contains(&command.template) || command.cancels_list()
-}
-
-/// Whether a template is a session message that follows all earlier requests of its session.
-pub(super) fn waits_for_earlier_requests(template: u16) -> bool {
-    [j::TestRequest::TEMPLATE_ID, j::Logout::TEMPLATE_ID, j::FinishedSending::TEMPLATE_ID]
-        .contains(&template)
+pub(super) fn is_valid_request(command: &Inbound<'_>) -> bool {
+    let kind = command.kind;
+    let is_well_formed = kind.subject(command.bytes).is_some()
+        && kind.batched(command.bytes).all(|order| j::NewOrder::decode(order).is_ok());
+    // A TestRequest stands in for the other session messages.
+    let is_forwarded = !kind.is(Class::SessionMessage) || kind == RequestKind::TestRequest;
+    let counts = command.head.flags.has(CommandFlags::COUNTS);
+    is_well_formed && is_forwarded && (!counts || kind == RequestKind::AccountQuery)
 }

@@ -15,8 +15,8 @@ use crate::state::partitions::FIRST;
 use crate::state::partitions::funds::sharing_peers;
 use crate::state::partitions::resources::Resource;
 use crate::state::partitions::waiting::{Need, Waiter};
+use crate::state::request_kind::RequestKind;
 use crate::state::risk::exposure::Exposure;
-use sbe_schemas::journal as j;
 
 /// A mass quote can need many assets, and other orders can take what has arrived.
 const ASKS_MAX: u8 = 128;
@@ -46,7 +46,7 @@ impl Engine {
         {
             Verdict::Check => return false,
             // Its other sides must still replace the quotes before them.
-            Verdict::GiveUp(_) if command.template == j::MassQuote::TEMPLATE_ID => return false,
+            Verdict::GiveUp(_) if command.kind == RequestKind::Quote => return false,
             Verdict::GiveUp(obstacle) => self.reject_for_obstacle(session, command, obstacle, sink),
             Verdict::Fetch(resource, amount) => {
                 if self.hold_request(session, command, sink) {

@@ -6,12 +6,10 @@
 
 use super::inbound::Inbound;
 use crate::log::command::customer_of;
-use crate::state::backlog::request::entering_account;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::lookups::SessionGroup;
-use sbe_schemas::header::Message;
-use sbe_schemas::journal as j;
+use crate::state::request_kind::Delegation;
 
 impl Engine {
     /// The customer session of an account's firm.
@@ -28,11 +26,8 @@ impl Engine {
     ) -> Option<SessionIndex> {
         let is_own = |name: &[u8; 16]| *name == self.risk.accounts().get(account).name;
         let is_possible = account < self.risk.accounts().count()
-            && entering_account(command.bytes).is_none_or(is_own)
-            && !matches!(
-                command.template,
-                j::OrderBatch::TEMPLATE_ID | j::ListRequest::TEMPLATE_ID
-            );
+            && command.subject().account.is_none_or(is_own)
+            && command.kind.traits().delegation == Delegation::Anyone;
         is_possible.then(|| self.customer_session(account)).flatten()
     }
 

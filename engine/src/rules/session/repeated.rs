@@ -7,6 +7,7 @@ use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::request_kind::RequestKind;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::EventFlags;
 use sbe_schemas::{journal as j, order_entry as oe};
@@ -38,13 +39,10 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let is_executed = if self.rules.repeats_only_queries() {
-            QUERIES.contains(&command.wire_template()) && !command.cancels_list()
+            QUERIES.contains(&command.wire_template()) && !command.kind.cancels()
         } else {
             command.cl_ord_id().is_none()
-                && !matches!(
-                    command.template,
-                    j::MassQuote::TEMPLATE_ID | j::QuoteCancel::TEMPLATE_ID
-                )
+                && !matches!(command.kind, RequestKind::Quote | RequestKind::QuoteCancel)
         };
         if is_executed {
             return self.admit_message(session, command, sink);
@@ -63,7 +61,7 @@ impl Engine {
         command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        let is_known = if command.template == j::NewOrderList::TEMPLATE_ID {
+        let is_known = if command.kind == RequestKind::OrderList {
             let list = j::NewOrderList::view(command.bytes).expect("a command of this template");
             let cl_ord_ids = list.orders.iter().map(|order| order.block.cl_ord_id);
             cl_ord_ids.fold(true, |all, cl_ord_id| {

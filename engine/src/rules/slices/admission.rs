@@ -7,60 +7,16 @@ use super::pending_cancels::{Path, PendingCancel};
 use crate::rules::orders::entry::Target;
 use crate::rules::orders::lists::new_order;
 use crate::rules::session::inbound::Inbound;
-use crate::state::backlog::request::{entering_account, instruments_of};
 use crate::state::backlog::{CancelFilter, JOBS_MAX, Job, Work};
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::table::has_trigger;
+use crate::state::request_kind::{Class, RequestKind};
 use crate::state::tasks::Scope;
 use crate::state::units::Ticks;
-use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Conditions, Decimal8Null, MassActionType, OrdRejReason, Phase, Side};
-
-/// How a kind of request is ordered.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Class {
-    /// Enters orders.
-    Entry,
-    /// Cancels or replaces one order.
-    Amendment,
-    /// Takes effect at once, and also hits the orders that are queued before it.
-    MassCancel,
-    /// Follows everything that its session has requested before.
-    Query,
-    /// A query whose response can be long.
-    LongQuery,
-    /// Ordered like a query, and void when its connection has ended.
-    SessionMessage,
-}
-
-impl Class {
-    /// The class of a request. `None`: it never waits.
-    pub(super) fn of(command: &Inbound<'_>, is_repeated: bool) -> Option<Self> {
-        Some(match command.template {
-            _ if is_repeated => Self::Query,
-            j::NewOrder::TEMPLATE_ID | j::NewOrderList::TEMPLATE_ID | j::MassQuote::TEMPLATE_ID => {
-                Self::Entry
-            }
-            j::CancelOrder::TEMPLATE_ID | j::ReplaceOrder::TEMPLATE_ID => Self::Amendment,
-            j::QuoteCancel::TEMPLATE_ID => Self::MassCancel,
-            j::MassAction::TEMPLATE_ID => match command.get::<j::MassAction>().action.known()? {
-                MassActionType::Cancel | MassActionType::Kill => Self::MassCancel,
-                MassActionType::Block | MassActionType::Unblock => return None,
-            },
-            j::OrderStatusRequest::TEMPLATE_ID | j::ListRequest::TEMPLATE_ID => Self::Query,
-            j::OrderMassStatusRequest::TEMPLATE_ID
-            | j::AccountRequest::TEMPLATE_ID
-            | j::InstrumentListRequest::TEMPLATE_ID => Self::LongQuery,
-            j::TestRequest::TEMPLATE_ID
-            | j::Logout::TEMPLATE_ID
-            | j::FinishedSending::TEMPLATE_ID => Self::SessionMessage,
-            _ => return None,
-        })
-    }
-}
+use sbe_schemas::types::{Conditions, Decimal8Null, OrdRejReason, Phase, Side};
 
 /// Who else waits behind a request that waits.
 #[derive(Clone, Copy)]
@@ -83,13 +39,13 @@ impl Engine {
         ticket: u64,
     ) -> Option<Hold> {
         let older = || self.backlog.older_jobs(ticket);
-        let mut instruments = instruments_of(command.bytes, self.instruments.len());
+        let mut instruments = self.books_changed_by(command);
         match class {
             Class::Entry | Class::Amendment => {
                 let hits = |job: &Job| {
-                    job.work.cancels().is_some_and(|filter| {
-                        self.enters_orders_within(&filter, session, command.bytes)
-                    })
+                    job.work
+                        .cancels()
+                        .is_some_and(|filter| self.enters_orders_within(&filter, session, command))
                 };
                 if older().any(hits) || self.awaits_released_funds(session, command, ticket) {
                     return Some(Hold::Session);
@@ -172,8 +128,8 @@ impl Engine {
             )
         };
         is_releasing
-            && match command.template {
-                j::NewOrder::TEMPLATE_ID => {
+            && match command.kind {
+                RequestKind::NewOrder => {
                     let new = command.get::<j::NewOrder>();
                     let lacks_room = |reason| {
                         [
@@ -192,12 +148,10 @@ impl Engine {
                     is_used(&new.cl_ord_id)
                         || self.check_new_order(session, new).is_err_and(lacks_room)
                 }
-                j::ReplaceOrder::TEMPLATE_ID => {
-                    self.amended_order(session, command).is_some_and(|slot| {
-                        self.check_replace_request(session, slot, command).is_err()
-                    })
-                }
-                j::CancelOrder::TEMPLATE_ID => false,
+                RequestKind::Replace => self.amended_order(session, command).is_some_and(|slot| {
+                    self.check_replace_request(session, slot, command).is_err()
+                }),
+                RequestKind::Cancel => false,
                 _ => self
                     .backlog
                     .older_jobs(ticket)
@@ -210,11 +164,13 @@ impl Engine {
         &self,
         filter: &CancelFilter,
         session: SessionIndex,
-        command: &[u8],
+        command: &Inbound<'_>,
     ) -> bool {
-        let account = entering_account(command)
+        let account = command
+            .subject()
+            .account
             .and_then(|account_name| self.account_of(session, account_name));
-        let mut instruments = instruments_of(command, self.instruments.len());
+        let mut instruments = self.books_changed_by(command);
         account.is_some_and(|account| self.is_in_scope(filter.scope, session, account))
             && instruments.any(|at| filter.instrument.is_none_or(|selected| selected == at))
     }
@@ -228,7 +184,11 @@ impl Engine {
         }
         let mut requests = queue.up_to(ticket).filter(|queued| !queued.is_repeated);
         let hit = requests.rfind(|queued| {
-            self.enters_orders_within(&filter, queued.session(), queue.command(queued))
+            self.enters_orders_within(
+                &filter,
+                queued.session(),
+                &Inbound::stored(queue.command(queued)),
+            )
         });
         hit.map(|queued| queued.origin.ticket)
     }
@@ -239,14 +199,8 @@ impl Engine {
         session: SessionIndex,
         command: &Inbound<'_>,
     ) -> Option<Slot> {
-        let (id, cl_ord_id) = if command.template == j::CancelOrder::TEMPLATE_ID {
-            let cancel = command.get::<j::CancelOrder>();
-            (cancel.order_id, &cancel.orig_cl_ord_id)
-        } else {
-            let replace = command.get::<j::ReplaceOrder>();
-            (replace.order_id, &replace.orig_cl_ord_id)
-        };
-        match self.find_target_order(session, id.get(), cl_ord_id) {
+        let named = command.subject().order?;
+        match self.find_target_order(session, named.order_id, &named.cl_ord_id) {
             Target::Open(slot) => Some(slot),
             Target::Finished(_) | Target::Unknown => None,
         }
@@ -258,22 +212,20 @@ impl Engine {
         session: SessionIndex,
         command: &Inbound<'_>,
     ) -> Option<PendingCancel> {
-        match command.template {
-            j::NewOrder::TEMPLATE_ID => self.pending_cancel_before_new(session, command.get()),
-            j::NewOrderList::TEMPLATE_ID => {
+        match command.kind {
+            RequestKind::NewOrder => self.pending_cancel_before_new(session, command.get()),
+            RequestKind::OrderList => {
                 let list = j::NewOrderList::view(command.bytes).ok()?;
                 let mut orders = list.orders.iter().map(|entry| new_order(list.block, entry.block));
                 orders.find_map(|new| self.pending_cancel_before_new(session, &new))
             }
-            j::MassQuote::TEMPLATE_ID => j::MassQuote::view(command.bytes)
+            RequestKind::Quote => j::MassQuote::view(command.bytes)
                 .ok()?
                 .quotes
                 .iter()
                 .find_map(|entry| self.pending_cancel_before_quote(session, entry.block)),
-            j::CancelOrder::TEMPLATE_ID => {
-                self.pending_cancel_at(self.amended_order(session, command)?)
-            }
-            j::ReplaceOrder::TEMPLATE_ID => {
+            RequestKind::Cancel => self.pending_cancel_at(self.amended_order(session, command)?),
+            RequestKind::Replace => {
                 let slot = self.amended_order(session, command)?;
                 let replace = command.get::<j::ReplaceOrder>();
                 self.pending_cancel_at(slot).or_else(|| {
@@ -287,7 +239,10 @@ impl Engine {
                     )
                 })
             }
-            _ => None,
+            other => {
+                debug_assert!(!other.enters_orders(), "{other:?} may meet a pending cancel");
+                None
+            }
         }
     }
 

@@ -389,7 +389,7 @@ impl Engine {
         let command = &mut command[..barrier.len()];
         command.copy_from_slice(barrier);
         barrier.clear();
-        let inbound = Inbound::of(command).expect("a stored request is valid");
+        let inbound = Inbound::stored(command);
         self.received = inbound.head.received.get();
         self.on_venue_command(inbound, sink);
         self.backlog.progress.has_minimum = false;

@@ -3,18 +3,17 @@
 //! A request is queued if it conflicts with a job (`admission.rs`), or if its session or instrument
 //! has queued requests. Each slice then makes one pass over the queue, oldest first.
 
-use super::admission::{Class, Hold};
+use super::admission::Hold;
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::command::{customer_of, head};
 use crate::log::event::{CONTROL, Conn};
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::queue::Queued;
-use crate::state::backlog::request::{entering_account, instruments_of, template_of};
 use crate::state::backlog::{JOBS_MAX, Job, Slice};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use sbe_schemas::header::Message;
+use crate::state::request_kind::{Class, RequestKind};
 use sbe_schemas::journal as j;
 
 impl Engine {
@@ -41,7 +40,7 @@ impl Engine {
         is_repeated: bool,
         sink: &mut Output<'_>,
     ) -> bool {
-        let Some(class) = Class::of(&command, is_repeated) else { return false };
+        let Some(class) = command.class(is_repeated) else { return false };
         // The request may come from another session, so this one's timers have not fired yet.
         self.fire_overdue_timers_of(session, sink);
         if !self.must_request_wait(session, &command, class) {
@@ -74,8 +73,7 @@ impl Engine {
         class: Class,
     ) -> bool {
         // A blocked order is rejected now, so that a later unblock cannot overtake it.
-        let account =
-            entering_account(command.bytes).and_then(|name| self.account_of(session, name));
+        let account = command.subject().account.and_then(|name| self.account_of(session, name));
         if class == Class::Entry
             && account.is_some_and(|account| self.find_block(session, account).is_some())
         {
@@ -83,7 +81,7 @@ impl Engine {
         }
         let queue = &self.backlog.requests;
         let has_predecessor = queue.has_any_of(session)
-            || instruments_of(command.bytes, self.instruments.len()).any(|at| queue.has_any_in(at));
+            || self.books_changed_by(command).any(|at| queue.has_any_in(at));
         class != Class::MassCancel && has_predecessor
             || self.hold_by_jobs(session, command, class, u64::MAX).is_some()
             || class != Class::Query && self.pending_cancel_before(session, command).is_some()
@@ -104,7 +102,7 @@ impl Engine {
         let queue = &self.backlog.requests;
         let is_logout = |command: &[u8]| {
             Inbound::of(command).is_some_and(|command| {
-                command.template == j::Logout::TEMPLATE_ID && command.conn() == conn
+                command.kind == RequestKind::Logout && command.conn() == conn
             })
         };
         queue.has_any_of(session)
@@ -151,7 +149,7 @@ impl Engine {
             let command = self.backlog.requests.command(&queued);
             let copy = &mut copy[..command.len()];
             copy.copy_from_slice(command);
-            let inbound = Inbound::of(copy).expect("a stored request is valid");
+            let inbound = Inbound::stored(copy);
             let pending = if queued.is_repeated {
                 None
             } else {
@@ -180,10 +178,10 @@ impl Engine {
         let queue = &self.backlog.requests;
         let session = queued.session();
         let command = Inbound::of(queue.command(queued))?;
-        let class = Class::of(&command, queued.is_repeated)?;
+        let class = command.class(queued.is_repeated)?;
         let lane = queue.sessions[session.place()];
         let is_held = lane.held_in == queue.pass;
-        let mut instruments = instruments_of(command.bytes, self.instruments.len());
+        let mut instruments = self.books_changed_by(&command);
         let by_request = match class {
             Class::Query | Class::LongQuery | Class::SessionMessage => {
                 (lane.skipped_in == queue.pass).then_some(Hold::Queries)
@@ -204,7 +202,7 @@ impl Engine {
     fn skip_queued_request(&mut self, queued: &Queued, hold: Hold) {
         let queue = &mut self.backlog.requests;
         // A later quote must not overtake this one in any of its instruments.
-        let is_quote = template_of(queue.command(queued)) == j::MassQuote::TEMPLATE_ID;
+        let is_quote = RequestKind::of(queue.command(queued)) == RequestKind::Quote;
         let lane = &mut queue.sessions[queued.session().place()];
         lane.skipped_in = queue.pass;
         if is_quote || matches!(hold, Hold::Session) {
@@ -234,7 +232,7 @@ impl Engine {
     ) {
         if is_repeated {
             self.respond_to_repeated(session, command, sink);
-        } else if Class::of(&command, false) != Some(Class::SessionMessage) {
+        } else if !command.kind.is(Class::SessionMessage) {
             self.execute_message(session, command, sink);
         } else if command.is_from_link() || self.is_bound_to(session, command.conn()) {
             if self.is_binary(session) {

@@ -6,21 +6,17 @@
 //! A request never goes back to the backlog. If it conflicts with a job, it gets a turn in each slice.
 //! Since rules 17. Next: `waiting_cancels.rs`, `rules/partitions/shortages.rs`.
 
-use super::admission::Class;
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::event::CONTROL;
 use crate::log::output::Output;
-use crate::rules::partitions::routing::{
-    CANCELLED_WHILE_WAITING, DELAYED, Obstacle, enters_orders,
-};
+use crate::rules::partitions::routing::{CANCELLED_WHILE_WAITING, DELAYED, Obstacle};
 use crate::rules::session::inbound::Inbound;
-use crate::state::backlog::request::entering_account;
 use crate::state::backlog::{Origin, Work};
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
-use sbe_schemas::header::Message;
+use crate::state::request_kind::{Class, RequestKind};
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 
@@ -55,11 +51,11 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> bool {
         let waiter = self.current_waiter(session);
-        let Some(class) = Class::of(&command, is_repeated) else { return false };
+        let Some(class) = command.class(is_repeated) else { return false };
         let overtakes = match class {
             Class::MassCancel => true,
             Class::Amendment => {
-                command.template == j::CancelOrder::TEMPLATE_ID
+                command.kind == RequestKind::Cancel
                     && self.amended_order(session, &command).is_some()
             }
             // A blocked order is rejected now, so that a later unblock cannot overtake it.
@@ -74,7 +70,7 @@ impl Engine {
         if overtakes || !self.partitions.waiting.waits.contains_key(&waiter) {
             return false;
         }
-        let is_cancel = command.template == j::CancelOrder::TEMPLATE_ID && !is_repeated;
+        let is_cancel = command.kind == RequestKind::Cancel && !is_repeated;
         if is_cancel && self.cancel_ahead_of_replace(session, command, sink) {
             return true;
         }
@@ -127,7 +123,7 @@ impl Engine {
     }
 
     fn account_of_entry(&self, session: SessionIndex, command: &Inbound<'_>) -> Option<u32> {
-        self.account_of(session, entering_account(command.bytes)?)
+        self.account_of(session, command.subject().account?)
     }
 
     fn waiting_request(
@@ -223,17 +219,17 @@ impl Engine {
         let mut copy = [0; COMMAND_BYTES_MAX];
         let copy = &mut copy[..request.command.len()];
         copy.copy_from_slice(&request.command);
-        let command = Inbound::of(copy).expect("a stored request is valid");
+        let command = Inbound::stored(copy);
         customer.into_iter().for_each(|account| self.ids.select_customer(session, account));
         self.on_behalf_of = origin.on_behalf_of;
 
         let is_cancelled = is_cancelled || precedes_cancel && self.may_trade_at_once(command.get());
 
         // 2. It must not meet unfinished work.
-        let is_late = !is_repeated && enters_orders(&command) && self.now > since + AGE_MAX_NS;
+        let is_late = !is_repeated && command.kind.enters_orders() && self.now > since + AGE_MAX_NS;
         let has_jobs = self.backlog.jobs.iter().any(|job| !matches!(job.work, Work::Waiters));
         if has_jobs && !is_cancelled && !is_late {
-            let class = Class::of(&command, is_repeated).expect("a waiting request has a class");
+            let class = command.class(is_repeated).expect("a waiting request has a class");
             if self.hold_by_jobs(session, &command, class, u64::MAX).is_some() {
                 return AfterTurn::Held;
             }

@@ -4,11 +4,11 @@
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::Work;
-use crate::state::backlog::request::{instruments_of, template_of};
 use crate::state::book::{Kind, opposite};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
+use crate::state::request_kind::RequestKind;
 use crate::state::tasks::Scope;
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::journal as j;
@@ -185,13 +185,14 @@ impl Engine {
         request: &WaitingRequest,
     ) -> bool {
         let Some((filter, account)) = work.cancels().zip(request.account) else { return false };
-        let command = &request.command;
+        let command = Inbound::stored(&request.command);
         let is_in_scope = self.is_in_scope(filter.scope, session, account)
             && (hub_firm == 0
                 || hub_firm == self.hub_firm_for(session, request.origin.on_behalf_of))
-            && instruments_of(command, self.instruments.len())
+            && self
+                .books_changed_by(&command)
                 .any(|own| filter.instrument.is_none_or(|selected| selected == own));
-        if !is_in_scope || template_of(command) == j::MassQuote::TEMPLATE_ID {
+        if !is_in_scope || command.kind == RequestKind::Quote {
             return is_in_scope;
         }
         let is_disconnect =
@@ -203,11 +204,11 @@ impl Engine {
                 && !is_spared
                 && filter.side.is_none_or(|selected| side == selected.into())
         };
-        match j::NewOrderList::view(command) {
+        match j::NewOrderList::view(command.bytes) {
             Ok(list) => {
                 list.orders.iter().any(|order| is_hit(order.block.side, order.block.time_in_force))
             }
-            Err(_) => j::NewOrder::decode(command)
+            Err(_) => j::NewOrder::decode(command.bytes)
                 .is_ok_and(|(new, ..)| is_hit(new.side, new.time_in_force)),
         }
     }

@@ -2,10 +2,9 @@
 //!
 //! Every job and request has a *ticket*, which rises in log order. Nothing waits for something that
 //! itself waits for a younger ticket, so there is no deadlock. The rules are in `rules/slices/`.
-//! Next: `queue.rs` (requests), `request.rs` (their fields), `save.rs` (snapshots).
+//! Next: `queue.rs` (requests), `save.rs` (snapshots).
 
 pub(crate) mod queue;
-pub(crate) mod request;
 pub(super) mod save;
 
 use crate::collections::extent::tables;

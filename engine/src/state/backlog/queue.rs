@@ -3,11 +3,11 @@
 //! They finish out of order, so a finished one leaves a hole until half of the queue is holes.
 
 use super::Origin;
-use super::request::instruments_of;
 use crate::collections::extent::tables;
 use crate::limits::Limits;
 use crate::log::command::GRANULE_BYTES;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::request_kind::RequestKind;
 
 /// One session may use this fraction of the queue.
 const SESSION_SHARES: usize = 4;
@@ -107,7 +107,7 @@ impl RequestQueue {
         change(&mut self.bytes);
         change(&mut self.sessions[queued.session().place()].bytes);
         let command = &self.commands[queued.offset..][..queued.length];
-        for at in instruments_of(command, self.instruments.len()) {
+        for at in RequestKind::of(command).changed_books(command, self.instruments.len()) {
             change(&mut self.instruments[at.place()].bytes);
         }
     }

@@ -3,7 +3,7 @@
 
 use crate::log::event::Event;
 use crate::snapshot::{Reader, SnapshotError, Writer};
-use crate::state::backlog::request::template_of;
+use crate::state::request_kind::RequestKind;
 use crate::state::sessions::third_parties::Route;
 use sbe_schemas::types::ListedOrder;
 use zerocopy::{FromZeros, IntoBytes};
@@ -106,8 +106,8 @@ impl Request {
         &self.bytes[..self.length]
     }
 
-    pub(crate) fn template(&self) -> u16 {
-        template_of(self.bytes())
+    pub(crate) fn kind(&self) -> RequestKind {
+        RequestKind::of(self.bytes())
     }
 }
 

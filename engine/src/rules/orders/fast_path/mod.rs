@@ -32,6 +32,7 @@ use crate::rules::prefetch::{Prepared, Request};
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::request_kind::RequestKind;
 use crate::state::sessions::session::Session;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{CommandFlags, CommandHead, Verdict};
@@ -143,5 +144,10 @@ fn is_next_in_sequence<const IS_ROUTED: bool>(session: &Session, head: &CommandH
 
 #[inline(always)]
 fn inbound<'a, M: Message>(bytes: &'a [u8], head: &'a CommandHead, _: &M) -> Inbound<'a> {
-    Inbound { head, template: M::TEMPLATE_ID, bytes }
+    Inbound {
+        head,
+        template: M::TEMPLATE_ID,
+        kind: RequestKind::of_template(M::TEMPLATE_ID, bytes),
+        bytes,
+    }
 }

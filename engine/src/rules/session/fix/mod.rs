@@ -16,6 +16,7 @@ use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::request_kind::{Class, Delegation, Effect, RequestKind};
 use crate::state::sessions::session::Ending;
 use crate::state::sessions::third_parties::{Route, route_of_firm};
 use sbe_schemas::header::Message;
@@ -272,7 +273,7 @@ impl Engine {
         }
         self.received = command.head.received.get();
         let mut session = session;
-        if self.sessions[session].is_drop_copy && command.is_about_orders() {
+        if self.sessions[session].is_drop_copy && command.kind.traits().effect != Effect::Nothing {
             match self.owner_of_request(session, &command) {
                 Some(other) => session = other,
                 None => return self.reject_unauthorized(session, command, sink),
@@ -293,52 +294,66 @@ impl Engine {
         command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        match command.template {
-            j::TestRequest::TEMPLATE_ID => {
-                let test_req_id = command.get::<j::TestRequest>().test_req_id;
-                let heartbeat = j::HeartbeatSent { test_req_id };
-                if self.is_in_gather_part(session) {
-                    self.reply_to_request(session, &heartbeat, EventFlags::ADMIN, sink)
-                } else {
-                    self.send_to_session(session, &heartbeat, EventFlags::ADMIN, sink)
-                }
+        use RequestKind as Kind;
+        if command.kind.is(Class::LongQuery) && self.lacks_room_for_query(session) {
+            return self.reject_throttled(session, command, sink);
+        }
+        match command.kind {
+            // Hosts with earlier rules do not know these commands.
+            Kind::AccountQuery if !self.rules.has_account_requests() => {}
+            Kind::OrderList if !self.rules.has_order_lists() => {}
+            Kind::OrderBatch | Kind::ListCancel | Kind::ListStatus
+                if !self.rules.has_extensions() => {}
+
+            Kind::NewOrder => self.on_new_order(session, command, sink),
+            Kind::OrderList => self.on_new_order_list(session, command, sink),
+            Kind::OrderBatch => self.on_order_batch(session, command),
+            Kind::Quote => self.on_mass_quote(session, command, sink),
+            Kind::Replace => self.on_replace_order(session, command, sink),
+            Kind::Cancel => self.on_cancel_order(session, command, sink),
+            Kind::ListCancel | Kind::ListStatus => self.on_list_request(session, command, sink),
+            Kind::QuoteCancel => self.on_quote_cancel(session, command, sink),
+            Kind::MassCancel | Kind::Kill | Kind::Block => {
+                self.on_mass_action(session, command, sink)
             }
+            Kind::OrderStatus => self.on_order_status(session, command, sink),
+            Kind::MassStatus => self.on_mass_status(session, command, sink),
+            Kind::InstrumentList => self.on_instrument_list(session, command),
+            Kind::AccountQuery => self.on_account_request(session, command, sink),
+            Kind::TestRequest => self.on_test_request(session, command, sink),
+            Kind::Logout => self.on_logout(session, sink),
+            Kind::FinishedSending => {} // Only FIXP has it: see `end_binary_flow`.
+            Kind::NoRequest => self.execute_other_message(session, command, sink),
+        }
+    }
+
+    fn on_test_request(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        let test_req_id = command.get::<j::TestRequest>().test_req_id;
+        let heartbeat = j::HeartbeatSent { test_req_id };
+        if self.is_in_gather_part(session) {
+            self.reply_to_request(session, &heartbeat, EventFlags::ADMIN, sink)
+        } else {
+            self.send_to_session(session, &heartbeat, EventFlags::ADMIN, sink)
+        }
+    }
+
+    fn execute_other_message(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        match command.template {
             j::ResendRequest::TEMPLATE_ID => self.on_resend_request(session, command, sink),
             j::SequenceReset::TEMPLATE_ID => self.on_sequence_reset(session, command, sink),
-            j::Logout::TEMPLATE_ID => self.on_logout(session, sink),
-            j::Heartbeat::TEMPLATE_ID | j::PeerReject::TEMPLATE_ID | j::WebNotice::TEMPLATE_ID => {}
             j::FundsMove::TEMPLATE_ID if self.rules.shares_funds() => {
                 self.on_funds_move(session, command, sink)
             }
-            j::NewOrder::TEMPLATE_ID => self.on_new_order(session, command, sink),
-            j::CancelOrder::TEMPLATE_ID => self.on_cancel_order(session, command, sink),
-            j::ReplaceOrder::TEMPLATE_ID => self.on_replace_order(session, command, sink),
-            j::OrderStatusRequest::TEMPLATE_ID => self.on_order_status(session, command, sink),
-            j::MassAction::TEMPLATE_ID => self.on_mass_action(session, command, sink),
-            j::OrderMassStatusRequest::TEMPLATE_ID
-            | j::InstrumentListRequest::TEMPLATE_ID
-            | j::AccountRequest::TEMPLATE_ID
-                if self.lacks_room_for_query(session) =>
-            {
-                self.reject_throttled(session, command, sink)
-            }
-            j::OrderMassStatusRequest::TEMPLATE_ID => self.on_mass_status(session, command, sink),
-            j::InstrumentListRequest::TEMPLATE_ID => self.on_instrument_list(session, command),
-            // Hosts with earlier rules do not know the command.
-            j::AccountRequest::TEMPLATE_ID if self.rules.has_account_requests() => {
-                self.on_account_request(session, command, sink);
-            }
-            j::NewOrderList::TEMPLATE_ID if self.rules.has_order_lists() => {
-                self.on_new_order_list(session, command, sink);
-            }
-            j::OrderBatch::TEMPLATE_ID if self.rules.has_extensions() => {
-                self.on_order_batch(session, command)
-            }
-            j::ListRequest::TEMPLATE_ID if self.rules.has_extensions() => {
-                self.on_list_request(session, command, sink)
-            }
-            j::MassQuote::TEMPLATE_ID => self.on_mass_quote(session, command, sink),
-            j::QuoteCancel::TEMPLATE_ID => self.on_quote_cancel(session, command, sink),
             // A second Logon on a live connection, without 141=Y.
             j::Logon::TEMPLATE_ID => self.send_session_reject(
                 session,
@@ -423,15 +438,8 @@ impl Engine {
                 .session_by_number(sent_for(command.head))
                 .filter(|at| !self.sessions[*at].serves_customers)?,
         };
-        let is_possible = match command.template {
-            j::CancelOrder::TEMPLATE_ID | j::MassAction::TEMPLATE_ID => true,
-            j::ListRequest::TEMPLATE_ID => command.cancels_list(),
-            j::NewOrder::TEMPLATE_ID
-            | j::ReplaceOrder::TEMPLATE_ID
-            | j::OrderBatch::TEMPLATE_ID
-            | j::NewOrderList::TEMPLATE_ID => self.sessions[session].blocked().is_none(),
-            _ => false,
-        };
+        let is_blocked = command.kind.enters_orders() && self.sessions[session].blocked().is_some();
+        let is_possible = command.kind.traits().delegation != Delegation::Nobody && !is_blocked;
         (self.rules.has_delegated_requests() && is_possible && !self.sessions[other].is_drop_copy)
             .then_some(other)
     }
@@ -484,12 +492,9 @@ impl Engine {
         session: SessionIndex,
         command: &Inbound<'_>,
     ) -> oe::BusinessReject {
-        let (ref_msg_type, ref_id) =
-            if self.rules.names_rejected_requests() && !self.is_binary(session) {
-                command.fix_type_and_id()
-            } else {
-                (command.msg_type(), command.cl_ord_id())
-            };
+        let has_fix_names = self.rules.names_rejected_requests() && !self.is_binary(session);
+        let ref_msg_type = if has_fix_names { command.fix_msg_type() } else { command.msg_type() };
+        let ref_id = if has_fix_names { command.fix_id() } else { command.cl_ord_id() };
         oe::BusinessReject {
             ref_seq_num: command.head.msg_seq_num,
             ref_msg_type,
