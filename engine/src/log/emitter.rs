@@ -86,7 +86,7 @@ macro_rules! emitter {
             sink: &mut *$sink,
             seq: &$engine.seq,
             now: &$engine.now,
-            received: &$engine.received,
+            received: &$engine.context.requester().received,
         }
     };
 }

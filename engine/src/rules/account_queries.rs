@@ -198,7 +198,8 @@ impl Engine {
         row: u32,
         sink: &mut Output<'_>,
     ) {
-        let current_part = std::mem::take(&mut self.part);
+        let requester = *self.context.requester();
+        self.context.end_part();
         let Subscription { session, request, account, part } = *subscription;
         let response = AccountResponse {
             session,
@@ -212,7 +213,7 @@ impl Engine {
             details: Message::ZERO,
         };
         self.report_account_row(&response, row, AccountResult::Changed, true, sink);
-        self.part = current_part;
+        self.context.begin_work_of(requester);
     }
 
     /// Reports the next row of the response. Each row is held back until it is known whether it is

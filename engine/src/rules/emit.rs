@@ -112,7 +112,7 @@ impl Engine {
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {
-        self.third_party = self.on_behalf_of;
+        self.third_party = self.context.third_party();
         if self.is_in_gather_part(session) {
             return self.respond_in_part(session, &Event::of(message), flags, sink);
         }
@@ -128,7 +128,7 @@ impl Engine {
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {
-        self.third_party = self.on_behalf_of;
+        self.third_party = self.context.third_party();
         if self.is_in_gather_part(session) {
             return self.respond_in_part(session, &Event::of(report), flags, sink);
         }
@@ -176,7 +176,7 @@ impl Engine {
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {
-        self.third_party = self.on_behalf_of;
+        self.third_party = self.context.third_party();
         if self.is_in_gather_part(session) {
             return self.respond_in_part(session, &report, flags, sink);
         }
@@ -259,7 +259,7 @@ impl Engine {
         EventHead {
             seq: self.seq.into(),
             time: self.now.into(),
-            received: self.received.into(),
+            received: self.context.received().into(),
             ..EventHead::ZERO
         }
     }

@@ -13,6 +13,7 @@ use crate::state::market::instrument::Instrument;
 use crate::state::market::timetable::Line;
 use crate::state::partitions::FIRST;
 use crate::state::recovery::Recovery;
+use crate::state::request_context::RequestContext;
 use crate::state::work_limits::WorkLimits;
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::Recap;
@@ -60,12 +61,8 @@ impl Engine {
             has_tasks: _,
             now: _,
             seq: _,
-            received: _,
-            requester: _,
-            on_behalf_of: _,
-            part: _,
+            context: _,
             third_party: _,
-            operator_conn: _,
             counters,
             trade_id: _,
             term: _,
@@ -231,7 +228,7 @@ impl Engine {
             w.u32(iceberg_slices_max);
         }
         let numbers = [
-            self.received,
+            self.context.received(),
             self.counters.exec_id,
             self.trade_id,
             self.counters.feed_seq,
@@ -383,7 +380,7 @@ impl Engine {
             iceberg_slices_max: if self.rules.limits_iceberg_slices() { r.u32()? } else { 0 },
             work: WorkLimits::NONE,
         };
-        self.received = r.u64()?;
+        self.context = RequestContext::idle(r.u64()?);
         self.counters.exec_id = r.u64()?;
         self.trade_id = r.u64()?;
         self.counters.feed_seq = r.u64()?;

@@ -205,7 +205,7 @@ impl Engine {
     /// The author of the current admin request; empty outside a request.
     fn current_author(&self) -> &[u8] {
         let requests = &self.admin.requests;
-        let open = requests.open.get(&self.operator_conn.admin_ticket());
+        let open = requests.open.get(&self.context.operator().admin_ticket());
         open.and_then(|open| requests.at(open.seq)).map_or(&[], |request| &request.author)
     }
 }

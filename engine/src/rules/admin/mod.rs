@@ -43,7 +43,7 @@ impl Engine {
     /// Applies the commands that exist only for admin requests, and vets the other steps. `false`:
     /// the caller must apply the command.
     pub(crate) fn on_admin_command(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) -> bool {
-        self.operator_conn = command.conn();
+        self.context.begin_operator_command(command.conn());
         let result_so_far = self.open_admin_request().map(|open| open.result);
         let result = match (command.template, result_so_far) {
             (j::AdminRequest::TEMPLATE_ID, _) => {
@@ -152,7 +152,7 @@ impl Engine {
     }
 
     fn open_admin_request(&mut self) -> Option<&mut Open> {
-        self.admin.requests.open.get_mut(&self.operator_conn.admin_ticket())
+        self.admin.requests.open.get_mut(&self.context.operator().admin_ticket())
     }
 
     fn current_admin_request(&mut self) -> Option<&mut Request> {
@@ -161,7 +161,7 @@ impl Engine {
     }
 
     fn begin_admin_request(&mut self, begin: &j::AdminRequest, sink: &mut Output<'_>) {
-        let ticket = self.operator_conn.admin_ticket();
+        let ticket = self.context.operator().admin_ticket();
         let steps_left = begin.steps.get();
         assert!(ticket != 0 && steps_left != 0, "a request has a ticket and steps");
         let id = text(&begin.request_id);
@@ -266,14 +266,14 @@ impl Engine {
             }
         }
         if outcome.is_some() {
-            self.admin.requests.open.remove(&self.operator_conn.admin_ticket());
+            self.admin.requests.open.remove(&self.context.operator().admin_ticket());
         }
         true
     }
 
     fn send_admin_finished(&mut self, finished: &j::AdminFinished, sink: &mut Output<'_>) {
         let mut head = CONTROL;
-        head.address(self.operator_conn);
+        head.address(self.context.operator());
         self.emit_event(head, finished, sink);
     }
 

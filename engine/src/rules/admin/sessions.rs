@@ -130,7 +130,7 @@ impl Engine {
             .admin
             .revoked
             .get(&session.0)
-            .is_some_and(|revoked_at| self.received <= *revoked_at);
+            .is_some_and(|revoked_at| self.context.received() <= *revoked_at);
         let rejects = is_logon
             && (is_stale
                 || is_other_protocol

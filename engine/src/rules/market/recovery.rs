@@ -23,7 +23,7 @@ impl Engine {
 
     /// Applies a decision of the leader, or the operator's `reopen`.
     pub(crate) fn on_recovery_set(&mut self, set: &j::RecoverySet, sink: &mut Output<'_>) {
-        if self.operator_conn.admin_ticket() != 0 {
+        if self.context.operator().admin_ticket() != 0 {
             self.send_admin_result(AdminResult::Done, 0, sink);
         }
         self.change_recovery(Causes(set.begins), Causes(set.ends), sink);

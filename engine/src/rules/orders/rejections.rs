@@ -77,7 +77,7 @@ impl Engine {
             firm: new.party_firm,
             user: new.party_user,
         };
-        let to = Recipient { session, third_party: self.on_behalf_of };
+        let to = Recipient { session, third_party: self.context.third_party() };
         if let Some(long_id) = self.extension::<j::LongClOrdId>(command) {
             self.send_report(to, &reject, Some(&long_id), sink);
         } else if let Some(order) = self.details_of_duplicate(session, &new.cl_ord_id) {

@@ -103,7 +103,7 @@ impl Engine {
         if has_changed
             && let Some(subscription) = self.subscriptions.find(session, account, Part::Balances)
         {
-            self.on_behalf_of = 0;
+            self.context.act_for_third_party(0);
             self.report_change_to(&subscription, asset, sink);
         }
         if result == Some(AccountResult::Found) && row.is_last == Boolean::True.into() {

@@ -15,6 +15,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{GATHERS_MAX, Gather, PartitionSet, Request, Stage};
+use crate::state::request_context::Requester;
 use crate::state::request_kind::{Class, RequestKind};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AccountPart, CommandFlags, CommandHead};
@@ -140,21 +141,13 @@ impl Engine {
         number: u16,
         sink: &mut Output<'_>,
     ) -> bool {
-        self.requester = session.number();
-        self.received = command.head.received.get();
-        self.on_behalf_of = 0;
-        self.part = number;
-        self.has_tasks |= number != 0; // `end_command` ends the part.
-        if command.is_on_behalf() {
-            match self.third_party_of(session, self.route_of(&command), sink) {
-                Some(number) => self.on_behalf_of = number,
-                None => {
-                    self.reject_throttled(session, command, sink);
-                    return false;
-                }
-            }
+        let requester = Requester::new(session, command.head.received.get());
+        self.begin_request(Requester { part: number, ..requester }, command.head);
+        let has_room = self.read_route(session, &command, sink);
+        if !has_room {
+            self.reject_throttled(session, command, sink);
         }
-        true
+        has_room
     }
 
     /// Executes this partition's part of a gather.
@@ -271,8 +264,9 @@ impl Engine {
     pub(crate) fn lists_instrument(&self, instrument: InstrumentIndex) -> bool {
         let stands_in = || {
             let link = self.partitions.link(self.partitions.homes[instrument.place()])?;
-            let routed = self.partitions.routed.get(self.requester.checked_sub(1)? as usize)?;
-            let gather = &routed.gathers[routed.position_of(self.part)?];
+            let requester = self.context.requester();
+            let routed = self.partitions.routed.get(requester.session.checked_sub(1)? as usize)?;
+            let gather = &routed.gathers[routed.position_of(requester.part)?];
             Some(!gather.participants.has(link.peer) || instrument.0 >= link.defined.instruments)
         };
         (!self.is_in_other_partition(instrument) || stands_in() == Some(true))

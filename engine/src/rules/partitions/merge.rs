@@ -53,7 +53,7 @@ impl Engine {
     /// Whether a response to this session belongs to a gather.
     #[inline(always)]
     pub(crate) fn is_in_gather_part(&self, session: SessionIndex) -> bool {
-        self.part != 0 && self.requester == session.number()
+        self.context.gather_of(session).is_some()
     }
 
     /// Passes a response of the current part to its gather, here or over the link.
@@ -71,12 +71,13 @@ impl Engine {
         let route = route.map(|position| self.third_parties.names()[position as usize].1);
         let mut response = Response::new(report.message(), details, route, self.partitions.number);
         response.report.head.flags = flags.without(DETAILS);
-        response.report.head.received = self.received.into();
+        response.report.head.received = self.context.received().into();
+        let part = self.context.requester().part;
         if self.partitions.number == FIRST {
-            self.on_part_response(session, self.part, &response, sink);
+            self.on_part_response(session, part, &response, sink);
         } else {
             let relayed = Relayed::of_response(session, &response);
-            self.queue_relayed(&Relayed { time: self.now, part: self.part, ..relayed });
+            self.queue_relayed(&Relayed { time: self.now, part, ..relayed });
         }
     }
 

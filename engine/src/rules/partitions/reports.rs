@@ -193,8 +193,7 @@ impl Engine {
     pub(crate) fn relay_packed_reports(&mut self, sink: &mut Output<'_>) {
         let mut unpacker = self.partitions.unpacker.take().expect("packed reports are not nested");
         while let Some(entry) = unpacker.next_entry().and_then(Inbound::of) {
-            self.received = entry.head.received.get();
-            self.requester = entry.head.session.get();
+            self.context.begin_command(entry.head);
             if sender_of(entry.head).is_some_and(|sender| self.count_entry(sender, entry)) {
                 self.on_entry_of_session(entry, sink);
             }

@@ -5,7 +5,6 @@
 //! that account alone.
 
 use super::inbound::Inbound;
-use crate::log::command::customer_of;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::lookups::SessionGroup;
@@ -31,20 +30,11 @@ impl Engine {
         is_possible.then(|| self.customer_session(account)).flatten()
     }
 
-    /// Makes ClOrdIDs refer to the request's customer. Call it before every use of a request.
-    #[inline]
-    pub(crate) fn select_customer(&mut self, session: SessionIndex, command: &Inbound<'_>) {
-        if self.sessions[session].serves_customers {
-            let account = customer_of(command.head).expect("every request names a customer");
-            self.ids.select_customer(session, account);
-        }
-    }
-
     /// Whether the current request of a session may refer to the orders of this owner.
     pub(crate) fn may_see_orders_of(&self, session: SessionIndex, owner: u32) -> bool {
         let owner = self.owners.get(owner);
         owner.session == session
-            && self.ids.customer(session).is_none_or(|customer| customer == owner.account)
+            && self.context.customer(session).is_none_or(|customer| customer == owner.account)
     }
 
     /// The private account to which a session or its current customer is confined.
@@ -55,6 +45,8 @@ impl Engine {
         } else {
             session_state.own.map(|own| self.owners.get(own).account)
         };
-        self.ids.customer(session).or(own.filter(|own| self.risk.accounts().get(*own).is_private))
+        self.context
+            .customer(session)
+            .or(own.filter(|own| self.risk.accounts().get(*own).is_private))
     }
 }

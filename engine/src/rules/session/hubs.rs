@@ -14,7 +14,10 @@ impl Engine {
     /// The firm of the session's current request.
     #[inline]
     pub(crate) fn hub_firm(&self, session: SessionIndex) -> u32 {
-        if self.on_behalf_of == 0 { 0 } else { self.hub_firm_for(session, self.on_behalf_of) }
+        match self.context.third_party() {
+            0 => 0,
+            third_party => self.hub_firm_for(session, third_party),
+        }
     }
 
     /// The firm of a session's third party.
@@ -32,9 +35,10 @@ impl Engine {
         session: SessionIndex,
         cl_ord_id: &'a ClOrdId,
     ) -> ClOrdIdKey<'a> {
-        match self.hub_firm(session) {
-            0 => self.ids.key(session, cl_ord_id),
-            firm => self.ids.key_of_hub_firm(session, firm, cl_ord_id),
+        match (self.hub_firm(session), self.context.customer(session)) {
+            (0, None) => self.ids.key(session, cl_ord_id),
+            (0, Some(account)) => self.ids.key_of_customer(session, account, cl_ord_id),
+            (firm, _) => self.ids.key_of_hub_firm(session, firm, cl_ord_id),
         }
     }
 
@@ -101,7 +105,7 @@ impl Engine {
         let held = self.partitions.waiting.requests_of(session).map(|request| request.origin);
         let origins = requests.chain(held).chain(self.backlog.jobs.iter().map(|job| job.origin));
         let waiting = origins.flat_map(|origin| {
-            [origin.on_behalf_of, self.hub_firm_for(session, origin.on_behalf_of)]
+            [origin.requester.third_party, self.hub_firm_for(session, origin.requester.third_party)]
         });
         let mut used = Vec::from_iter(waiting);
         if self.rules.separates_hub_firms() {

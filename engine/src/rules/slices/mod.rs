@@ -21,12 +21,13 @@ mod waiting;
 mod waiting_cancels;
 
 use crate::log::command::COMMAND_BYTES_MAX;
-use crate::log::event::{CONTROL, Conn};
+use crate::log::event::CONTROL;
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::{Job, Origin, Slice, Work};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::request_context::{Awaits, Requester};
 use crate::state::tasks::{Quoting, Sweep};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -77,7 +78,7 @@ impl Engine {
         self.backlog.is_active = !self.backlog.is_empty();
         self.backlog.progress.has_minimum = false;
         self.busy = false;
-        self.part = 0;
+        self.context.end_part();
     }
 
     // --- Suspending -----------------------------------------------------------------------------
@@ -145,7 +146,7 @@ impl Engine {
 
     fn add_job(&mut self, work: Work, awaits: Option<u64>) -> Origin {
         let origin =
-            self.backlog.progress.resumed.unwrap_or_else(|| self.new_origin(work.has_response()));
+            self.backlog.progress.resumed.unwrap_or_else(|| self.new_origin(work.awaits()));
         let is_known = self.backlog.jobs.iter().any(|job| match (&job.work, &work) {
             (Work::Cascade(a), Work::Cascade(b)) => a == b,
             (Work::FollowUps, Work::FollowUps) | (Work::Waiters, Work::Waiters) => true,
@@ -158,25 +159,14 @@ impl Engine {
     }
 
     /// The current command, with the next ticket.
-    fn new_origin(&mut self, has_response: bool) -> Origin {
+    fn new_origin(&mut self, awaits: Awaits) -> Origin {
         self.backlog.last_ticket += 1;
         self.backlog.is_active = true;
-        // Without a response, these fields hold leftovers that differ between hosts after a
-        // restore.
-        let to_client = has_response && self.requester != 0;
-        let to_operator = has_response && self.requester == 0;
         Origin {
             ticket: self.backlog.last_ticket,
             seq: self.seq,
-            received: self.received,
-            requester: self.requester,
-            on_behalf_of: if to_client { self.on_behalf_of } else { 0 },
-            part: if to_client { self.part } else { 0 },
-            operator_conn: if to_operator {
-                self.operator_conn
-            } else {
-                Conn { gateway: 0, slot: 0, generation: 0 }
-            },
+            requester: self.context.requester_to_keep(awaits),
+            operator_conn: self.context.operator_to_keep(awaits),
         }
     }
 
@@ -204,7 +194,7 @@ impl Engine {
     // --- Timers ---------------------------------------------------------------------------------
 
     pub(crate) fn fire_or_postpone_timer(&mut self, sink: &mut Output<'_>) {
-        self.requester = 0;
+        self.context.begin_timer();
         if self.is_over_budget() || self.follows_other_job(&Work::Timers, u64::MAX) {
             return self.suspend_task(Work::Timers, None, sink);
         }
@@ -345,16 +335,19 @@ impl Engine {
                 room.is_urgent = true;
             }
         }
-        self.resume_command(job.origin, job.work.has_response(), sink);
+        self.context.begin_work_of(job.origin.requester);
+        self.begin_turn(job.origin, job.work.awaits(), sink);
     }
 
-    /// Makes an earlier command the current one.
-    fn resume_command(&mut self, origin: Origin, has_response: bool, sink: &mut Output<'_>) {
-        self.received = origin.received;
-        self.requester = origin.requester;
-        self.on_behalf_of = origin.on_behalf_of;
-        self.operator_conn = origin.operator_conn;
-        self.part = origin.part;
+    /// Makes a request that has waited the current one.
+    fn resume_request(&mut self, origin: Origin, command: &Inbound<'_>, sink: &mut Output<'_>) {
+        self.begin_request(origin.requester, command.head);
+        self.begin_turn(origin, Awaits::Response, sink);
+    }
+
+    fn begin_turn(&mut self, origin: Origin, awaits: Awaits, sink: &mut Output<'_>) {
+        self.context.begin_operator_command(origin.operator_conn);
+        let has_response = awaits == Awaits::Response;
         let progress = &mut self.backlog.progress;
         progress.resumed = Some(origin);
         progress.is_span_open = has_response;
@@ -369,8 +362,7 @@ impl Engine {
         if std::mem::take(&mut self.backlog.progress.is_span_open) {
             self.emit_event(CONTROL, &j::Completed { seq: origin.seq.into() }, sink);
         }
-        self.received = 0;
-        self.requester = 0;
+        self.context.end_command();
     }
 
     /// Ends a slice. If a command waits for the backlog, runs the next slice or applies that
@@ -390,7 +382,8 @@ impl Engine {
         command.copy_from_slice(barrier);
         barrier.clear();
         let inbound = Inbound::stored(command);
-        self.received = inbound.head.received.get();
+        let received = inbound.head.received.get();
+        self.context.begin_work_of(Requester { received, ..*self.context.requester() });
         self.on_venue_command(inbound, sink);
         self.backlog.progress.has_minimum = false;
     }

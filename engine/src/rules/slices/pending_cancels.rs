@@ -262,8 +262,7 @@ impl Engine {
 
     /// Whether a job leaves an order in its scope open.
     fn job_spares(&self, job: &Job, order: &Order) -> bool {
-        let firm =
-            self.cancelling_hub_firm(&job.work, job.origin.requester, job.origin.on_behalf_of);
+        let firm = self.cancelling_hub_firm(&job.work, &job.origin.requester);
         !self.is_seen_by(firm, Entry::Open(order.slot()))
             || matches!(job.work, Work::Mass(mass) if self.is_spared(order, mass.cause))
     }

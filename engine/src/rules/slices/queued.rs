@@ -5,7 +5,6 @@
 
 use super::admission::Hold;
 use crate::log::command::COMMAND_BYTES_MAX;
-use crate::log::command::{customer_of, head};
 use crate::log::event::{CONTROL, Conn};
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
@@ -13,6 +12,7 @@ use crate::state::backlog::queue::Queued;
 use crate::state::backlog::{JOBS_MAX, Job, Slice};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::request_context::Awaits;
 use crate::state::request_kind::{Class, RequestKind};
 use sbe_schemas::journal as j;
 
@@ -26,7 +26,7 @@ impl Engine {
         is_repeated: bool,
         sink: &mut Output<'_>,
     ) -> bool {
-        self.requester = session.number();
+        debug_assert_eq!(self.context.requester().session, session.number());
         self.backlog.is_active && self.queue_if_needed(session, command, is_repeated, sink)
             || self.sessions[session].has_waiting
                 && self.follow_waiting_requests(session, command, is_repeated, sink)
@@ -51,7 +51,7 @@ impl Engine {
             return is_excess;
         }
         if self.backlog.requests.has_room(&self.limits, session, command.bytes.len()) {
-            let origin = self.new_origin(true);
+            let origin = self.new_origin(Awaits::Response);
             self.backlog.requests.push(origin, command.bytes, is_repeated);
             self.backlog.arrivals += 1;
             self.emit_event(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
@@ -131,15 +131,8 @@ impl Engine {
             }
             next = position + 1;
             let session = queued.session();
-            let command = self.backlog.requests.command(&queued);
-            if self.sessions[session].serves_customers
-                && let Some(account) = head(command).and_then(customer_of)
-            {
-                self.ids.select_customer(session, account);
-            }
-            if self.rules.separates_hub_firms() {
-                self.on_behalf_of = queued.origin.on_behalf_of;
-            }
+            let head = *Inbound::stored(self.backlog.requests.command(&queued)).head;
+            self.preview_request(queued.origin.requester, &head);
             if let Some(hold) = self.hold_of_queued(&queued) {
                 self.skip_queued_request(&queued, hold);
                 continue;
@@ -215,7 +208,7 @@ impl Engine {
 
     fn execute_queued(&mut self, queued: &Queued, command: Inbound<'_>, sink: &mut Output<'_>) {
         let session = queued.session();
-        self.resume_command(queued.origin, true, sink);
+        self.resume_request(queued.origin, &command, sink);
         let follows = self.sessions[session].has_waiting
             && self.follow_waiting_requests(session, command, queued.is_repeated, sink);
         if !follows {

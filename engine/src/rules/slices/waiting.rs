@@ -16,6 +16,7 @@ use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
+use crate::state::request_context::Awaits;
 use crate::state::request_kind::{Class, RequestKind};
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
@@ -36,8 +37,11 @@ enum AfterTurn {
 
 impl Engine {
     pub(crate) fn current_waiter(&self, session: SessionIndex) -> Waiter {
-        let customer =
-            if self.sessions[session].serves_customers { self.ids.customer(session) } else { None };
+        let customer = if self.sessions[session].serves_customers {
+            self.context.customer(session)
+        } else {
+            None
+        };
         Waiter::Client(session, customer)
     }
 
@@ -133,7 +137,8 @@ impl Engine {
         is_repeated: bool,
     ) -> WaitingRequest {
         let was_active = self.backlog.is_active;
-        let origin = self.backlog.progress.resumed.unwrap_or_else(|| self.new_origin(true));
+        let origin =
+            self.backlog.progress.resumed.unwrap_or_else(|| self.new_origin(Awaits::Response));
         self.backlog.is_active = was_active;
         let account = if is_repeated { None } else { self.account_of_entry(session, &command) };
         let request = WaitingRequest {
@@ -220,8 +225,7 @@ impl Engine {
         let copy = &mut copy[..request.command.len()];
         copy.copy_from_slice(&request.command);
         let command = Inbound::stored(copy);
-        customer.into_iter().for_each(|account| self.ids.select_customer(session, account));
-        self.on_behalf_of = origin.on_behalf_of;
+        self.preview_request(origin.requester, command.head);
 
         let is_cancelled = is_cancelled || precedes_cancel && self.may_trade_at_once(command.get());
 
@@ -240,7 +244,7 @@ impl Engine {
         }
 
         // 3. Execute it. It may begin to wait again.
-        self.resume_command(origin, true, sink);
+        self.resume_request(origin, &command, sink);
         if is_cancelled || is_late {
             let reason = if is_cancelled { CANCELLED_WHILE_WAITING } else { DELAYED };
             self.reject_for_obstacle(session, command, Obstacle::Rejected(reason), sink);

@@ -8,6 +8,7 @@ use crate::state::book::{Kind, opposite};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
+use crate::state::request_context::Requester;
 use crate::state::request_kind::RequestKind;
 use crate::state::tasks::Scope;
 use sbe_schemas::header::{Message, MessageHeader};
@@ -20,7 +21,7 @@ impl Engine {
     #[cold]
     pub(super) fn cancel_waiting_orders(&mut self, work: &Work) {
         let Some(filter) = work.cancels() else { return };
-        let hub_firm = self.cancelling_hub_firm(work, self.requester, self.on_behalf_of);
+        let hub_firm = self.cancelling_hub_firm(work, self.context.requester());
         let mut waits = std::mem::take(&mut self.partitions.waiting.waits);
         let candidates = match filter.scope {
             Scope::Session(session) => waits.range_mut(Waiter::all_of(session)),
@@ -53,7 +54,8 @@ impl Engine {
             if let Ok((replace, ..)) = j::ReplaceOrder::decode(&request.command)
                 && replace.cl_ord_id == cancel.orig_cl_ord_id
                 && cancel.order_id.get() == 0
-                && self.hub_firm_for(session, request.origin.on_behalf_of) == self.hub_firm(session)
+                && self.hub_firm_for(session, request.origin.requester.third_party)
+                    == self.hub_firm(session)
             {
                 cancel.orig_cl_ord_id = replace.orig_cl_ord_id;
                 cancel.order_id = replace.order_id;
@@ -101,7 +103,7 @@ impl Engine {
             self.partitions.waiting.waits[&waiter].requests.iter().enumerate().rev()
         {
             if request.is_repeated
-                || self.hub_firm_for(session, request.origin.on_behalf_of) != hub_firm
+                || self.hub_firm_for(session, request.origin.requester.third_party) != hub_firm
             {
                 continue;
             }
@@ -153,25 +155,18 @@ impl Engine {
     ) -> bool {
         self.backlog.jobs.iter().filter(|job| job.origin.ticket > request.origin.ticket).any(
             |job| {
-                let hub_firm = self.cancelling_hub_firm(
-                    &job.work,
-                    job.origin.requester,
-                    job.origin.on_behalf_of,
-                );
+                let hub_firm = self.cancelling_hub_firm(&job.work, &job.origin.requester);
                 self.would_cancel(&job.work, hub_firm, session, request)
             },
         )
     }
 
     /// The hub's firm whose own orders a task cancels; 0: those of all.
-    pub(super) fn cancelling_hub_firm(
-        &self,
-        work: &Work,
-        requester: u32,
-        on_behalf_of: u32,
-    ) -> u32 {
-        match SessionIndex::from_number(requester) {
-            Some(session) if work.has_response() => self.hub_firm_for(session, on_behalf_of),
+    pub(super) fn cancelling_hub_firm(&self, work: &Work, requester: &Requester) -> u32 {
+        match SessionIndex::from_number(requester.session) {
+            Some(session) if work.has_response() => {
+                self.hub_firm_for(session, requester.third_party)
+            }
             _ => 0,
         }
     }
@@ -188,7 +183,7 @@ impl Engine {
         let command = Inbound::stored(&request.command);
         let is_in_scope = self.is_in_scope(filter.scope, session, account)
             && (hub_firm == 0
-                || hub_firm == self.hub_firm_for(session, request.origin.on_behalf_of))
+                || hub_firm == self.hub_firm_for(session, request.origin.requester.third_party))
             && self
                 .books_changed_by(&command)
                 .any(|own| filter.instrument.is_none_or(|selected| selected == own));

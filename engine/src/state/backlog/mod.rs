@@ -12,6 +12,7 @@ use crate::limits::Limits;
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::event::Conn;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::request_context::{Awaits, Requester};
 use crate::state::tasks::{
     AccountResponse, Changes, FollowUps, Listing, Mass, MassResponse, QuoteCancel, Scope,
 };
@@ -68,6 +69,10 @@ impl Work {
         }
     }
 
+    pub(crate) fn awaits(&self) -> Awaits {
+        if self.has_response() { Awaits::Response } else { Awaits::Nothing }
+    }
+
     /// Whether the response to a request is incomplete until this is done.
     pub(crate) fn has_response(&self) -> bool {
         match self {
@@ -82,21 +87,18 @@ impl Work {
     }
 }
 
-/// The command that has caused a job or is queued. The fields are those of `Engine`.
+/// The command that has caused a job or is queued.
 #[derive(Clone, Copy)]
 pub(crate) struct Origin {
     pub(crate) ticket: u64,
     pub(crate) seq: u64,
-    pub(crate) received: u64,
-    pub(crate) requester: u32,
-    pub(crate) on_behalf_of: u32,
-    pub(crate) part: u16,
+    pub(crate) requester: Requester,
     pub(crate) operator_conn: Conn,
 }
 
 impl Origin {
     pub(crate) fn is_of(&self, session: SessionIndex) -> bool {
-        self.requester == session.number()
+        self.requester.session == session.number()
     }
 }
 

@@ -29,7 +29,7 @@ pub(crate) struct Queued {
 
 impl Queued {
     pub(crate) fn session(&self) -> SessionIndex {
-        SessionIndex(self.origin.requester - 1)
+        SessionIndex(self.origin.requester.session - 1)
     }
 }
 

@@ -10,6 +10,7 @@ use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::table::Order;
+use crate::state::request_context::Requester;
 use crate::state::saved_messages::{load_message, save_message};
 use crate::state::sessions::subscriptions::Part;
 use crate::state::tasks::{
@@ -118,7 +119,7 @@ impl Engine {
             let origin = Origin::load(r, has_parts)?;
             let is_repeated = r.flag()?;
             let length = r.u32()? as usize;
-            r.index(origin.requester.wrapping_sub(1), self.sessions.len())?;
+            r.index(origin.requester.session.wrapping_sub(1), self.sessions.len())?;
             r.check((COMMAND_HEAD_BYTES..=COMMAND_BYTES_MAX).contains(&length), "a wrong request")?;
             self.backlog.requests.push(origin, r.bytes(length)?, is_repeated);
         }
@@ -313,9 +314,10 @@ fn save_mass(w: &mut Writer<'_>, mass: &Mass) {
 
 impl Origin {
     pub(crate) fn save(&self, w: &mut Writer<'_>, has_parts: bool) {
-        let Self { ticket, seq, received, requester, on_behalf_of, part, operator_conn } = *self;
+        let Self { ticket, seq, requester, operator_conn } = *self;
+        let Requester { received, session, third_party, part } = requester;
         [ticket, seq, received].into_iter().for_each(|number| w.u64(number));
-        words(w, &[requester, on_behalf_of]);
+        words(w, &[session, third_party]);
         operator_conn.save(w);
         if has_parts {
             w.u32(part.into());
@@ -323,15 +325,15 @@ impl Origin {
     }
 
     pub(crate) fn load(r: &mut Reader<'_>, has_parts: bool) -> Loaded<Self> {
-        Ok(Self {
-            ticket: r.u64()?,
-            seq: r.u64()?,
-            received: r.u64()?,
-            requester: r.u32()?,
-            on_behalf_of: r.u32()?,
-            operator_conn: Conn::load(r)?,
-            part: if has_parts { r.u32()? as u16 } else { 0 },
-        })
+        let ticket = r.u64()?;
+        let seq = r.u64()?;
+        let mut requester =
+            Requester { received: r.u64()?, session: r.u32()?, third_party: r.u32()?, part: 0 };
+        let operator_conn = Conn::load(r)?;
+        if has_parts {
+            requester.part = r.u32()? as u16;
+        }
+        Ok(Self { ticket, seq, requester, operator_conn })
     }
 }
 

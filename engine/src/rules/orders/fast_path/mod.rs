@@ -53,9 +53,7 @@ macro_rules! count_request {
             $session.next_in += 1;
             $session.last_in = $engine.now;
         }
-        $engine.received = $head.received.get();
-        $engine.requester = $head.session.get();
-        $engine.on_behalf_of = 0;
+        $engine.context.begin_message(&$head);
     }};
 }
 use count_request;

@@ -262,7 +262,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn on_logout(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
+    pub(crate) fn on_logout(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let Some(bound) = self.sessions[session].bound else { return };
         if !bound.logout_sent {
             let logout = logout_sent(LogoutReason::Answer, 0, 0);

@@ -4,21 +4,17 @@
 //! the request itself. Sequence numbers, rejects, heartbeats and test requests come only from here,
 //! so they are the same after a crash and on every replica. `Protocol` marks what differs between
 //! protocols; `fixp.rs` has the rules of FIXP. The rules follow FIX 4.4 vol. 2, "Session protocol";
-//! docs/fix/sessions.md has the venue's choices. Next: `logon.rs`, and `rules/orders/entry.rs` for
-//! orders.
+//! docs/fix/sessions.md has the venue's choices. Next: `logon.rs`, and `../requests.rs`.
 
 mod logon;
 pub mod sequence;
 
-use crate::log::command::{customer_of, sent_for};
 use crate::log::event::Conn;
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use crate::state::request_kind::{Class, Delegation, Effect, RequestKind};
 use crate::state::sessions::session::Ending;
-use crate::state::sessions::third_parties::{Route, route_of_firm};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -44,7 +40,7 @@ impl Engine {
     /// Applies a command of a session.
     pub(crate) fn on_session_command(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) {
         let Some(session) = self.session_by_number(command.head.session.get()) else { return };
-        self.on_behalf_of = 0;
+        self.context.begin_message(command.head);
         if self.backlog.has_overdue_timers {
             self.fire_overdue_timers_of(session, sink);
         }
@@ -256,78 +252,7 @@ impl Engine {
         false
     }
 
-    /// Admits a message that is in sequence: it is rejected, forwarded, queued or executed.
-    pub(crate) fn admit_message(
-        &mut self,
-        session: SessionIndex,
-        command: Inbound<'_>,
-        sink: &mut Output<'_>,
-    ) {
-        self.on_behalf_of = 0;
-        self.part = 0;
-        if command.is_on_behalf() && !self.select_third_party(session, command, sink) {
-            return;
-        }
-        if command.verdict() != Verdict::Fine {
-            return self.reject_inbound(session, command, sink);
-        }
-        self.received = command.head.received.get();
-        let mut session = session;
-        if self.sessions[session].is_drop_copy && command.kind.traits().effect != Effect::Nothing {
-            match self.owner_of_request(session, &command) {
-                Some(other) => session = other,
-                None => return self.reject_unauthorized(session, command, sink),
-            }
-        }
-        self.select_customer(session, &command);
-        if !self.route_if_needed(session, command, sink)
-            && !self.postpone_if_needed(session, command, false, sink)
-        {
-            self.execute_message(session, command, sink);
-        }
-    }
-
-    /// Executes a valid message for this session, on arrival or after it was queued.
-    pub(crate) fn execute_message(
-        &mut self,
-        session: SessionIndex,
-        command: Inbound<'_>,
-        sink: &mut Output<'_>,
-    ) {
-        use RequestKind as Kind;
-        if command.kind.is(Class::LongQuery) && self.lacks_room_for_query(session) {
-            return self.reject_throttled(session, command, sink);
-        }
-        match command.kind {
-            // Hosts with earlier rules do not know these commands.
-            Kind::AccountQuery if !self.rules.has_account_requests() => {}
-            Kind::OrderList if !self.rules.has_order_lists() => {}
-            Kind::OrderBatch | Kind::ListCancel | Kind::ListStatus
-                if !self.rules.has_extensions() => {}
-
-            Kind::NewOrder => self.on_new_order(session, command, sink),
-            Kind::OrderList => self.on_new_order_list(session, command, sink),
-            Kind::OrderBatch => self.on_order_batch(session, command),
-            Kind::Quote => self.on_mass_quote(session, command, sink),
-            Kind::Replace => self.on_replace_order(session, command, sink),
-            Kind::Cancel => self.on_cancel_order(session, command, sink),
-            Kind::ListCancel | Kind::ListStatus => self.on_list_request(session, command, sink),
-            Kind::QuoteCancel => self.on_quote_cancel(session, command, sink),
-            Kind::MassCancel | Kind::Kill | Kind::Block => {
-                self.on_mass_action(session, command, sink)
-            }
-            Kind::OrderStatus => self.on_order_status(session, command, sink),
-            Kind::MassStatus => self.on_mass_status(session, command, sink),
-            Kind::InstrumentList => self.on_instrument_list(session, command),
-            Kind::AccountQuery => self.on_account_request(session, command, sink),
-            Kind::TestRequest => self.on_test_request(session, command, sink),
-            Kind::Logout => self.on_logout(session, sink),
-            Kind::FinishedSending => {} // Only FIXP has it: see `end_binary_flow`.
-            Kind::NoRequest => self.execute_other_message(session, command, sink),
-        }
-    }
-
-    fn on_test_request(
+    pub(super) fn on_test_request(
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
@@ -342,7 +267,7 @@ impl Engine {
         }
     }
 
-    fn execute_other_message(
+    pub(super) fn execute_other_message(
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
@@ -367,85 +292,20 @@ impl Engine {
         }
     }
 
-    /// Records for whom a request is. `false`: the session names too many third parties.
-    #[cold]
-    fn select_third_party(
+    /// Rejects a request of a session that names too many third parties.
+    pub(super) fn reject_route(
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
         sink: &mut Output<'_>,
-    ) -> bool {
-        let Some(third_party) = self.third_party_of(session, self.route_of(&command), sink) else {
-            let msg_type = command.msg_type();
-            let tag = Some(TAG_ON_BEHALF_OF);
-            self.send_session_reject(session, command.head, msg_type, VALUE_INCORRECT, tag, sink);
-            return false;
-        };
-        self.on_behalf_of = third_party;
-        true
-    }
-
-    /// The third party of a request that has one.
-    pub(crate) fn route_of(&self, command: &Inbound<'_>) -> Route {
-        let [sub_id, location_id, comp_id] = match command.template {
-            j::Refused::TEMPLATE_ID => {
-                let route = command.get::<j::Refused>().on_behalf_of;
-                [route.sub_id, route.location_id, route.comp_id]
-            }
-            _ => [2, 1, 0].map(|back| {
-                command.bytes.as_rchunks().1.iter().nth_back(back).copied().unwrap_or_default()
-            }),
-        };
-        if command.head.flags.has(CommandFlags::ON_BEHALF_OF_ROUTE)
-            && self.rules.routes_third_parties()
-        {
-            [comp_id, sub_id, location_id]
-        } else {
-            [comp_id, [0; 24], [0; 24]]
-        }
-    }
-
-    /// The number of a third party, which is announced if it is new. `None`: there is no room.
-    pub(crate) fn third_party_of(
-        &mut self,
-        session: SessionIndex,
-        route: Route,
-        sink: &mut Output<'_>,
-    ) -> Option<u32> {
-        if self.rules.separates_hub_firms()
-            && let Some(firm) = route_of_firm(route).filter(|firm| *firm != route)
-        {
-            self.third_party_of(session, firm, sink)?;
-        }
-        let (third_party, is_new) = self.third_parties.number(self.rules, session, route)?;
-        if is_new {
-            self.announce_third_party(third_party, sink);
-        }
-        Some(third_party)
-    }
-
-    /// The session for which a drop copy session sends a request. The request is applied as if that
-    /// session had sent it. `None`: the request is not permitted.
-    #[cold]
-    fn owner_of_request(
-        &self,
-        session: SessionIndex,
-        command: &Inbound<'_>,
-    ) -> Option<SessionIndex> {
-        let other = match customer_of(command.head) {
-            Some(account) => self.session_of_customer(account, command)?,
-            None => self
-                .session_by_number(sent_for(command.head))
-                .filter(|at| !self.sessions[*at].serves_customers)?,
-        };
-        let is_blocked = command.kind.enters_orders() && self.sessions[session].blocked().is_some();
-        let is_possible = command.kind.traits().delegation != Delegation::Nobody && !is_blocked;
-        (self.rules.has_delegated_requests() && is_possible && !self.sessions[other].is_drop_copy)
-            .then_some(other)
+    ) {
+        let msg_type = command.msg_type();
+        let tag = Some(TAG_ON_BEHALF_OF);
+        self.send_session_reject(session, command.head, msg_type, VALUE_INCORRECT, tag, sink);
     }
 
     /// Rejects a request that a drop copy session may not send.
-    fn reject_unauthorized(
+    pub(super) fn reject_unauthorized(
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
@@ -505,7 +365,7 @@ impl Engine {
     }
 
     /// Sends the reject that the verdict demands.
-    fn reject_inbound(
+    pub(super) fn reject_inbound(
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,

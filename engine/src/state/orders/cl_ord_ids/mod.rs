@@ -205,8 +205,6 @@ pub(crate) struct ClOrdIds {
     /// See [`Self::begin_day`].
     day: u32,
     seed: u64,
-    /// The session and customer of the latest request of any customer.
-    selected: (u32, u32),
 }
 
 impl ClOrdIds {
@@ -219,7 +217,6 @@ impl ClOrdIds {
             names_max: 0,
             day: 0,
             seed,
-            selected: (u32::MAX, 0),
         };
         ids.resize(capacity);
         ids
@@ -240,17 +237,6 @@ impl ClOrdIds {
         self.history.visit_tables(sessions, visit);
         // Every order that ends can free a number.
         visit(Extent::prefix(&self.numbers.free, self.open.slots()));
-    }
-
-    /// The names of this session are now those of one customer.
-    pub(crate) fn select_customer(&mut self, session: SessionIndex, account: u32) {
-        self.selected = (session.0, account + 1);
-    }
-
-    /// The account of the current request, if this is a customer session.
-    #[inline]
-    pub(crate) fn customer(&self, session: SessionIndex) -> Option<u32> {
-        (self.selected.0 == session.0).then(|| self.selected.1 - 1)
     }
 
     /// Sets the number of the trading day. Names that finished on an earlier one may be used again.
@@ -283,10 +269,19 @@ impl ClOrdIds {
 
 /// Lookups.
 impl ClOrdIds {
-    /// A name of a session, or of its current customer.
+    /// A name of a session itself.
     #[inline]
     pub(crate) fn key<'a>(&self, session: SessionIndex, name: &'a ClOrdId) -> ClOrdIdKey<'a> {
-        let customer = if self.selected.0 == session.0 { self.selected.1 } else { 0 };
+        ClOrdIdKey { session, name, hash: self.hash_for(session, 0, name), customer: 0 }
+    }
+
+    pub(crate) fn key_of_customer<'a>(
+        &self,
+        session: SessionIndex,
+        account: u32,
+        name: &'a ClOrdId,
+    ) -> ClOrdIdKey<'a> {
+        let customer = account + 1;
         ClOrdIdKey { session, name, hash: self.hash_for(session, customer, name), customer }
     }
 

@@ -163,7 +163,7 @@ impl ClOrdIds {
         rows: impl Iterator<Item = &'a FinishedNames>,
         w: &mut Writer<'_>,
     ) {
-        let Self { open: _, history, numbers, names_max: _, day, seed: _, selected: _ } = self;
+        let Self { open: _, history, numbers, names_max: _, day, seed: _ } = self;
         let uses = self.by_number();
         let entry_of = |number: &Number| match number {
             Number::Free { .. } => None,
