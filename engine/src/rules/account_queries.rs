@@ -31,9 +31,6 @@ use sbe_schemas::types::{
 
 const TAG_TRADE_REQUEST_ID: u16 = 568;
 
-const WIDE_POSITION_AT: usize = std::mem::offset_of!(oe::PositionReport, wide_position);
-const WIDE_BALANCE_AT: usize = std::mem::offset_of!(oe::BalanceReport, wide_balance);
-
 /// SubscriptionRequestType (263): whether the client is also notified of changes.
 enum Subscribing {
     Once,
@@ -387,13 +384,7 @@ impl Engine {
                     ),
                     _ => EventFlags::EMPTY,
                 };
-                self.reply_amounts(
-                    session,
-                    Event::of(&report),
-                    Some(WIDE_POSITION_AT),
-                    flags,
-                    sink,
-                );
+                self.reply_to_request(session, &report, flags, sink);
             }
             Part::Balances => {
                 let key = BalanceKey { account, asset: row };
@@ -419,13 +410,7 @@ impl Engine {
                     result: result.into(),
                     is_last: is_last.into(),
                 };
-                self.reply_amounts(
-                    session,
-                    Event::of(&report),
-                    Some(WIDE_BALANCE_AT),
-                    EventFlags::EMPTY,
-                    sink,
-                );
+                self.reply_to_request(session, &report, EventFlags::EMPTY, sink);
             }
             Part::Trades => {
                 let (kept, side) =
@@ -452,12 +437,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let flags = self.attach_to_reply(session, details, sink);
-        let wide_at = match part {
-            Part::Positions => Some(WIDE_POSITION_AT),
-            Part::Balances => Some(WIDE_BALANCE_AT),
-            Part::Trades => None,
-        };
-        self.reply_amounts(session, no_rows(request, part, result), wide_at, flags, sink);
+        self.reply(self.requester_in(session), &no_rows(request, part, result), flags, sink);
     }
 
     /// An amount for a 64-bit field. Earlier rules clamped one that does not fit.

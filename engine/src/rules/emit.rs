@@ -2,7 +2,7 @@
 //! what to do with a connection, and market events have a feed sequence.
 //!
 //! Each message is written in place, by code of its own: first the head, then the message, so that
-//! no call stands between making a field and writing it.
+//! no call stands between making a field and writing it. Next: `reply.rs`.
 
 use crate::collections::hash::mix;
 use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, RELAYED, UNSTORED};
@@ -11,14 +11,14 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::sessions::session::Session;
 use sbe_schemas::header::Message;
-use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{EventFlags, EventHead, EventKind};
-use std::mem::offset_of;
 
-/// Versions of the order entry schema that added account reports, `priceMin` and wide amounts.
-const ACCOUNTS_VERSION: u16 = 2;
-const PRICE_MIN_VERSION: u16 = 4;
-const WIDE_VERSION: u16 = 8;
+/// The session that gets a report, and the third party to which it is routed (0: none).
+#[derive(Clone, Copy)]
+pub(crate) struct Recipient {
+    pub(crate) session: SessionIndex,
+    pub(crate) third_party: u32,
+}
 
 impl Engine {
     /// Sends a numbered message to the connection to which the session is bound.
@@ -29,10 +29,21 @@ impl Engine {
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {
+        self.send_routed(Recipient { session, third_party: 0 }, message, flags, sink);
+    }
+
+    /// As [`Engine::send_to_session`], for a third party.
+    pub(crate) fn send_routed<M: Message>(
+        &mut self,
+        to: Recipient,
+        message: &M,
+        flags: EventFlags,
+        sink: &mut Output<'_>,
+    ) {
         let event = sink.slot();
-        self.begin_report(event, session, flags);
+        self.begin_report(event, to.session, flags);
         event.set_message(message);
-        self.finish_event(event);
+        self.finish_report(event, to.third_party);
         sink.publish();
     }
 
@@ -53,20 +64,6 @@ impl Engine {
         }
         self.emit_event(self.details_head(session), details, sink);
         DETAILS
-    }
-
-    /// [`Self::attach_details`] for a report that is sent with one of the `reply` functions.
-    pub(crate) fn attach_to_reply<M: Message>(
-        &mut self,
-        session: SessionIndex,
-        details: &M,
-        sink: &mut Output<'_>,
-    ) -> EventFlags {
-        if self.is_in_gather_part(session) && self.gets_details(session) {
-            self.partitions.details.set_message(details);
-            return DETAILS;
-        }
-        self.attach_details(session, details, sink)
     }
 
     /// The head of the details that precede a session's next report.
@@ -99,98 +96,7 @@ impl Engine {
         self.begin_report(event, session, flags);
         event.head.address(conn);
         event.set_message(message);
-        self.finish_event(event);
-        sink.publish();
-    }
-
-    /// As [`Engine::send_to_session`], in response to the current command: for the third party that
-    /// it names.
-    pub(crate) fn reply_to_request<M: Message>(
-        &mut self,
-        session: SessionIndex,
-        message: &M,
-        flags: EventFlags,
-        sink: &mut Output<'_>,
-    ) {
-        self.third_party = self.context.third_party();
-        if self.is_in_gather_part(session) {
-            return self.respond_in_part(session, &Event::of(message), flags, sink);
-        }
-        self.send_to_session(session, message, flags, sink);
-    }
-
-    /// Responds with the state of an order. Under earlier rules the report ends before the order's
-    /// terms.
-    pub(crate) fn reply_status(
-        &mut self,
-        session: SessionIndex,
-        report: &oe::ExecutionReportStatus,
-        flags: EventFlags,
-        sink: &mut Output<'_>,
-    ) {
-        self.third_party = self.context.third_party();
-        if self.is_in_gather_part(session) {
-            return self.respond_in_part(session, &Event::of(report), flags, sink);
-        }
-        let event = sink.slot();
-        self.begin_report(event, session, flags);
-        event.set_message(report);
-        if !self.rules.reports_terms_in_status() {
-            event.shorten(offset_of!(oe::ExecutionReportStatus, stop_px) as u16, oe::VERSION);
-        }
-        self.finish_event(event);
-        sink.publish();
-    }
-
-    /// Reports an instrument. Under earlier rules the message ends before a later field.
-    pub(crate) fn report_instrument(
-        &mut self,
-        session: SessionIndex,
-        info: &oe::InstrumentInfo,
-        flags: EventFlags,
-        sink: &mut Output<'_>,
-    ) {
-        if self.is_in_gather_part(session) {
-            return self.respond_in_part(session, &Event::of(info), flags, sink);
-        }
-        let event = sink.slot();
-        self.begin_report(event, session, flags);
-        event.set_message(info);
-        if !self.rules.reports_price_min() {
-            event.shorten(offset_of!(oe::InstrumentInfo, price_min) as u16, oe::VERSION);
-        } else if !self.rules.has_wide_amounts() {
-            event.shorten(offset_of!(oe::InstrumentInfo, base_name) as u16, PRICE_MIN_VERSION);
-        } else if !self.rules.completes_lifecycle() {
-            event.shorten(offset_of!(oe::InstrumentInfo, expires_at) as u16, WIDE_VERSION);
-        }
-        self.finish_event(event);
-        sink.publish();
-    }
-
-    /// Responds with a report of an account. Under earlier rules it ends at `wide_at`.
-    pub(crate) fn reply_amounts(
-        &mut self,
-        session: SessionIndex,
-        report: Event,
-        wide_at: Option<usize>,
-        flags: EventFlags,
-        sink: &mut Output<'_>,
-    ) {
-        self.third_party = self.context.third_party();
-        if self.is_in_gather_part(session) {
-            return self.respond_in_part(session, &report, flags, sink);
-        }
-        let event = sink.slot();
-        self.begin_report(event, session, flags);
-        event.set_encoded(report.message());
-        if let Some(wide_at) = wide_at
-            && !self.rules.has_wide_amounts()
-        {
-            event.shorten(wide_at as u16, ACCOUNTS_VERSION);
-        } else if !self.rules.has_partitions() && report.get::<oe::BalanceReport>().is_some() {
-            event.shorten(offset_of!(oe::BalanceReport, partition) as u16, WIDE_VERSION);
-        }
-        self.finish_event(event);
+        self.finish_report(event, 0);
         sink.publish();
     }
 
@@ -219,7 +125,7 @@ impl Engine {
         let event = sink.slot();
         event.head = self.counters.market_head(instrument.number(), self.head_of_command());
         event.set_message(message);
-        self.finish_event(event);
+        self.counters.hash(event);
         sink.publish();
     }
 
@@ -243,12 +149,17 @@ impl Engine {
         let EventHead { seq, time, received, .. } = self.head_of_command();
         event.head = EventHead { seq, time, received, ..head };
         event.set_message(message);
-        self.finish_event(event);
+        self.counters.hash(event);
     }
 
     /// The head of a report, with the next number of its session.
     #[inline(always)]
-    fn begin_report(&mut self, event: &mut Event, session: SessionIndex, flags: EventFlags) {
+    pub(super) fn begin_report(
+        &mut self,
+        event: &mut Event,
+        session: SessionIndex,
+        flags: EventFlags,
+    ) {
         let cause = self.head_of_command();
         event.head = next_head(&mut self.sessions[session], session, flags, cause);
     }
@@ -264,33 +175,32 @@ impl Engine {
         }
     }
 
-    /// Finishes an event.
+    /// Finishes a report for this third party; 0: for its session.
     #[inline(always)]
-    pub(crate) fn finish_event(&mut self, event: &mut Event) {
+    pub(crate) fn finish_report(&mut self, event: &mut Event, third_party: u32) {
         if event.head.flags.has(RELAYED) {
-            self.copy_marked_report(event);
+            self.copy_marked_report(event, third_party);
         }
-        self.hash_event(event);
+        self.hash_report(event, third_party);
     }
 
     /// Queues a remote session's report for partition 1, or keeps one for a scheduled reset.
     #[cold]
     #[inline(never)]
-    fn copy_marked_report(&mut self, event: &mut Event) {
+    fn copy_marked_report(&mut self, event: &mut Event, third_party: u32) {
         event.head.flags = event.head.flags.without(RELAYED);
         let session = SessionIndex(event.head.session.get() - 1);
         if self.sessions[session].is_remote {
-            self.queue_remote_report(event);
+            self.queue_remote_report(event, third_party);
         } else {
-            self.keep_undelivered(session, event);
+            self.keep_undelivered(Recipient { session, third_party }, event);
         }
     }
 
     /// Sets the third party, and mixes the event into the running hash.
     #[inline(always)]
-    pub(crate) fn hash_event(&mut self, event: &mut Event) {
-        if self.third_party != 0 {
-            let third_party = std::mem::take(&mut self.third_party);
+    pub(crate) fn hash_report(&mut self, event: &mut Event, third_party: u32) {
+        if third_party != 0 {
             event.set_third_party(third_party);
             self.counters.event_hash = mix(self.counters.event_hash, third_party.into());
         }
@@ -319,7 +229,7 @@ pub(crate) fn next_head(
     } else if session.serves_customers {
         head.flags = flags.with(UNSTORED);
     } else if session.is_remote {
-        head.flags = flags.with(UNSTORED).with(RELAYED); // `finish_event` clears RELAYED.
+        head.flags = flags.with(UNSTORED).with(RELAYED); // `finish_report` clears RELAYED.
     }
     session.next_out += 1;
     session.last_out = cause.time.get();

@@ -62,7 +62,6 @@ impl Engine {
             now: _,
             seq: _,
             context: _,
-            third_party: _,
             counters,
             trade_id: _,
             term: _,

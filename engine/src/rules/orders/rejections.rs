@@ -4,7 +4,6 @@ use crate::log::annotation::pack;
 use crate::log::output::Output;
 use crate::rules::orders::entry::Target;
 use crate::rules::orders::forgotten::{ORDER_FORGOTTEN, RESEND_FORGOTTEN};
-use crate::rules::orders::reports::Recipient;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
@@ -77,7 +76,7 @@ impl Engine {
             firm: new.party_firm,
             user: new.party_user,
         };
-        let to = Recipient { session, third_party: self.context.third_party() };
+        let to = self.requester_in(session);
         if let Some(long_id) = self.extension::<j::LongClOrdId>(command) {
             self.send_report(to, &reject, Some(&long_id), sink);
         } else if let Some(order) = self.details_of_duplicate(session, &new.cl_ord_id) {

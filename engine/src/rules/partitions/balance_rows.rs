@@ -4,9 +4,9 @@
 //! last, and adds them. A direct session sees the funds that are in its partition.
 
 use super::funds::mantissa;
+use super::part_outcome::Signal;
 use super::reports::Relayed;
 use crate::log::output::Output;
-use crate::rules::account_queries::no_rows;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
@@ -108,9 +108,7 @@ impl Engine {
         }
         if result == Some(AccountResult::Found) && row.is_last == Boolean::True.into() {
             self.end_balance_response(session, account, partition);
-            // Every response of this partition's own part is more important than this ending.
-            let ending =
-                no_rows(&j::AccountRequest::ZERO, Part::Balances, AccountResult::UnknownAccount);
+            let ending = Signal::BalancesAbsorbed.encode();
             self.on_part_response(
                 session,
                 report.part,

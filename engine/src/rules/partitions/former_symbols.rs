@@ -3,6 +3,7 @@
 //! A FIX client may still name the order by that symbol. Partition 1 knows only its own orders, so
 //! if several partitions remain, each gets the request as a part of a gather.
 
+use super::part_outcome::Signal;
 use super::routing::Destination;
 use crate::log::output::Output;
 use crate::rules::orders::entry::Target;
@@ -12,9 +13,7 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::GATHERED_BYTES_MAX;
 use crate::state::partitions::incarnation::rules_of_peer;
-use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::EventFlags;
 use std::collections::BTreeMap;
 
 impl Engine {
@@ -83,7 +82,7 @@ impl Engine {
     #[inline]
     pub(crate) fn confirm_amendment_part(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         if self.is_in_gather_part(session) {
-            self.reply_to_request(session, &j::HeartbeatSent::ZERO, EventFlags::ADMIN, sink);
+            self.signal_gather(session, Signal::Amended, sink);
         }
     }
 }

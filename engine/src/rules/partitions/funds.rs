@@ -73,6 +73,7 @@ impl Engine {
             return self.reject_request(session, command, NOT_AT_HAND, sink);
         };
         self.send_funds(to_partition, funds, amount);
+        // The web gateway sends a move in a Heartbeat, and awaits one as its confirmation.
         self.send_to_session(session, &j::HeartbeatSent::ZERO, EventFlags::ADMIN, sink);
     }
 

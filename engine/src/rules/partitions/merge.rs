@@ -2,52 +2,24 @@
 //!
 //! Rows go to the client as they come, except the last of each part: it is held until another row
 //! follows. Of the other final responses only the most important one is sent, with the sum of their
-//! counts.
+//! counts. Next: `part_outcome.rs`.
 
+use super::part_outcome::{Ending, PartOutcome};
 use super::reports::Relayed;
 use super::routing::{Obstacle, PARTLY_EXECUTED};
 use crate::log::event::{DETAILS, Event};
 use crate::log::output::Output;
-use crate::rules::orders::forgotten::ORDER_FORGOTTEN;
+use crate::rules::emit::Recipient;
 use crate::rules::orders::quotes::is_ack_wanted;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{Gather, Response};
-use crate::state::request_kind::{Class, RequestKind};
 use crate::state::tasks::ListResponse;
 use sbe_schemas::header::{Message, MessageHeader};
-use sbe_schemas::types::{AccountResult, Boolean, EventFlags, FieldFault, MassRejReason};
+use sbe_schemas::types::{Boolean, EventFlags};
 use sbe_schemas::{journal as j, order_entry as oe};
-
-/// How a part has ended, if not with a row. The later ones are more important.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Ending {
-    /// For example, the part's partition does not know the account.
-    Unknown,
-    Empty,
-    Forgotten,
-    Done,
-    /// `Incomplete` and `Failed` are sent even if other parts have rows.
-    Incomplete,
-    Failed,
-    /// The part has cancelled or replaced the order, and has sent its report.
-    Amended,
-}
-
-/// The role of one message in the response of a part.
-enum MessageRole {
-    Row {
-        is_last: bool,
-    },
-    End(Ending),
-    /// The number of rows that the part will have.
-    Count(u32),
-    Listed(j::ListStatus),
-    /// No response to the request.
-    Other,
-}
 
 impl Engine {
     /// Whether a response to this session belongs to a gather.
@@ -61,14 +33,13 @@ impl Engine {
     #[inline(never)]
     pub(crate) fn respond_in_part(
         &mut self,
-        session: SessionIndex,
+        Recipient { session, third_party }: Recipient,
         report: &Event,
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {
         let details = if flags.has(DETAILS) { self.partitions.details.message() } else { &[] };
-        let route = std::mem::take(&mut self.third_party).checked_sub(1);
-        let route = route.map(|position| self.third_parties.names()[position as usize].1);
+        let route = self.third_parties.route(third_party);
         let mut response = Response::new(report.message(), details, route, self.partitions.number);
         response.report.head.flags = flags.without(DETAILS);
         response.report.head.received = self.context.received().into();
@@ -95,17 +66,15 @@ impl Engine {
             |position: &usize| routed.gathers[*position].waiting.has(response.partition);
         let Some(position) = routed.position_of(number).filter(is_awaited) else { return };
         let gather = self.gather_mut(session, position);
-        match role_of(gather, response) {
-            MessageRole::Row { is_last } => {
-                self.send_held_row(session, position, false, sink);
-                self.gather_mut(session, position).held = Some(*response);
-                if !is_last {
-                    return self.send_held_row(session, position, false, sink);
-                }
+        match PartOutcome::read(gather.request.kind(), response) {
+            PartOutcome::Row => {
+                self.hold_row(session, position, response, sink);
+                return self.send_held_row(session, position, false, sink);
             }
-            MessageRole::End(_) => add_ending(gather, response),
-            MessageRole::Count(rows) => gather.total = gather.total.saturating_add(rows),
-            MessageRole::Listed(status) => {
+            PartOutcome::LastRow => self.hold_row(session, position, response, sink),
+            PartOutcome::End(_) => add_ending(gather, response),
+            PartOutcome::Count(rows) => gather.total = gather.total.saturating_add(rows),
+            PartOutcome::Listed(status) => {
                 let more = response.details.as_ref().and_then(Event::read::<j::ListStatus>);
                 let more = more.into_iter().flat_map(|more| [more.first, more.second]);
                 let orders = [status.first, status.second].into_iter().chain(more);
@@ -114,7 +83,7 @@ impl Engine {
                     return;
                 }
             }
-            MessageRole::Other => {
+            PartOutcome::Other => {
                 return self.deliver_report(&Relayed::of_response(session, response), sink);
             }
         }
@@ -126,6 +95,18 @@ impl Engine {
             self.finish_gather(session, position, sink);
         }
         self.schedule_gathers_of(session);
+    }
+
+    /// Holds a row back in the place of the one before.
+    fn hold_row(
+        &mut self,
+        session: SessionIndex,
+        position: usize,
+        row: &Response,
+        sink: &mut Output<'_>,
+    ) {
+        self.send_held_row(session, position, false, sink);
+        self.gather_mut(session, position).held = Some(*row);
     }
 
     /// Makes the gather end with a reject, after the rows of its parts.
@@ -232,77 +213,9 @@ fn edit_message<M: Message>(event: &mut Event, change: impl FnOnce(&mut M)) {
     }
 }
 
-fn role_of(gather: &Gather, response: &Response) -> MessageRole {
-    let report = &response.report;
-    let last = Boolean::True.into();
-    let account = (report
-        .read::<oe::PositionReport>()
-        .map(|message| (message.result, message.is_last)))
-    .or_else(|| report.read::<oe::BalanceReport>().map(|message| (message.result, message.is_last)))
-    .or_else(|| report.read::<oe::TradeReport>().map(|message| (message.result, message.is_last)));
-    MessageRole::End(if let Some((result, is_last)) = account {
-        match result.known() {
-            Some(AccountResult::Found) => return MessageRole::Row { is_last: is_last == last },
-            Some(AccountResult::Changed) => return MessageRole::Other,
-            Some(AccountResult::UnknownAccount) => Ending::Unknown,
-            Some(AccountResult::Nothing) => Ending::Empty,
-            Some(AccountResult::Unsubscribed) => Ending::Done,
-            Some(AccountResult::Incomplete) => Ending::Incomplete,
-            Some(AccountResult::TooManySubscriptions) | None => Ending::Failed,
-        }
-    } else if let Some(status) = report.read::<oe::ExecutionReportStatus>() {
-        if gather.request.kind() != RequestKind::OrderStatus
-            && !gather.request.kind().is(Class::Amendment)
-        {
-            return MessageRole::Row { is_last: status.is_last != 0 };
-        }
-        Ending::Done
-    } else if report.read::<oe::StatusUnknownOrder>().is_some() {
-        // With details, the message says that the account is unknown, or that the order may be
-        // forgotten.
-        let details = response.details.as_ref().and_then(Event::read::<j::RequestDetails>);
-        match details {
-            Some(details) if details.objection == ORDER_FORGOTTEN => Ending::Forgotten,
-            Some(_) => Ending::Unknown,
-            None => Ending::Empty,
-        }
-    } else if let Some(info) = report.read::<oe::InstrumentInfo>() {
-        if info.instrument.get() != 0 {
-            return MessageRole::Row { is_last: info.is_last == last };
-        }
-        Ending::Empty
-    } else if let Some(action) = report.read::<oe::MassActionReport>() {
-        match action.reason.known() {
-            Some(MassRejReason::None) => Ending::Done,
-            Some(MassRejReason::UnknownTarget) => Ending::Unknown,
-            _ => Ending::Failed,
-        }
-    } else if let Some(ack) = report.read::<oe::QuoteAck>() {
-        if ack.bid_reason == 0 { Ending::Done } else { Ending::Failed }
-    } else if let Some(status) = report.read::<j::ListStatus>() {
-        if status.objection.tag.get() == 0 {
-            return MessageRole::Listed(status);
-        }
-        let is_unknown = status.objection.fault == FieldFault::Unknown.into();
-        if is_unknown { Ending::Unknown } else { Ending::Failed }
-    } else if let Some(count) = report.read::<j::RequestDetails>() {
-        return MessageRole::Count(count.total.get());
-    } else if report.read::<j::HeartbeatSent>().is_some() {
-        if gather.request.kind().is(Class::Amendment) { Ending::Amended } else { Ending::Empty }
-    } else if let Some(reject) = report.read::<oe::CancelReject>()
-        && gather.request.kind().is(Class::Amendment)
-    {
-        if reject.order_id.get() == 0 { Ending::Unknown } else { Ending::Empty }
-    } else if report.read::<oe::BusinessReject>().is_some() {
-        Ending::Failed
-    } else {
-        return MessageRole::Other;
-    })
-}
-
 fn ending_of(gather: &Gather, response: &Response) -> Ending {
-    match role_of(gather, response) {
-        MessageRole::End(ending) => ending,
+    match PartOutcome::read(gather.request.kind(), response) {
+        PartOutcome::End(ending) => ending,
         _ => Ending::Empty,
     }
 }

@@ -98,6 +98,7 @@ pub mod funds;
 mod gather;
 pub mod handovers;
 mod merge;
+mod part_outcome;
 pub(crate) mod reports;
 pub mod rerouting;
 pub mod routing;

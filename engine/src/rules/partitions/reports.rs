@@ -6,7 +6,7 @@
 use crate::log::command::{GRANULE_BYTES, begin_slot, slot_bytes};
 use crate::log::event::{DETAILS, Event, RELAYED, SINK_FREE_MIN, UNSTORED};
 use crate::log::output::Output;
-use crate::rules::emit::next_head;
+use crate::rules::emit::{Recipient, next_head};
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -125,13 +125,12 @@ impl Partitions {
 
 impl Engine {
     /// Copies a remote session's report into the queue for partition 1.
-    pub(crate) fn queue_remote_report(&mut self, event: &Event) {
+    pub(crate) fn queue_remote_report(&mut self, event: &Event, third_party: u32) {
         if event.head.flags.has(EventFlags::ADMIN) {
             return; // A Logout that rejects a Logon here goes to the local connection.
         }
         let details = self.partitions.details;
-        let route =
-            self.third_party.checked_sub(1).map(|at| self.third_parties.names()[at as usize].1);
+        let route = self.third_parties.route(third_party);
         self.queue_relayed(&Relayed {
             session: SessionIndex(event.head.session.get() - 1),
             partition: self.partitions.number,
@@ -230,7 +229,7 @@ impl Engine {
             let flags_of_details = if flags.has(RELAYED) { DETAILS.with(RELAYED) } else { DETAILS };
             event.head = EventHead { flags: flags_of_details, ..self.details_head(session) };
             event.set_encoded(details);
-            self.hash_event(event);
+            self.counters.hash(event);
             sink.publish();
             flags = flags.with(DETAILS);
         }
@@ -238,13 +237,13 @@ impl Engine {
         let cause = EventHead { received: time.into(), ..self.head_of_command() };
         event.head = next_head(&mut self.sessions[session], session, flags, cause);
         event.set_encoded(message);
-        self.third_party = third_party.unwrap_or(0);
+        let third_party = third_party.unwrap_or(0);
         if self.sessions[session].has_hours() {
             event.head.flags = flags;
             self.partitions.details.set_encoded(details);
-            self.keep_undelivered(session, event);
+            self.keep_undelivered(Recipient { session, third_party }, event);
         }
-        self.hash_event(event);
+        self.hash_report(event, third_party);
         sink.publish();
     }
 }

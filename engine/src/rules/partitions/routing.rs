@@ -2,6 +2,7 @@
 //!
 //! The rejects are `BusinessReject`s, which claim nothing about the state of an order.
 
+use super::part_outcome::Signal;
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::SLOT_BITS;
@@ -276,9 +277,8 @@ impl Engine {
                 self.respond_to_repeated(session, command, sink);
             }
         } else if command.head.flags.has(CommandFlags::COUNTS) {
-            let total = self.count_positions(session, command).into();
-            let count = j::RequestDetails { total, ..Message::ZERO };
-            self.reply_to_request(session, &count, EventFlags::EMPTY, sink);
+            let rows = self.count_positions(session, command);
+            self.signal_gather(session, Signal::Count(rows), sink);
         } else if is_delayed && command.kind.enters_orders() {
             self.reject_delayed(session, command, sink);
         } else if !self.reject_if_not_local(session, command, sink)

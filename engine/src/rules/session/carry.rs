@@ -5,6 +5,7 @@
 
 use crate::log::event::{DETAILS, Event, RELAYED};
 use crate::log::output::Output;
+use crate::rules::emit::Recipient;
 use crate::rules::partitions::reports::Relayed;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -32,7 +33,8 @@ const CARRIED: [u16; 11] = [
 
 impl Engine {
     /// Keeps a report of a session with hours. Its details are in `partitions.details`.
-    pub(crate) fn keep_undelivered(&mut self, session: SessionIndex, event: &Event) {
+    pub(crate) fn keep_undelivered(&mut self, to: Recipient, event: &Event) {
+        let session = to.session;
         let (schema, template) = event.template();
         // An SBE client would match a reject with a request of its new version.
         let rejects_order = !self.is_binary(session)
@@ -54,7 +56,7 @@ impl Engine {
             received: event.transact_time().into(),
             ..EventHead::ZERO
         };
-        report.set_third_party(self.third_party);
+        report.set_third_party(to.third_party);
         session_state.undelivered.note_client_heard(session_state.last_in);
         session_state
             .undelivered
@@ -131,8 +133,7 @@ impl Engine {
             self.tasks.carry = None;
             return;
         };
-        let third_party = report.third_party().checked_sub(1);
-        let route = third_party.map(|index| self.third_parties.names()[index as usize].1);
+        let route = self.third_parties.route(report.third_party());
         let mut flags = report.head.flags.without(DETAILS).with(RELAYED);
         if self.is_binary(session) {
             // The client can also read it in its previous version.

@@ -125,6 +125,11 @@ impl ThirdParties {
         }
     }
 
+    /// The route of a third party; `None` for number 0.
+    pub(crate) fn route(&self, number: u32) -> Option<Route> {
+        number.checked_sub(1).map(|index| self.names[index as usize].1)
+    }
+
     /// All of them, in the order of their numbers (from 1).
     pub(crate) fn names(&self) -> &[(SessionIndex, Route)] {
         &self.names
