@@ -70,6 +70,14 @@ pub(crate) enum Class {
     SessionMessage,
 }
 
+/// Whether the sequence number of a request was used before.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Numbering {
+    New,
+    /// Only in SBE. The request is not executed, but gets the state of its orders.
+    Repeated,
+}
+
 /// For whom a drop copy session may send a request.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Delegation {

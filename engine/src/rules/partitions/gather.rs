@@ -16,7 +16,8 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{GATHERS_MAX, Gather, PartitionSet, Request, Stage};
 use crate::state::request_context::Requester;
-use crate::state::request_kind::{Class, RequestKind};
+use crate::state::request_kind::{Class, Numbering, RequestKind};
+use crate::state::tasks::SessionRange;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AccountPart, CommandFlags, CommandHead};
 
@@ -159,7 +160,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         if !self.begin_gather_part(session, command, number, sink)
-            || self.postpone_if_needed(session, command, false, sink)
+            || self.postpone_if_needed(session, command, Numbering::New, sink)
         {
             return;
         }
@@ -172,21 +173,24 @@ impl Engine {
 
     /// Adds a session to those whose gathers may be able to continue.
     pub(super) fn schedule_gathers_of(&mut self, session: SessionIndex) {
-        let (first, last) = self.tasks.gathers.unwrap_or((session.0, session.0));
-        self.tasks_mut().gathers = Some((first.min(session.0), last.max(session.0)));
+        let range =
+            self.tasks_mut().gathers.get_or_insert(SessionRange { first: session, last: session });
+        range.first = range.first.min(session);
+        range.last = range.last.max(session);
     }
 
     pub(super) fn schedule_all_gathers(&mut self) {
         if let Some(last) = (self.partitions.routed.len() as u32).checked_sub(1) {
-            self.tasks_mut().gathers = Some((0, last));
+            self.tasks_mut().gathers =
+                Some(SessionRange { first: SessionIndex(0), last: SessionIndex(last) });
         }
     }
 
     /// Takes the next step of one gather of the sessions in this range.
-    pub(crate) fn continue_gathers(&mut self, first: u32, last: u32, sink: &mut Output<'_>) {
-        let mut sessions = (first..=last).map(SessionIndex);
+    pub(crate) fn continue_gathers(&mut self, range: SessionRange, sink: &mut Output<'_>) {
+        let mut sessions = (range.first.0..=range.last.0).map(SessionIndex);
         let ready = sessions.find_map(|session| Some((session, self.ready_gather(session)?)));
-        self.tasks.gathers = ready.map(|(session, _)| (session.0, last));
+        self.tasks.gathers = ready.map(|(first, _)| SessionRange { first, ..range });
         let Some((session, position)) = ready else { return };
         let gather = self.gather_mut(session, position);
         let Gather { number, stage, request, .. } = *gather;

@@ -21,6 +21,13 @@ use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::types::{Boolean, EventFlags};
 use sbe_schemas::{journal as j, order_entry as oe};
 
+/// Where a row stands in the response of the whole venue.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum RowPlace {
+    BeforeLast,
+    Last,
+}
+
 impl Engine {
     /// Whether a response to this session belongs to a gather.
     #[inline(always)]
@@ -69,7 +76,7 @@ impl Engine {
         match PartOutcome::read(gather.request.kind(), response) {
             PartOutcome::Row => {
                 self.hold_row(session, position, response, sink);
-                return self.send_held_row(session, position, false, sink);
+                return self.send_held_row(session, position, RowPlace::BeforeLast, sink);
             }
             PartOutcome::LastRow => self.hold_row(session, position, response, sink),
             PartOutcome::End(_) => add_ending(gather, response),
@@ -105,7 +112,7 @@ impl Engine {
         row: &Response,
         sink: &mut Output<'_>,
     ) {
-        self.send_held_row(session, position, false, sink);
+        self.send_held_row(session, position, RowPlace::BeforeLast, sink);
         self.gather_mut(session, position).held = Some(*row);
     }
 
@@ -141,7 +148,8 @@ impl Engine {
         let has_rows = gather.held.is_some() || !gather.listed.is_empty();
         let ending =
             gather.ending.filter(|ending| !has_rows || ending_of(gather, ending) > Ending::Done);
-        self.send_held_row(session, position, ending.is_none(), sink);
+        let place = if ending.is_none() { RowPlace::Last } else { RowPlace::BeforeLast };
+        self.send_held_row(session, position, place, sink);
         let gather = self.partitions.routed[session.place()]
             .gathers
             .remove(position)
@@ -171,7 +179,7 @@ impl Engine {
         for position in 0..self.partitions.routed[report.session.place()].gathers.len() {
             let gather = self.gather_mut(report.session, position);
             if gather.held.as_ref().is_some_and(|held| outdates(report, held)) {
-                self.send_held_row(report.session, position, false, sink);
+                self.send_held_row(report.session, position, RowPlace::BeforeLast, sink);
             }
         }
     }
@@ -182,11 +190,12 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         position: usize,
-        is_last: bool,
+        place: RowPlace,
         sink: &mut Output<'_>,
     ) {
         let gather = self.gather_mut(session, position);
         let Some(mut row) = gather.held.take() else { return };
+        let is_last = place == RowPlace::Last;
         gather.sent += 1;
         // Only the last row may reach the total.
         let total = if is_last { gather.sent } else { gather.total.max(gather.sent + 1) };

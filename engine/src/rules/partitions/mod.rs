@@ -32,7 +32,7 @@
 //! leader delays the next slice of long work by up to 250 ms (`partition/slice_pacing.rs`).
 //! `state/partitions/incarnation.rs` fences off copies of a peer (docs/wire/link.md#fencing).
 //!
-//! **Reports.** `end_event` copies the report of a *remote* session, with its details, into a
+//! **Reports.** `finish_report` copies the report of a *remote* session, with its details, into a
 //! `LinkReport`. Partition 1 gives it the session's next sequence number and the flag `RELAYED`, so
 //! message stores and resends need no change. Log consumers skip relayed reports, because the other
 //! log has them too (`reports.rs`). Partition 1 logs consecutive reports of a frame as one command

@@ -11,7 +11,7 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::gather::PartitionSet;
 use crate::state::partitions::link::{Link, head_mut};
 use crate::state::partitions::{FIRST, PARTITIONS_MAX};
-use crate::state::request_kind::{Class, RequestKind};
+use crate::state::request_kind::{Class, Numbering, RequestKind};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
@@ -273,7 +273,7 @@ impl Engine {
             || self.partitions.routed[session.place()].cancel_after_ms.is_some();
         let is_delayed = link.received.count <= link.delayed && is_protected;
         if command.head.flags.has(CommandFlags::REPEATED) {
-            if !self.postpone_if_needed(session, command, true, sink) {
+            if !self.postpone_if_needed(session, command, Numbering::Repeated, sink) {
                 self.respond_to_repeated(session, command, sink);
             }
         } else if command.head.flags.has(CommandFlags::COUNTS) {
@@ -282,7 +282,7 @@ impl Engine {
         } else if is_delayed && command.kind.enters_orders() {
             self.reject_delayed(session, command, sink);
         } else if !self.reject_if_not_local(session, command, sink)
-            && !self.postpone_if_needed(session, command, false, sink)
+            && !self.postpone_if_needed(session, command, Numbering::New, sink)
         {
             self.execute_message(session, command, sink);
         }

@@ -14,7 +14,7 @@ use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::funds::sharing_peers;
 use crate::state::partitions::resources::Resource;
-use crate::state::partitions::waiting::{Need, Waiter};
+use crate::state::partitions::waiting::{Need, Shortage, Waiter};
 use crate::state::request_kind::RequestKind;
 use crate::state::risk::exposure::Exposure;
 
@@ -92,8 +92,8 @@ impl Engine {
         let down = Verdict::GiveUp(Obstacle::Rejected(PARTITION_DOWN));
         if let Some(wait) = self.partitions.waiting.waits.get(&waiter) {
             match wait.attempts.exhausted.get(&resource) {
-                Some(false) => return Verdict::Check,
-                Some(true) => return down,
+                Some(Shortage::Spent) => return Verdict::Check,
+                Some(Shortage::PartitionDown) => return down,
                 None if wait.attempts.due() <= self.now => return down,
                 None if wait.attempts.asks >= ASKS_MAX => {
                     return Verdict::GiveUp(Obstacle::Throttled);
@@ -129,7 +129,12 @@ impl Engine {
             let attempts = &mut self.partitions.waiting.wait_mut(waiter, self.now).attempts;
             // An older ask may have missed a deposit that came before the request.
             if supply != Supply::Ample && number >= attempts.first_ask {
-                attempts.exhausted.insert(resource, supply == Supply::CutOff);
+                let shortage = if supply == Supply::CutOff {
+                    Shortage::PartitionDown
+                } else {
+                    Shortage::Spent
+                };
+                attempts.exhausted.insert(resource, shortage);
             }
             self.wake_waiter(waiter);
         }

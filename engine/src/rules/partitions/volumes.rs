@@ -61,8 +61,8 @@ impl Engine {
                 self.queue_entry(
                     peer,
                     &j::LinkVolume {
-                        firm: key.0.into(),
-                        account: key.1,
+                        firm: key.firm.into(),
+                        account: key.account,
                         volume: wide(volume),
                         ..Message::ZERO
                     },
@@ -72,9 +72,9 @@ impl Engine {
     }
 
     pub(super) fn on_link_volume(&mut self, sender: u8, entry: &j::LinkVolume) {
-        let key = (entry.firm.get(), entry.account, sender);
+        let key = VolumeKey { firm: entry.firm.get(), account: entry.account, peer: sender };
         replace_volume(&mut self.partitions.volumes.received, key, mantissa(entry.volume));
-        if let Some(account) = self.risk.find_account(key.0, &key.1) {
+        if let Some(account) = self.risk.find_account(key.firm, &key.account) {
             self.update_foreign_volume(account);
             if self.partitions.number == FIRST && self.partitions.links.len() > 1 {
                 self.schedule_volumes(account, account);
@@ -93,7 +93,11 @@ impl Engine {
 
     fn volume_key(&self, account: u32, peer: u8) -> VolumeKey {
         let accounts = self.risk.accounts();
-        (accounts.firm_of(account).number, accounts.get(account).name, peer)
+        VolumeKey {
+            firm: accounts.firm_of(account).number,
+            account: accounts.get(account).name,
+            peer,
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use crate::state::request_kind::RequestKind;
+use crate::state::request_kind::{Numbering, RequestKind};
 use sbe_schemas::header::Message;
 use sbe_schemas::types::EventFlags;
 use sbe_schemas::{journal as j, order_entry as oe};
@@ -48,7 +48,7 @@ impl Engine {
             return self.admit_message(session, command, sink);
         }
         if !self.route_repeated_if_needed(session, command, sink)
-            && !self.postpone_if_needed(session, command, true, sink)
+            && !self.postpone_if_needed(session, command, Numbering::Repeated, sink)
         {
             self.respond_to_repeated(session, command, sink);
         }

@@ -12,7 +12,7 @@ use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::request_context::{Customer, Requester};
-use crate::state::request_kind::{Class, Delegation, Effect, RequestKind};
+use crate::state::request_kind::{Class, Delegation, Effect, Numbering, RequestKind};
 use crate::state::sessions::third_parties::{Route, route_of_firm};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -45,7 +45,7 @@ impl Engine {
         let Some(session) = owner else { return self.reject_unauthorized(sender, command, sink) };
 
         if !self.route_if_needed(session, command, sink)
-            && !self.postpone_if_needed(session, command, false, sink)
+            && !self.postpone_if_needed(session, command, Numbering::New, sink)
         {
             self.execute_message(session, command, sink);
         }

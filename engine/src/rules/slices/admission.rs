@@ -12,7 +12,7 @@ use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::table::has_trigger;
-use crate::state::request_kind::{Class, RequestKind};
+use crate::state::request_kind::{Class, Numbering, RequestKind};
 use crate::state::tasks::Scope;
 use crate::state::units::Ticks;
 use sbe_schemas::journal as j;
@@ -182,7 +182,7 @@ impl Engine {
         if matches!(filter.scope, Scope::Session(session) if !queue.has_any_of(session)) {
             return None;
         }
-        let mut requests = queue.up_to(ticket).filter(|queued| !queued.is_repeated);
+        let mut requests = queue.up_to(ticket).filter(|queued| queued.numbering == Numbering::New);
         let hit = requests.rfind(|queued| {
             self.enters_orders_within(
                 &filter,

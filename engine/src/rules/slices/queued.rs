@@ -13,7 +13,7 @@ use crate::state::backlog::{JOBS_MAX, Job, Slice};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::request_context::Awaits;
-use crate::state::request_kind::{Class, RequestKind};
+use crate::state::request_kind::{Class, Numbering, RequestKind};
 use sbe_schemas::journal as j;
 
 impl Engine {
@@ -23,13 +23,13 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
-        is_repeated: bool,
+        numbering: Numbering,
         sink: &mut Output<'_>,
     ) -> bool {
         debug_assert_eq!(self.context.requester().session, session.number());
-        self.backlog.is_active && self.queue_if_needed(session, command, is_repeated, sink)
+        self.backlog.is_active && self.queue_if_needed(session, command, numbering, sink)
             || self.sessions[session].has_waiting
-                && self.follow_waiting_requests(session, command, is_repeated, sink)
+                && self.follow_waiting_requests(session, command, numbering, sink)
     }
 
     #[cold]
@@ -37,10 +37,10 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
-        is_repeated: bool,
+        numbering: Numbering,
         sink: &mut Output<'_>,
     ) -> bool {
-        let Some(class) = command.class(is_repeated) else { return false };
+        let Some(class) = command.class(numbering) else { return false };
         // The request may come from another session, so this one's timers have not fired yet.
         self.fire_overdue_timers_of(session, sink);
         if !self.must_request_wait(session, &command, class) {
@@ -52,12 +52,12 @@ impl Engine {
         }
         if self.backlog.requests.has_room(&self.limits, session, command.bytes.len()) {
             let origin = self.new_origin(Awaits::Response);
-            self.backlog.requests.push(origin, command.bytes, is_repeated);
+            self.backlog.requests.push(origin, command.bytes, numbering);
             self.backlog.arrivals += 1;
             self.emit_event(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
         } else if class == Class::SessionMessage {
             return false;
-        } else if is_repeated && self.rules.repeats_only_queries() {
+        } else if numbering == Numbering::Repeated && self.rules.repeats_only_queries() {
             // A throttle reject would invite the client to send it again under a new number.
             self.reject_repeated(session, command, sink);
         } else {
@@ -143,7 +143,7 @@ impl Engine {
             let copy = &mut copy[..command.len()];
             copy.copy_from_slice(command);
             let inbound = Inbound::stored(copy);
-            let pending = if queued.is_repeated {
+            let pending = if queued.numbering == Numbering::Repeated {
                 None
             } else {
                 self.pending_cancel_before(session, &inbound)
@@ -171,7 +171,7 @@ impl Engine {
         let queue = &self.backlog.requests;
         let session = queued.session();
         let command = Inbound::of(queue.command(queued))?;
-        let class = command.class(queued.is_repeated)?;
+        let class = command.class(queued.numbering)?;
         let lane = queue.sessions[session.place()];
         let is_held = lane.held_in == queue.pass;
         let mut instruments = self.books_changed_by(&command);
@@ -210,9 +210,9 @@ impl Engine {
         let session = queued.session();
         self.resume_request(queued.origin, &command, sink);
         let follows = self.sessions[session].has_waiting
-            && self.follow_waiting_requests(session, command, queued.is_repeated, sink);
+            && self.follow_waiting_requests(session, command, queued.numbering, sink);
         if !follows {
-            self.execute_resumed(session, command, queued.is_repeated, sink);
+            self.execute_resumed(session, command, queued.numbering, sink);
         }
     }
 
@@ -220,10 +220,10 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
-        is_repeated: bool,
+        numbering: Numbering,
         sink: &mut Output<'_>,
     ) {
-        if is_repeated {
+        if numbering == Numbering::Repeated {
             self.respond_to_repeated(session, command, sink);
         } else if !command.kind.is(Class::SessionMessage) {
             self.execute_message(session, command, sink);

@@ -17,7 +17,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
 use crate::state::request_context::Awaits;
-use crate::state::request_kind::{Class, RequestKind};
+use crate::state::request_kind::{Class, Numbering, RequestKind};
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 
@@ -51,11 +51,11 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
-        is_repeated: bool,
+        numbering: Numbering,
         sink: &mut Output<'_>,
     ) -> bool {
         let waiter = self.current_waiter(session);
-        let Some(class) = command.class(is_repeated) else { return false };
+        let Some(class) = command.class(numbering) else { return false };
         let overtakes = match class {
             Class::MassCancel => true,
             Class::Amendment => {
@@ -74,19 +74,19 @@ impl Engine {
         if overtakes || !self.partitions.waiting.waits.contains_key(&waiter) {
             return false;
         }
-        let is_cancel = command.kind == RequestKind::Cancel && !is_repeated;
+        let is_cancel = command.kind == RequestKind::Cancel && numbering == Numbering::New;
         if is_cancel && self.cancel_ahead_of_replace(session, command, sink) {
             return true;
         }
         if self.partitions.waiting.has_room(waiter) {
-            let request = self.waiting_request(session, command, is_repeated);
+            let request = self.waiting_request(session, command, numbering);
             self.add_to_waiting_room(session, request, sink);
             if is_cancel {
                 self.cancel_waiting_order(session, command.get());
             }
         } else if class == Class::SessionMessage {
             return false;
-        } else if is_repeated {
+        } else if numbering == Numbering::Repeated {
             self.reject_repeated(session, command, sink);
         } else {
             self.reject_for_obstacle(session, command, Obstacle::Throttled, sink);
@@ -113,7 +113,7 @@ impl Engine {
             !self.partitions.waiting.waits.contains_key(&waiter),
             "what overtakes needs no resource"
         );
-        let request = self.waiting_request(session, command, false);
+        let request = self.waiting_request(session, command, Numbering::New);
         let obstacle = if request.is_cancelled {
             Obstacle::Rejected(CANCELLED_WHILE_WAITING)
         } else if self.partitions.waiting.has_room(waiter) {
@@ -134,17 +134,21 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
-        is_repeated: bool,
+        numbering: Numbering,
     ) -> WaitingRequest {
         let was_active = self.backlog.is_active;
         let origin =
             self.backlog.progress.resumed.unwrap_or_else(|| self.new_origin(Awaits::Response));
         self.backlog.is_active = was_active;
-        let account = if is_repeated { None } else { self.account_of_entry(session, &command) };
+        let account = if numbering == Numbering::Repeated {
+            None
+        } else {
+            self.account_of_entry(session, &command)
+        };
         let request = WaitingRequest {
             origin,
             since: self.now,
-            is_repeated,
+            numbering,
             account,
             is_cancelled: false,
             precedes_cancel: false,
@@ -219,7 +223,7 @@ impl Engine {
         // 1. Make it the current request. It is copied, because executing it changes the room.
         let waiter = Waiter::Client(session, customer);
         let request = &self.partitions.waiting.waits[&waiter].requests[0];
-        let WaitingRequest { origin, since, is_repeated, is_cancelled, precedes_cancel, .. } =
+        let WaitingRequest { origin, since, numbering, is_cancelled, precedes_cancel, .. } =
             *request;
         let mut copy = [0; COMMAND_BYTES_MAX];
         let copy = &mut copy[..request.command.len()];
@@ -230,14 +234,18 @@ impl Engine {
         let is_cancelled = is_cancelled || precedes_cancel && self.may_trade_at_once(command.get());
 
         // 2. It must not meet unfinished work.
-        let is_late = !is_repeated && command.kind.enters_orders() && self.now > since + AGE_MAX_NS;
+        let is_late = numbering == Numbering::New
+            && command.kind.enters_orders()
+            && self.now > since + AGE_MAX_NS;
         let has_jobs = self.backlog.jobs.iter().any(|job| !matches!(job.work, Work::Waiters));
         if has_jobs && !is_cancelled && !is_late {
-            let class = command.class(is_repeated).expect("a waiting request has a class");
+            let class = command.class(numbering).expect("a waiting request has a class");
             if self.hold_by_jobs(session, &command, class, u64::MAX).is_some() {
                 return AfterTurn::Held;
             }
-            if !is_repeated && let Some(pending) = self.pending_cancel_before(session, &command) {
+            if numbering == Numbering::New
+                && let Some(pending) = self.pending_cancel_before(session, &command)
+            {
                 self.complete_pending_cancel(pending, sink);
                 return AfterTurn::Ready;
             }
@@ -250,7 +258,7 @@ impl Engine {
             self.reject_for_obstacle(session, command, Obstacle::Rejected(reason), sink);
         } else {
             self.partitions.waiting.running = Some(waiter);
-            self.execute_resumed(session, command, is_repeated, sink);
+            self.execute_resumed(session, command, numbering, sink);
             if self.partitions.waiting.running.take().is_none() {
                 return AfterTurn::Gone;
             }

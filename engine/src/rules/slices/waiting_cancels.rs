@@ -9,12 +9,19 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
 use crate::state::request_context::Requester;
-use crate::state::request_kind::RequestKind;
+use crate::state::request_kind::{Numbering, RequestKind};
 use crate::state::tasks::Scope;
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CancelCause, Side, SideCode, TimeInForceCode};
 use zerocopy::IntoBytes;
+
+/// The waiting request that enters the order of a cancel.
+struct WaitingOrder {
+    position: usize,
+    /// It is a single order, which the cancel names directly.
+    is_plain: bool,
+}
 
 impl Engine {
     /// Marks the requests that the current task would cancel, had they entered.
@@ -76,7 +83,9 @@ impl Engine {
     /// it can, the client gets the usual two reports: the cancel moves right behind its order.
     pub(super) fn cancel_waiting_order(&mut self, session: SessionIndex, cancel: &j::CancelOrder) {
         let waiter = self.current_waiter(session);
-        let Some((position, is_plain)) = self.find_waiting_order(session, waiter, cancel) else {
+        let Some(WaitingOrder { position, is_plain }) =
+            self.find_waiting_order(session, waiter, cancel)
+        else {
             return;
         };
         let requests = &mut self.partitions.waiting.wait_mut(waiter, self.now).requests;
@@ -88,21 +97,19 @@ impl Engine {
         }
     }
 
-    /// The position of the request that enters the order of a cancel, and whether it is a single
-    /// order that the cancel names directly.
     fn find_waiting_order(
         &self,
         session: SessionIndex,
         waiter: Waiter,
         cancel: &j::CancelOrder,
-    ) -> Option<(usize, bool)> {
+    ) -> Option<WaitingOrder> {
         let hub_firm = self.hub_firm(session);
         let mut name = cancel.orig_cl_ord_id;
         let mut found = None;
         for (position, request) in
             self.partitions.waiting.waits[&waiter].requests.iter().enumerate().rev()
         {
-            if request.is_repeated
+            if request.numbering == Numbering::Repeated
                 || self.hub_firm_for(session, request.origin.requester.third_party) != hub_firm
             {
                 continue;
@@ -113,13 +120,13 @@ impl Engine {
             if let Ok((new, ..)) = j::NewOrder::decode(&request.command)
                 && is_named(new.cl_ord_id, new.instrument, new.side)
             {
-                found = Some((position, name == cancel.orig_cl_ord_id));
+                found = Some(WaitingOrder { position, is_plain: name == cancel.orig_cl_ord_id });
             } else if let Ok(list) = j::NewOrderList::view(&request.command)
                 && list.orders.iter().any(|order| {
                     is_named(order.block.cl_ord_id, list.block.instrument, order.block.side)
                 })
             {
-                found = Some((position, false));
+                found = Some(WaitingOrder { position, is_plain: false });
             } else if let Ok((replace, ..)) = j::ReplaceOrder::decode(&request.command)
                 && replace.cl_ord_id == name
             {

@@ -7,7 +7,7 @@ use crate::collections::extent::tables;
 use crate::limits::Limits;
 use crate::log::command::GRANULE_BYTES;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
-use crate::state::request_kind::RequestKind;
+use crate::state::request_kind::{Numbering, RequestKind};
 
 /// One session may use this fraction of the queue.
 const SESSION_SHARES: usize = 4;
@@ -20,8 +20,7 @@ fn bytes_max(limits: &Limits) -> usize {
 #[derive(Clone, Copy)]
 pub(crate) struct Queued {
     pub(crate) origin: Origin,
-    /// An SBE request whose number was used before.
-    pub(crate) is_repeated: bool,
+    pub(crate) numbering: Numbering,
     offset: usize,
     /// 0: a hole.
     length: usize,
@@ -89,9 +88,9 @@ impl RequestQueue {
         own <= bytes_max(limits) / SESSION_SHARES && self.bytes + own <= bytes_max(limits)
     }
 
-    pub(crate) fn push(&mut self, origin: Origin, command: &[u8], is_repeated: bool) {
+    pub(crate) fn push(&mut self, origin: Origin, command: &[u8], numbering: Numbering) {
         let queued =
-            Queued { origin, is_repeated, offset: self.commands.len(), length: command.len() };
+            Queued { origin, numbering, offset: self.commands.len(), length: command.len() };
         self.commands.extend_from_slice(command);
         self.entries.push(queued);
         self.count(queued, |bytes| *bytes += queued.length);

@@ -11,6 +11,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::table::Order;
 use crate::state::request_context::Requester;
+use crate::state::request_kind::Numbering;
 use crate::state::saved_messages::{load_message, save_message};
 use crate::state::sessions::subscriptions::Part;
 use crate::state::tasks::{
@@ -68,7 +69,7 @@ impl Engine {
         });
         save_each(w, requests.up_to(u64::MAX), |w, queued| {
             queued.origin.save(w, has_parts);
-            w.flag(queued.is_repeated);
+            w.flag(queued.numbering == Numbering::Repeated);
             w.count(requests.command(queued).len());
             w.bytes(requests.command(queued));
         });
@@ -117,11 +118,11 @@ impl Engine {
         }
         while r.flag()? {
             let origin = Origin::load(r, has_parts)?;
-            let is_repeated = r.flag()?;
+            let numbering = if r.flag()? { Numbering::Repeated } else { Numbering::New };
             let length = r.u32()? as usize;
             r.index(origin.requester.session.wrapping_sub(1), self.sessions.len())?;
             r.check((COMMAND_HEAD_BYTES..=COMMAND_BYTES_MAX).contains(&length), "a wrong request")?;
-            self.backlog.requests.push(origin, r.bytes(length)?, is_repeated);
+            self.backlog.requests.push(origin, r.bytes(length)?, numbering);
         }
         self.backlog.is_active = !self.backlog.is_empty();
         Ok(())

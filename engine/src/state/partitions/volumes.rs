@@ -5,9 +5,14 @@ use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
 use std::collections::BTreeMap;
 
-/// The number of a firm, the name of its account, and a peer. The account may not be defined here
-/// yet.
-pub(crate) type VolumeKey = (u32, [u8; 16], u8);
+/// An account, which may not be defined here yet, and a peer.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct VolumeKey {
+    /// The firm's number.
+    pub(crate) firm: u32,
+    pub(crate) account: [u8; 16],
+    pub(crate) peer: u8,
+}
 
 /// In place of a sent volume that the peer may have lost.
 pub(crate) const LOST: i128 = -1;
@@ -33,7 +38,7 @@ impl Engine {
         let SharedVolumes { sent, received, scan } = &self.partitions.volumes;
         for volumes in [sent, received] {
             w.count(volumes.len());
-            for ((firm, account, peer), volume) in volumes {
+            for (VolumeKey { firm, account, peer }, volume) in volumes {
                 w.u32(*firm);
                 w.bytes(account);
                 w.u8(*peer);
@@ -58,7 +63,8 @@ impl Engine {
         let SharedVolumes { sent, received, scan } = &mut self.partitions.volumes;
         for volumes in [sent, received] {
             for _ in 0..r.u32()? {
-                volumes.insert((r.u32()?, r.text()?, r.u8()?), load_volume(r)?);
+                let key = VolumeKey { firm: r.u32()?, account: r.text()?, peer: r.u8()? };
+                volumes.insert(key, load_volume(r)?);
             }
         }
         if r.flag()? {

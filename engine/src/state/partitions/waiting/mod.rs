@@ -8,6 +8,7 @@ use super::resources::Resource;
 use crate::state::backlog::Origin;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::request_kind::Numbering;
 use sbe_schemas::internal::NS_PER_MS;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
@@ -49,8 +50,15 @@ pub(crate) struct Attempts {
     pub(crate) asks: u8,
     /// The number of the first ask that began after it had arrived.
     pub(crate) first_ask: Option<u64>,
-    /// The resources of which no more can be had, and whether a partition was down.
-    pub(crate) exhausted: BTreeMap<Resource, bool>,
+    /// The resources of which no more can be had.
+    pub(crate) exhausted: BTreeMap<Resource, Shortage>,
+}
+
+/// Why no more of a resource can be had.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Shortage {
+    Spent,
+    PartitionDown,
 }
 
 impl Attempts {
@@ -66,8 +74,7 @@ impl Attempts {
 pub(crate) struct WaitingRequest {
     pub(crate) origin: Origin,
     pub(crate) since: u64,
-    /// An SBE request whose number was used before.
-    pub(crate) is_repeated: bool,
+    pub(crate) numbering: Numbering,
     /// The account for which it enters orders.
     pub(crate) account: Option<u32>,
     /// A cancel has hit it, and it must not enter.
@@ -155,8 +162,8 @@ impl WaitingRoom {
         true
     }
 
-    /// Follows each attempt of an exit. An ask that has ended at once has made it the first that is
-    /// ready.
+    /// Follows each attempt of an exit. If its funds arrived at once, the exit is already first in
+    /// `ready`, and stays.
     pub(crate) fn forget_unless_waiting(&mut self, exit: Waiter) {
         if self.waits.get(&exit).is_some_and(|wait| wait.awaited.is_none())
             && self.ready.front() != Some(&exit)

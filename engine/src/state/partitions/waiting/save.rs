@@ -1,12 +1,13 @@
 //! The waiting room in a snapshot.
 
-use super::{Attempts, Waiter, WaitingRequest};
+use super::{Attempts, Shortage, Waiter, WaitingRequest};
 use crate::log::command::{COMMAND_BYTES_MAX, COMMAND_HEAD_BYTES};
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::backlog::Origin;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::resources::Resource;
+use crate::state::request_kind::Numbering;
 
 type Loaded<T> = Result<T, SnapshotError>;
 
@@ -21,9 +22,9 @@ impl Engine {
             w.u8(*asks);
             w.option(*first_ask);
             w.count(exhausted.len());
-            for (resource, has_skipped) in exhausted {
+            for (resource, shortage) in exhausted {
                 resource.save(w);
-                w.flag(*has_skipped);
+                w.flag(*shortage == Shortage::PartitionDown);
             }
             w.flag(wait.awaited.is_some());
             wait.awaited.iter().for_each(|resource| resource.save(w));
@@ -41,7 +42,9 @@ impl Engine {
             attempts.asks = r.u8()?;
             attempts.first_ask = r.option()?;
             for _ in 0..r.u32()? {
-                attempts.exhausted.insert(Resource::load(self, r)?, r.flag()?);
+                let resource = Resource::load(self, r)?;
+                let shortage = if r.flag()? { Shortage::PartitionDown } else { Shortage::Spent };
+                attempts.exhausted.insert(resource, shortage);
             }
             self.partitions.waiting.wait_mut(waiter, 0).attempts = attempts;
             if r.flag()? {
@@ -85,7 +88,7 @@ impl Engine {
         let request = WaitingRequest {
             origin: Origin::load(r, true)?,
             since: r.u64()?,
-            is_repeated: r.flag()?,
+            numbering: if r.flag()? { Numbering::Repeated } else { Numbering::New },
             account: self.load_optional_account(r)?,
             is_cancelled: r.flag()?,
             precedes_cancel: r.flag()?,
@@ -115,7 +118,7 @@ fn save_waiter(w: &mut Writer<'_>, waiter: Waiter) {
 fn save_request(w: &mut Writer<'_>, request: &WaitingRequest) {
     request.origin.save(w, true);
     w.u64(request.since);
-    w.flag(request.is_repeated);
+    w.flag(request.numbering == Numbering::Repeated);
     w.u32(request.account.map_or(0, |account| account + 1));
     w.flag(request.is_cancelled);
     w.flag(request.precedes_cancel);
