@@ -291,4 +291,8 @@ conditions! {
     ends_extensions: 18,
     /// A log that may have lost its end skips ExecIDs and trade ids.
     skips_lost_ids: 18,
+    /// A list cancel takes effect on arrival, and a hub's cancel finds its firms' waiting orders.
+    cancels_ahead_of_waits: 18,
+    /// Every response and subscription has the route of its request, and only its firm's trades.
+    routes_every_response: 18,
 }

@@ -73,12 +73,20 @@ impl Engine {
             self.is_bound_to(session, command.conn())
         };
 
+        let to = self.later_requester_in(session);
+        let third_party = to.third_party;
+
         // Change the subscriptions. A final result ends the request without rows.
         let final_result = match (subscribing, details.kind.known()) {
             _ if details.objection.tag.get() != 0 => Some(AccountResult::Nothing),
             (Subscribing::Subscribe, _) if is_connected => {
-                let is_added =
-                    self.subscriptions.add(Subscription { session, account, part, request });
+                let is_added = self.subscriptions.add(Subscription {
+                    session,
+                    account,
+                    part,
+                    request,
+                    third_party,
+                });
                 self.risk.set_watched(account, self.needs_watching(account));
                 (!is_added).then_some(AccountResult::TooManySubscriptions)
             }
@@ -87,17 +95,18 @@ impl Engine {
                 Some(AccountResult::Unsubscribed)
             }
             (_, Some(RequestKind::Subscribe)) if is_connected => {
-                self.trade_subscriptions.remove(session, &request);
+                self.end_trade_subscription(to, &request);
                 let new = TradeSubscription {
                     firm,
                     session,
                     account: (!is_of_firm).then_some(account),
                     request: details,
+                    third_party,
                 };
                 (!self.trade_subscriptions.add(new)).then_some(AccountResult::TooManySubscriptions)
             }
             (_, Some(RequestKind::Unsubscribe)) => {
-                if !self.trade_subscriptions.remove(session, &request) {
+                if !self.end_trade_subscription(to, &request) {
                     details.objection = objection(TAG_TRADE_REQUEST_ID, FieldFault::Unknown);
                 }
                 Some(AccountResult::Unsubscribed)
@@ -197,7 +206,10 @@ impl Engine {
     ) {
         let requester = *self.context.requester();
         self.context.end_part();
-        let Subscription { session, request, account, part } = *subscription;
+        let Subscription { session, request, account, part, third_party } = *subscription;
+        if self.rules.routes_every_response() {
+            self.context.act_for_third_party(third_party);
+        }
         let response = AccountResponse {
             session,
             request,
@@ -330,7 +342,7 @@ impl Engine {
                     && self.matches_capture_filter(
                         kept,
                         side,
-                        response.session,
+                        self.later_requester_in(response.session),
                         (!response.is_of_firm).then_some(account),
                         &response.details,
                     )

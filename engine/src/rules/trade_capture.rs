@@ -1,6 +1,7 @@
 //! Trade capture reports: their filters, and subscriptions to later trades and busts.
 
 use crate::log::output::Output;
+use crate::rules::emit::Recipient;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -16,13 +17,14 @@ impl Engine {
         &self,
         kept: &Kept,
         side: usize,
-        session: SessionIndex,
+        to: Recipient,
         account: Option<u32>,
         filter: &j::RequestDetails,
     ) -> bool {
         let trade = &kept.reports[side];
         let booked = self.owners.get(kept.owners[side]).account;
-        account.map_or(trade.firm.get() == self.sessions[session].firm, |account| account == booked)
+        account
+            .map_or(trade.firm.get() == self.sessions[to.session].firm, |account| account == booked)
             && [0, trade.instrument.get()].contains(&filter.instrument.get())
             && [0, trade.side.0].contains(&filter.side)
             && [0, trade.order_id.get()].contains(&filter.order_id.get())
@@ -30,6 +32,23 @@ impl Engine {
             && (filter.name[0] == 0 || filter.name == trade.cl_ord_id)
             && kept.time >= filter.from_time.get()
             && (filter.to_time.get() == 0 || kept.time <= filter.to_time.get())
+            && self.may_see_trade_of(to, kept.third_parties[side])
+    }
+
+    /// A hub's firm sees only its own trades. A drop copy session gets copies of all anyway.
+    fn may_see_trade_of(&self, to: Recipient, trader: u32) -> bool {
+        let firm = self.third_parties.comp_id(to.third_party);
+        firm.is_none()
+            || firm == self.third_parties.comp_id(trader)
+            || self.sessions[to.session].is_drop_copy
+    }
+
+    /// `false`: the requester has no subscription with this name. A hub can end those of its firms.
+    pub(super) fn end_trade_subscription(&mut self, of: Recipient, name: &ClOrdId) -> bool {
+        let firm = self.third_parties.comp_id(of.third_party);
+        let is_own =
+            |third_party| firm.is_none() || firm == self.third_parties.comp_id(third_party);
+        self.trade_subscriptions.remove(of.session, name, is_own)
     }
 
     /// The report of one side of a trade, as a subscriber gets it.
@@ -89,17 +108,19 @@ impl Engine {
         let firm = kept.reports[side].firm.get();
         for index in 0..self.trade_subscriptions.of_firm(firm).len() {
             let subscription = self.trade_subscriptions.of_firm(firm)[index];
+            let to =
+                Recipient { session: subscription.session, third_party: subscription.third_party };
             if self.sessions[subscription.session].firm == firm
                 && self.matches_capture_filter(
                     kept,
                     side,
-                    subscription.session,
+                    to,
                     subscription.account,
                     &subscription.request,
                 )
             {
-                self.send_to_session(
-                    subscription.session,
+                self.send_routed(
+                    to,
                     &self.trade_report(
                         kept,
                         side,

@@ -14,7 +14,8 @@ use sbe_schemas::types::{Boolean, MassActionType};
 use sbe_schemas::{journal as j, order_entry as oe};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum RequestKind {
+#[doc(hidden)]
+pub enum RequestKind {
     NewOrder,
     /// Contingent orders.
     OrderList,
@@ -23,6 +24,7 @@ pub(crate) enum RequestKind {
     Quote,
     Replace,
     Cancel,
+    /// It cancels on arrival. Its response has the state of the list, and so waits like a query.
     ListCancel,
     QuoteCancel,
     MassCancel,
@@ -282,6 +284,17 @@ impl RequestKind {
             Self::NoRequest => return None,
         }
         Some(subject)
+    }
+
+    /// The ListID (66) of the orders that a command enters.
+    pub(crate) fn entered_list(self, command: &[u8]) -> Option<ClOrdId> {
+        if !self.is(Class::Entry) {
+            return None;
+        }
+        match j::NewOrderList::view(command) {
+            Ok(list) => Some(list.block.list_id),
+            Err(_) => extensions::<j::OrderDetails>(command).next().map(|details| details.list_id),
+        }
     }
 
     /// The orders of a batch. Other kinds have none.

@@ -139,6 +139,9 @@ impl Engine {
         if self.rules.ends_extensions() {
             self.save_auction_bounds(w);
         }
+        if self.rules.routes_every_response() {
+            self.save_request_additions(w);
+        }
     }
 
     /// Restores the engine that [`Engine::save`] was called on. Memory is allocated for `limits`,
@@ -365,6 +368,9 @@ impl Engine {
         }
         if self.rules.ends_extensions() {
             self.load_auction_bounds(r)?;
+        }
+        if self.rules.routes_every_response() {
+            self.load_request_additions(r)?;
         }
         Ok(())
     }

@@ -8,8 +8,7 @@ use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::{ClOrdId, Entry};
-use crate::state::request_kind::RequestKind;
-use crate::state::tasks::{LISTED_ORDERS_MAX, ListResponse};
+use crate::state::tasks::{LISTED_ORDERS_MAX, ListAction, ListResponse};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CancelCause, EventFlags, FieldFault, ListedOrder, OrdStatus};
@@ -26,28 +25,33 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let list_id = command.get::<j::ListRequest>().list_id;
-        let response = ListResponse {
-            session,
-            list_id,
-            cancels: command.kind == RequestKind::ListCancel,
-            sent: 0,
-            is_merged: false,
-        };
-        if self.listed_orders(session, list_id, true).nth(LISTED_ORDERS_MAX).is_some() {
+        let action =
+            if command.kind.cancels() { ListAction::CancelAndReport } else { ListAction::Report };
+        let response = ListResponse { session, list_id, action, sent: 0 };
+        if self.is_list_too_long(session, list_id) {
             return self.reject_list_request(&response, FieldFault::TooMany, sink);
         }
         self.tasks_mut().list = Some(response);
     }
 
+    pub(crate) fn is_list_too_long(&self, session: SessionIndex, list_id: ClOrdId) -> bool {
+        self.listed_orders(session, list_id, true).nth(LISTED_ORDERS_MAX).is_some()
+    }
+
     /// Cancels the next order, or sends the next message.
     pub(crate) fn continue_list_response(&mut self, response: ListResponse, sink: &mut Output<'_>) {
-        let ListResponse { session, list_id, cancels, sent, is_merged } = response;
+        let ListResponse { session, list_id, action, sent } = response;
+        let cancels = matches!(action, ListAction::Cancel | ListAction::CancelAndReport);
         // Newest first, so exits end before their entry could release them.
         let newest = self.listed_orders(session, list_id, true).next();
         if cancels && let Some(slot) = newest.and_then(|(_, order)| self.books.find(order)) {
             return self.end_order(slot, OrdStatus::Canceled, CancelCause::Client, None, sink);
         }
-        if sent == 0 && !is_merged {
+        if action == ListAction::Cancel {
+            self.tasks.list = None;
+            return;
+        }
+        if sent == 0 && action != ListAction::ReportMerged {
             self.collect_list(&response);
         }
         let orders = &self.tasks.listed;

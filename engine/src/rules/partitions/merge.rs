@@ -16,7 +16,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{Gather, Response};
-use crate::state::tasks::ListResponse;
+use crate::state::tasks::{ListAction, ListResponse};
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::types::{Boolean, EventFlags};
 use sbe_schemas::{journal as j, order_entry as oe};
@@ -168,7 +168,7 @@ impl Engine {
             let list_id = command.get::<j::ListRequest>().list_id;
             self.tasks.listed.clone_from(&gather.listed);
             let response =
-                ListResponse { session, list_id, cancels: false, sent: 0, is_merged: true };
+                ListResponse { session, list_id, action: ListAction::ReportMerged, sent: 0 };
             self.tasks_mut().list = Some(response);
         }
     }

@@ -4,6 +4,7 @@
 //! A firm is a customer of the ClOrdID table, under the number of the third party that has only its
 //! CompID. Its requests see its own orders; those of the hub itself, firm 0, see all. Since rules 17.
 
+use crate::rules::emit::Recipient;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -45,7 +46,22 @@ impl Engine {
     /// Whether a request of this firm may refer to an order.
     #[inline]
     pub(crate) fn is_seen_by(&self, firm: u32, order: Entry) -> bool {
-        firm == 0 || self.ids.hub_firm_of(order) == firm
+        firm == 0 || self.sees_hub_firm(firm, self.ids.hub_firm_of(order))
+    }
+
+    /// Whether a request of `firm` covers what belongs to `owner`, which may be of another session.
+    pub(crate) fn sees_hub_firm(&self, firm: u32, owner: u32) -> bool {
+        firm == 0 || firm == owner
+    }
+
+    /// The route of the current request, for a response or a subscription that had none before
+    /// rules 18.
+    pub(crate) fn later_requester_in(&self, session: SessionIndex) -> Recipient {
+        if self.rules.routes_every_response() {
+            self.requester_in(session)
+        } else {
+            Recipient { session, third_party: 0 }
+        }
     }
 
     /// For a request of the hub itself: the order of the only firm that knows this ClOrdID, or else
@@ -114,6 +130,9 @@ impl Engine {
             used.extend(self.trades.third_parties());
             used.extend(self.sessions[session].undelivered.third_parties());
         }
+        used.extend(
+            self.subscribed_third_parties().flat_map(|it| [it, self.hub_firm_for(session, it)]),
+        );
         self.third_parties.release_unused(session, |slot| self.books.lives(slot), used.into_iter());
     }
 }

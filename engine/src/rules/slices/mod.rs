@@ -15,6 +15,7 @@
 //! the same batch.
 
 mod admission;
+mod list_cancels;
 mod pending_cancels;
 mod queued;
 mod waiting;

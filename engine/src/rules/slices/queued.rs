@@ -27,6 +27,9 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> bool {
         debug_assert_eq!(self.context.requester().session, session.number());
+        if self.acts_ahead(&command, numbering) {
+            self.cancel_list_ahead(session, command.get());
+        }
         self.backlog.is_active && self.queue_if_needed(session, command, numbering, sink)
             || self.sessions[session].has_waiting
                 && self.follow_waiting_requests(session, command, numbering, sink)
@@ -55,7 +58,7 @@ impl Engine {
             self.backlog.requests.push(origin, command.bytes, numbering);
             self.backlog.arrivals += 1;
             self.emit_event(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
-        } else if class == Class::SessionMessage {
+        } else if class == Class::SessionMessage || self.acts_ahead(&command, numbering) {
             return false;
         } else if numbering == Numbering::Repeated && self.rules.repeats_only_queries() {
             // A throttle reject would invite the client to send it again under a new number.
@@ -213,6 +216,9 @@ impl Engine {
             && self.follow_waiting_requests(session, command, queued.numbering, sink);
         if !follows {
             self.execute_resumed(session, command, queued.numbering, sink);
+        }
+        if queued.is_list_cancelled {
+            self.cancel_list_of(session, &command, queued.origin.ticket);
         }
     }
 

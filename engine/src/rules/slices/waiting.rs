@@ -84,7 +84,7 @@ impl Engine {
             if is_cancel {
                 self.cancel_waiting_order(session, command.get());
             }
-        } else if class == Class::SessionMessage {
+        } else if class == Class::SessionMessage || self.acts_ahead(&command, numbering) {
             return false;
         } else if numbering == Numbering::Repeated {
             self.reject_repeated(session, command, sink);

@@ -55,14 +55,14 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> bool {
         let mut cancel = *command.get::<j::CancelOrder>();
+        let hub_firm = self.hub_firm_named_by(session, &cancel);
         for request in
             self.partitions.waiting.waits[&self.current_waiter(session)].requests.iter().rev()
         {
             if let Ok((replace, ..)) = j::ReplaceOrder::decode(&request.command)
                 && replace.cl_ord_id == cancel.orig_cl_ord_id
                 && cancel.order_id.get() == 0
-                && self.hub_firm_for(session, request.origin.requester.third_party)
-                    == self.hub_firm(session)
+                && self.hub_firm_for(session, request.origin.requester.third_party) == hub_firm
             {
                 cancel.orig_cl_ord_id = replace.orig_cl_ord_id;
                 cancel.order_id = replace.order_id;
@@ -103,7 +103,7 @@ impl Engine {
         waiter: Waiter,
         cancel: &j::CancelOrder,
     ) -> Option<WaitingOrder> {
-        let hub_firm = self.hub_firm(session);
+        let hub_firm = self.hub_firm_named_by(session, cancel);
         let mut name = cancel.orig_cl_ord_id;
         let mut found = None;
         for (position, request) in
@@ -134,6 +134,24 @@ impl Engine {
             }
         }
         found
+    }
+
+    /// The firm of a cancel. For the hub itself: the only firm that waits with this OrigClOrdID.
+    fn hub_firm_named_by(&self, session: SessionIndex, cancel: &j::CancelOrder) -> u32 {
+        let own = self.hub_firm(session);
+        if own != 0
+            || self.third_parties.count_of(session) == 0
+            || !self.rules.cancels_ahead_of_waits()
+        {
+            return own;
+        }
+        let named = self.partitions.waiting.requests_of(session).filter(|request| {
+            Inbound::stored(&request.command).cl_ord_ids().any(|id| *id == cancel.orig_cl_ord_id)
+        });
+        let mut firms =
+            named.map(|request| self.hub_firm_for(session, request.origin.requester.third_party));
+        let first = firms.next().unwrap_or(own);
+        if firms.all(|firm| firm == first) { first } else { own }
     }
 
     /// Whether a new order may meet a resting one.
@@ -189,8 +207,10 @@ impl Engine {
         let Some((filter, account)) = work.cancels().zip(request.account) else { return false };
         let command = Inbound::stored(&request.command);
         let is_in_scope = self.is_in_scope(filter.scope, session, account)
-            && (hub_firm == 0
-                || hub_firm == self.hub_firm_for(session, request.origin.requester.third_party))
+            && self.sees_hub_firm(
+                hub_firm,
+                self.hub_firm_for(session, request.origin.requester.third_party),
+            )
             && self
                 .books_changed_by(&command)
                 .any(|own| filter.instrument.is_none_or(|selected| selected == own));

@@ -21,6 +21,8 @@ fn bytes_max(limits: &Limits) -> usize {
 pub(crate) struct Queued {
     pub(crate) origin: Origin,
     pub(crate) numbering: Numbering,
+    /// A later request has cancelled the list of its orders.
+    pub(crate) is_list_cancelled: bool,
     offset: usize,
     /// 0: a hole.
     length: usize,
@@ -89,11 +91,20 @@ impl RequestQueue {
     }
 
     pub(crate) fn push(&mut self, origin: Origin, command: &[u8], numbering: Numbering) {
-        let queued =
-            Queued { origin, numbering, offset: self.commands.len(), length: command.len() };
+        let queued = Queued {
+            origin,
+            numbering,
+            is_list_cancelled: false,
+            offset: self.commands.len(),
+            length: command.len(),
+        };
         self.commands.extend_from_slice(command);
         self.entries.push(queued);
         self.count(queued, |bytes| *bytes += queued.length);
+    }
+
+    pub(crate) fn mark_list_cancelled(&mut self, position: usize) {
+        self.entries[position].is_list_cancelled = true;
     }
 
     pub(crate) fn remove(&mut self, position: usize) {

@@ -30,6 +30,8 @@ pub(crate) struct Subscription {
     pub(crate) part: Part,
     /// Name of the request, which every report repeats.
     pub(crate) request: ClOrdId,
+    /// The route of the request, since rules 18.
+    pub(crate) third_party: u32,
 }
 
 impl Subscription {
@@ -136,7 +138,7 @@ impl Subscriptions {
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
         w.count(self.count);
-        for Subscription { session, account, part, request } in &self.all() {
+        for Subscription { session, account, part, request, third_party: _ } in &self.all() {
             w.u32(session.0);
             w.u32(*account);
             w.flag(*part == Part::Balances);
@@ -152,7 +154,13 @@ impl Subscriptions {
             let session = SessionIndex(r.index(session, counts.sessions.get() as usize)?);
             let account = r.index(account, counts.accounts.get() as usize)?;
             let part = if r.flag()? { Part::Balances } else { Part::Positions };
-            let fits = all.add(Subscription { session, account, part, request: r.text()? });
+            let fits = all.add(Subscription {
+                session,
+                account,
+                part,
+                request: r.text()?,
+                third_party: 0,
+            });
             r.check(fits, "too many subscriptions")?;
         }
         Ok(all)

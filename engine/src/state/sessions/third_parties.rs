@@ -130,6 +130,11 @@ impl ThirdParties {
         number.checked_sub(1).map(|index| self.names[index as usize].1)
     }
 
+    /// OnBehalfOfCompID (115) of a third party, if it has one.
+    pub(crate) fn comp_id(&self, number: u32) -> Option<[u8; 24]> {
+        self.route(number).map(|[comp_id, ..]| comp_id).filter(|comp_id| comp_id[0] != 0)
+    }
+
     /// All of them, in the order of their numbers (from 1).
     pub(crate) fn names(&self) -> &[(SessionIndex, Route)] {
         &self.names

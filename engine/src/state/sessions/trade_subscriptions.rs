@@ -19,6 +19,8 @@ pub(crate) struct TradeSubscription {
     pub(crate) account: Option<u32>,
     /// Its name and filters.
     pub(crate) request: RequestDetails,
+    /// The route of the request, since rules 18.
+    pub(crate) third_party: u32,
 }
 
 /// By firm, then oldest first.
@@ -48,11 +50,26 @@ impl TradeSubscriptions {
         has_room
     }
 
-    /// `false`: the session has none with this name.
-    pub(crate) fn remove(&mut self, session: SessionIndex, name: &ClOrdId) -> bool {
+    /// Ends the subscriptions with this name whose third party passes. `false`: there are none.
+    pub(crate) fn remove(
+        &mut self,
+        session: SessionIndex,
+        name: &ClOrdId,
+        is_own: impl Fn(u32) -> bool,
+    ) -> bool {
         let before = self.0.len();
-        self.0.retain(|s| s.session != session || s.request.request_id != *name);
+        self.0.retain(|s| {
+            s.session != session || s.request.request_id != *name || !is_own(s.third_party)
+        });
         self.0.len() < before
+    }
+
+    pub(crate) fn all(&self) -> &[TradeSubscription] {
+        &self.0
+    }
+
+    pub(crate) fn third_parties_mut(&mut self) -> impl Iterator<Item = &mut u32> {
+        self.0.iter_mut().map(|subscription| &mut subscription.third_party)
     }
 
     pub(crate) fn remove_all_of(&mut self, session: SessionIndex) {
@@ -61,7 +78,7 @@ impl TradeSubscriptions {
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
         w.count(self.0.len());
-        for TradeSubscription { firm, session, account, request } in &self.0 {
+        for TradeSubscription { firm, session, account, request, third_party: _ } in &self.0 {
             [*firm, session.0, account.map_or(0, |account| account + 1)]
                 .into_iter()
                 .for_each(|word| w.u32(word));
@@ -82,6 +99,7 @@ impl TradeSubscriptions {
                 session,
                 account: r.u32()?.checked_sub(1),
                 request: load_message(r)?,
+                third_party: 0,
             });
             r.check(fits, "too many subscriptions")?;
         }

@@ -213,6 +213,7 @@ pub(super) fn quote(head: CommandHead, id: u64, instruments: &[u32]) -> Vec<u8> 
 pub(super) struct Output {
     pub(super) session: u32,
     pub(super) text: String,
+    pub(super) third_party: u32,
     /// The status of one order.
     is_single: bool,
 }
@@ -227,7 +228,12 @@ impl Output {
                 text = format!("{text} {}", crate::fixtures::describe(pair[0].message()));
             }
             let is_single = pair[1].head.flags.has(EventFlags::SINGLE_STATUS);
-            Self { session: pair[1].head.session.get(), text: text.replace('\n', ""), is_single }
+            Self {
+                session: pair[1].head.session.get(),
+                text: text.replace('\n', ""),
+                third_party: pair[1].third_party(),
+                is_single,
+            }
         };
         reports.map(reported).collect()
     }

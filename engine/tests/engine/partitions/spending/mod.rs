@@ -1,5 +1,6 @@
 //! Orders spend one account in all partitions, under one set of limits and fees.
 
+mod every_request;
 mod waiting;
 
 use super::links::FAULTS;
