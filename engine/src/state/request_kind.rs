@@ -329,6 +329,19 @@ impl RequestKind {
     }
 }
 
+/// Whether a command can only take orders or quotes out of the market.
+pub fn only_removes(command: &[u8]) -> bool {
+    if let Ok(request) = j::MassQuote::view(command) {
+        let mut prices = request
+            .quotes
+            .iter()
+            .flat_map(|entry| [entry.block.bid_price, entry.block.offer_price]);
+        return prices.all(|price| price.get().is_none());
+    }
+    let kind = RequestKind::of(command);
+    kind.cancels() && kind != RequestKind::Block
+}
+
 fn block<M: Message>(command: &[u8]) -> Option<&M> {
     M::decode(command).ok().map(|(message, ..)| message)
 }

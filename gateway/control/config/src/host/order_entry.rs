@@ -29,7 +29,7 @@ pub struct Fix {
     pub message_bytes_max: usize,
     /// Largest difference between SendingTime (52) and the venue's clock.
     pub sending_time_tolerance_s: u64,
-    /// Application messages per second and session; more are rejected.
+    /// Application messages per second and session; more are rejected, except cancels.
     ///
     /// Range: 1 or more.
     pub rate_soft: u32,

@@ -37,6 +37,7 @@ use codecs::sbe;
 use codecs::sbe::frame::Width;
 use codecs::sbe::inbound::Entering;
 use codecs::sbe::peer::Peer;
+use engine::state::request_kind::only_removes;
 use feed::replay::rate_limit::Bucket;
 use sbe_schemas::header::header;
 use sbe_schemas::header::{Message, fill_text};
@@ -141,6 +142,13 @@ pub struct Shared<'a> {
     pub acting: &'a [[u8; 24]],
 }
 
+/// Whether a message is within its session's soft rate.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Rate {
+    Within,
+    Exceeded,
+}
+
 impl<'a> Shared<'a> {
     /// The values against which a FIX message of this client is checked.
     #[inline]
@@ -149,7 +157,7 @@ impl<'a> Shared<'a> {
         now: u64,
         client: &'b [u8],
         acts_for_others: bool,
-        throttled: bool,
+        rate: Rate,
     ) -> inbound::Expected<'b>
     where
         'a: 'b,
@@ -159,7 +167,7 @@ impl<'a> Shared<'a> {
             venue: self.venue,
             now: self.utc(now),
             sending_time_tolerance_ns: self.limits.sending_time_tolerance_ns,
-            throttled,
+            throttled: rate == Rate::Exceeded,
             refuses_orders: self.refuses_orders,
             acts_for_others,
         }
@@ -316,7 +324,12 @@ impl Connection {
                     }
                     let counts = self.counts_for_soft_rate(body);
                     let throttled = counts && !self.soft_rate.take_one(now);
-                    if !self.on_message(now, body, throttled, shared, ring) {
+                    let is_taken = if throttled {
+                        self.on_excess_message(now, body, shared, ring)
+                    } else {
+                        self.on_message(now, body, shared, ring)
+                    };
+                    if !is_taken {
                         self.hard_rate.give_back(1);
                         if counts && !throttled {
                             self.soft_rate.give_back(1);
@@ -358,7 +371,6 @@ impl Connection {
         &mut self,
         now: u64,
         body: &[u8],
-        throttled: bool,
         shared: &mut Shared<'_>,
         ring: &mut impl Ring,
     ) -> bool {
@@ -367,11 +379,11 @@ impl Connection {
             now,
             &self.comp_id[..self.comp_id_len],
             self.acts_for_others,
-            throttled,
+            Rate::Within,
         );
         let (true, Some(shapes)) = (can_have_shape(body), &mut self.shapes) else {
             self.has_rejected |= is_reject(body);
-            self.decode_command(now, body, throttled, shared);
+            self.decode_command(now, body, Rate::Within, shared);
             return ring.offer(shared.slot.bytes());
         };
 
@@ -396,13 +408,32 @@ impl Connection {
         true
     }
 
+    /// [`Self::on_message`] above the soft rate. A client that has run away must still be able to
+    /// cancel all that it has open, so only the hard rate limits its cancels.
+    #[cold]
+    fn on_excess_message(
+        &mut self,
+        now: u64,
+        body: &[u8],
+        shared: &mut Shared<'_>,
+        ring: &mut impl Ring,
+    ) -> bool {
+        self.head.received.set(now);
+        self.has_rejected |= is_reject(body);
+        self.decode_command(now, body, Rate::Within, shared);
+        if !only_removes(shared.slot.bytes()) {
+            self.decode_command(now, body, Rate::Exceeded, shared);
+        }
+        ring.offer(shared.slot.bytes())
+    }
+
     /// Writes the command for a message into the shared slot.
-    fn decode_command(&self, now: u64, body: &[u8], throttled: bool, shared: &mut Shared<'_>) {
-        let expected = shared.expected(now, self.comp_id(), self.acts_for_others, throttled);
+    fn decode_command(&self, now: u64, body: &[u8], rate: Rate, shared: &mut Shared<'_>) {
+        let expected = shared.expected(now, self.comp_id(), self.acts_for_others, rate);
         let Shared { scanner, slot, directory, .. } = shared;
         if let WireProtocol::Sbe(_) = self.protocol {
             let expected = sbe::inbound::Expected {
-                throttled,
+                throttled: expected.throttled,
                 refuses_orders: shared.refuses_orders,
                 resending: shared.resending,
             };
@@ -486,7 +517,7 @@ impl Connection {
         self.credentials = Some(Credentials { comp_id: padded, proof });
         self.set_comp_id(padded, shared);
         self.head.received.set(now);
-        self.decode_command(now, body, false, shared);
+        self.decode_command(now, body, Rate::Within, shared);
         if let Ok((rejected, ..)) = j::Refused::decode(shared.slot.bytes()) {
             // If the secret is right, the engine responds with a Logout.
             let reason = std::str::from_utf8(reject_text(rejected.head.reason)).unwrap_or_default();
