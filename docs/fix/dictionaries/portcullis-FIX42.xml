@@ -1408,6 +1408,7 @@
    <value enum='G' description='MIC'/>
    <value enum='H' description='CSD_PARTICIPANT_MEMBER_CODE'/>
    <value enum='I' description='DIRECTED_BROKER_THREE_CHARACTER_ACRONYM_AS_DEFINED_IN_ISITC_ETC_BEST_PRACTICE_GUIDELINES_DOCUMENT'/>
+   <value enum='N' description='LEGAL_ENTITY_IDENTIFIER'/>
    <value enum='P' description='SHORT_CODE_IDENTIFIER'/>
   </field>
   <field number='448' name='PartyID' type='STRING'/>

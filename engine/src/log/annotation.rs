@@ -54,7 +54,10 @@ pub fn encode<'a>(fields: impl Iterator<Item = (u16, &'a [u8])>) -> Option<Annot
 
 /// Whether a field gives an order its annotation. The other [`TAGS`] only accompany such a one.
 pub fn is_of_mifid(tag: u16, value: &[u8]) -> bool {
-    matches!((tag, value), (1724 | 1815 | 1816 | 2376 | 2404 | 2593..=2595, _) | (452, b"122"))
+    matches!(
+        (tag, value),
+        (1724 | 1815 | 1816 | 2376 | 2404 | 2593..=2595, _) | (452, b"122") | (447, b"N")
+    )
 }
 
 /// The tags and values.

@@ -295,4 +295,6 @@ conditions! {
     cancels_ahead_of_waits: 18,
     /// Every response and subscription has the route of its request, and only its firm's trades.
     routes_every_response: 18,
+    /// A hub's firm is known in its member's other sessions, in resends, drop copies and notices.
+    follows_hub_firms: 18,
 }

@@ -2,6 +2,8 @@
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
+use crate::state::orders::quotes::{HubFirm, PulledQuotes};
 
 impl Engine {
     /// The third party of each subscription: those to accounts, then those to trades.
@@ -16,6 +18,12 @@ impl Engine {
         }
         for third_party in self.subscribed_third_parties() {
             w.u32(third_party);
+        }
+        w.count(self.quotes.pulled.len());
+        for (of, pulled) in &self.quotes.pulled {
+            for word in [of.session.0, of.firm, pulled.sides, pulled.third_party] {
+                w.u32(word);
+            }
         }
     }
 
@@ -36,6 +44,13 @@ impl Engine {
         }
         for third_party in self.trade_subscriptions.third_parties_mut() {
             *third_party = r.index_below(third_party_end)?;
+        }
+        for _ in 0..r.u32()? {
+            let of =
+                HubFirm { session: SessionIndex(r.u32()?), firm: r.index_below(third_party_end)? };
+            let pulled =
+                PulledQuotes { sides: r.u32()?, third_party: r.index_below(third_party_end)? };
+            self.quotes.pulled.insert(of, pulled);
         }
         Ok(())
     }

@@ -15,6 +15,7 @@ pub(crate) mod mass_actions;
 pub(crate) mod matching;
 mod minimum;
 mod needs;
+mod quote_protection;
 pub mod quotes;
 pub(crate) mod rejections;
 pub(crate) mod replace;

@@ -4,6 +4,7 @@
 //! A firm is a customer of the ClOrdID table, under the number of the third party that has only its
 //! CompID. Its requests see its own orders; those of the hub itself, firm 0, see all. Since rules 17.
 
+use crate::log::output::Output;
 use crate::rules::emit::Recipient;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
@@ -51,7 +52,10 @@ impl Engine {
 
     /// Whether a request of `firm` covers what belongs to `owner`, which may be of another session.
     pub(crate) fn sees_hub_firm(&self, firm: u32, owner: u32) -> bool {
-        firm == 0 || firm == owner
+        firm == 0
+            || firm == owner
+            || self.rules.follows_hub_firms()
+                && self.third_parties.comp_id(firm) == self.third_parties.comp_id(owner)
     }
 
     /// The route of the current request, for a response or a subscription that had none before
@@ -84,6 +88,46 @@ impl Engine {
             })
         };
         only(found().filter(|entry| matches!(entry, Entry::Open(_)))).or_else(|| only(found()))
+    }
+
+    /// The earlier use of a resend's ClOrdID. The resend may lack the 115 of its original.
+    pub(crate) fn find_original(&self, cl_ord_id: ClOrdIdKey<'_>) -> Option<Entry> {
+        let own = self.find_cl_ord_id(cl_ord_id);
+        if own.is_some() || !self.rules.follows_hub_firms() {
+            return own;
+        }
+        self.find_in_hub_firms(cl_ord_id.session, cl_ord_id.name)
+    }
+
+    /// Whether a resend of the hub itself may repeat the request of one of its firms.
+    pub(crate) fn may_be_of_hub_firm(&self, session: SessionIndex, cl_ord_id: &ClOrdId) -> bool {
+        let has_used = |firm| {
+            let entry = self.find_cl_ord_id(self.ids.key_of_hub_firm(session, firm, cl_ord_id));
+            entry.is_some_and(|entry| !self.ids.is_rejected(entry))
+        };
+        self.rules.follows_hub_firms()
+            && self.hub_firm(session) == 0
+            && (self.third_parties.count_of(session) > SESSION_USUAL
+                || self.third_parties.numbers_of(session).any(has_used))
+    }
+
+    /// Where the copy of a report for this third party goes. A FIX copy names the firm, under a
+    /// number of its own session, because the hub's may be released while the copy is stored.
+    #[inline]
+    pub(crate) fn recipient_of_copy(
+        &mut self,
+        copy: SessionIndex,
+        third_party: u32,
+        sink: &mut Output<'_>,
+    ) -> Recipient {
+        let mut to = Recipient { session: copy, third_party: 0 };
+        if let Some(firm) = self.third_parties.route(third_party).and_then(route_of_firm)
+            && self.rules.follows_hub_firms()
+            && !self.is_binary(copy)
+        {
+            to.third_party = self.third_party_of(copy, firm, sink).unwrap_or(0);
+        }
+        to
     }
 
     /// Gives the open orders to their firms when rules 17 begin.
@@ -132,6 +176,9 @@ impl Engine {
         }
         used.extend(
             self.subscribed_third_parties().flat_map(|it| [it, self.hub_firm_for(session, it)]),
+        );
+        used.extend(
+            self.quotes.pulled.iter().flat_map(|(of, pulled)| [of.firm, pulled.third_party]),
         );
         self.third_parties.release_unused(session, |slot| self.books.lives(slot), used.into_iter());
     }

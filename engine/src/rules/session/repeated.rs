@@ -101,7 +101,7 @@ impl Engine {
         cl_ord_id: &[u8; 36],
         sink: &mut Output<'_>,
     ) -> bool {
-        let known = self.find_cl_ord_id(self.cl_ord_id_key(session, cl_ord_id));
+        let known = self.find_original(self.cl_ord_id_key(session, cl_ord_id));
         known.is_some_and(|id| self.report_order_status(session, id, cl_ord_id, sink))
     }
 }

@@ -302,7 +302,8 @@ impl Engine {
         let before = self.books.live();
         match self.backlog.jobs[job].work {
             Work::Mass(mass) => self.end_order(slot, mass.status(), mass.cause, None, sink),
-            _ => self.withdraw_quote(Some(slot), sink),
+            Work::QuoteCancel(cancel) => self.cancel_quote(&cancel, slot, sink),
+            _ => unreachable!("no other job cancels"),
         }
         // Other orders of its list may have ended with it.
         let ended = (before - self.books.live()) as u32;

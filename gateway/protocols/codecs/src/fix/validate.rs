@@ -22,6 +22,9 @@ use crate::fix::versions::{FixVersion, has_value};
 /// 4.4 vol. 1, "User defined fields".
 pub(super) const USER_DEFINED: std::ops::RangeFrom<u16> = 5000..;
 
+/// PartyIDSource (447) of later versions: an LEI and a short code. Neither is a firm's number here.
+pub(super) const LATER_SOURCES: [&[u8]; 2] = [b"N", b"P"];
+
 /// PartyRole (452) of later versions: location, take-up firm, operator and investment decision maker.
 pub(super) const LATER_ROLES: [&[u8]; 4] = [b"75", b"96", b"118", b"122"];
 
@@ -138,7 +141,7 @@ fn check_field(
         .or_else(|reason| if is_tolerated(tag, field, value) { Ok(()) } else { Err(reason) })
 }
 
-/// A short code or a role, which later versions list; or a valid number that the venue cannot
+/// A party's source or role, which later versions list; or a valid number that the venue cannot
 /// represent, which rejects the order and not the message.
 fn is_tolerated(tag: u16, field: &Field, value: &[u8]) -> bool {
     let digits = value.strip_prefix(b"-").unwrap_or(value);
@@ -147,7 +150,7 @@ fn is_tolerated(tag: u16, field: &Field, value: &[u8]) -> bool {
     let is_role = tag == tag::PARTY_ROLE && LATER_ROLES.contains(&value);
     field.kind == Kind::Float && is_number
         || is_role
-        || (tag, value) == (tag::PARTY_ID_SOURCE, b"P")
+        || tag == tag::PARTY_ID_SOURCE && LATER_SOURCES.contains(&value)
 }
 
 /// Whether a printable value is valid for a field of FIX 4.4.

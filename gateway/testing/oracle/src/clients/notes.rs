@@ -241,7 +241,7 @@ pub(super) const NOTES: &[Note] = &[
     ("E", 433, "`1` immediate"),
     ("", 434, "`1` cancel, `2` replace"),
     ("", 444, "reason of a rejection"),
-    ("", 447, "`D` proprietary code; `P` short code, which is not checked for firms and traders"),
+    ("", 447, "`D` proprietary code; `N` LEI or `P` short code, not checked for firms and traders"),
     ("", 448, "name or number of the party"),
     ("", 452, "`24` customer account, an alternative to Account (1); other roles have no effect"),
     ("D 8", 452, "`24` customer account, `1` executing firm, `11`, `12`, `36` traders"),

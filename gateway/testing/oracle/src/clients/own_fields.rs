@@ -5,6 +5,7 @@ pub(super) type Own = (u16, &'static str, &'static str, &'static [(&'static str,
 
 /// Values of later versions for fields of FIX 4.4.
 pub(super) const LATER_VALUES: &[(u16, &str, &str)] = &[
+    (447, "N", "LEGAL_ENTITY_IDENTIFIER"),
     (447, "P", "SHORT_CODE_IDENTIFIER"),
     (452, "75", "LOCATION_ID"),
     (452, "96", "TAKE_UP_FIRM"),

@@ -3,6 +3,7 @@
 use super::reader::{Reader, Source};
 use crate::fix::decimal::parse_uint;
 use crate::fix::tables::tag;
+use crate::fix::validate::LATER_SOURCES;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{FieldFault, PartyRoles};
 
@@ -23,7 +24,7 @@ pub(super) struct Parties {
 }
 
 /// A customer account must agree with `account`, if that is set. Firms and users are numbers here:
-/// names and short codes (447=P) are the client's own notes.
+/// names, LEIs and short codes are the client's own notes.
 pub(super) fn read<'a>(r: &mut Reader<impl Source<'a>>, account: &mut [u8; 16]) -> Parties {
     let mut parties = Parties { firm: 0, user: 0, roles: PartyRoles::EMPTY };
     for party in r.group(tag::NO_PARTY_IDS) {
@@ -33,14 +34,14 @@ pub(super) fn read<'a>(r: &mut Reader<impl Source<'a>>, account: &mut [u8; 16]) 
             continue;
         };
         let id = party.get(tag::PARTY_ID).unwrap_or_default();
+        let source = party.get(tag::PARTY_ID_SOURCE).unwrap_or_default();
         if role == PartyRoles::CUSTOMER_ACCOUNT {
             match fill_text(id) {
                 Some(id) if [[0; 16], id].contains(account) => *account = id,
                 Some(_) => r.object(tag::PARTY_ID, FieldFault::Conflict),
                 None => r.object(tag::PARTY_ID, FieldFault::TooLong),
             }
-        } else if id.iter().all(u8::is_ascii_digit) && party.get(tag::PARTY_ID_SOURCE) != Some(b"P")
-        {
+        } else if id.iter().all(u8::is_ascii_digit) && !LATER_SOURCES.contains(&source) {
             // The engine rejects a number that is not the session's.
             let id = match parse_uint(id).map(u32::try_from) {
                 Ok(Ok(id @ 1..)) => id,

@@ -276,7 +276,8 @@ fn begin<'b>(
         parties = Some(ThirdParties { on_behalf_of, deliver_to });
     } else if let Some(session) = copy_of {
         let comp_id = fill_text(directory.comp_id(session)).unwrap_or_default();
-        let on_behalf_of = [comp_id, [0; 24], [0; 24]];
+        let [hub_firm, ..] = *directory.route(event.third_party());
+        let on_behalf_of = [comp_id, hub_firm, [0; 24]];
         parties = Some(ThirdParties { on_behalf_of, ..ThirdParties::default() });
     } else if event.third_party() != 0 {
         let deliver_to = *directory.route(event.third_party());

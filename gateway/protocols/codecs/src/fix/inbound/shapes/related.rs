@@ -8,6 +8,7 @@ use crate::directory::{Directory, Symbol};
 use crate::fix::inbound::attributes::{is_currency_of, is_id_of};
 use crate::fix::inbound::parties::PARTY_ROLES;
 use crate::fix::inbound::reader::{NO_SYMBOL, symbol_by_id};
+use crate::fix::validate::LATER_SOURCES;
 use crate::fix::vectors::LANES;
 use sbe_schemas::header::{fill_text, text};
 use sbe_schemas::types::PartyRoles;
@@ -59,9 +60,10 @@ impl Party {
     pub(super) fn of(id: &[u8], source: &[u8], role: &[u8]) -> Option<Self> {
         Some(match PARTY_ROLES.iter().find(|(_, code)| *code == role) {
             Some((PartyRoles::CUSTOMER_ACCOUNT, _)) => Self::Account,
-            Some(_) if source != b"P" && is_number(id) => Self::Number(fill_text(id)?),
-            Some(_) if source != b"P" => Self::Name,
-            _ => Self::Any,
+            Some(_) if LATER_SOURCES.contains(&source) => Self::Any,
+            Some(_) if is_number(id) => Self::Number(fill_text(id)?),
+            Some(_) => Self::Name,
+            None => Self::Any,
         })
     }
 }

@@ -157,6 +157,8 @@ fn write_header(
     }
     if let Some(session) = report.echo.copy_of {
         c.text::<{ tag::ON_BEHALF_OF_COMP_ID }>(directory.comp_id(session));
+        let [hub_firm, ..] = directory.route(event.third_party());
+        c.padded::<{ tag::ON_BEHALF_OF_SUB_ID }, _>(hub_firm);
     }
     if envelope.resent_at.is_some() {
         sent = c.timestamp::<{ tag::ORIG_SENDING_TIME }>(utc(time));
