@@ -297,4 +297,6 @@ conditions! {
     routes_every_response: 18,
     /// A hub's firm is known in its member's other sessions, in resends, drop copies and notices.
     follows_hub_firms: 18,
+    /// A scheduled reset repeats only the reports that no Logout or TestRequest has confirmed.
+    confirms_receipt: 18,
 }

@@ -4,6 +4,7 @@ use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::quotes::{HubFirm, PulledQuotes};
+use crate::state::sessions::unconfirmed::Unconfirmed;
 
 impl Engine {
     /// The third party of each subscription: those to accounts, then those to trades.
@@ -24,6 +25,10 @@ impl Engine {
             for word in [of.session.0, of.firm, pulled.sides, pulled.third_party] {
                 w.u32(word);
             }
+        }
+        for session in &self.sessions {
+            session.unconfirmed.save(w);
+            w.option(session.awaited.probe);
         }
     }
 
@@ -51,6 +56,10 @@ impl Engine {
             let pulled =
                 PulledQuotes { sides: r.u32()?, third_party: r.index_below(third_party_end)? };
             self.quotes.pulled.insert(of, pulled);
+        }
+        for session in &mut self.sessions {
+            *session.unconfirmed = Unconfirmed::load(r, self.third_parties.names().len())?;
+            session.awaited.probe = r.option()?;
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use crate::state::admin::requests::Observed;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::sessions::session::EarlierVersion;
+use crate::state::sessions::unconfirmed::Unconfirmed;
 use crate::state::sessions::undelivered::Undelivered;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -97,6 +98,7 @@ impl Engine {
         let session_state = &mut self.sessions[session];
         session_state.version_id = 0;
         session_state.undelivered = Undelivered::default();
+        *session_state.unconfirmed = Unconfirmed::default();
         session_state.finished_sending = false;
         session_state.earlier = EarlierVersion::default();
     }

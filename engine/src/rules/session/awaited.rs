@@ -77,7 +77,7 @@ impl Engine {
         self.unbind_connection(session, Ending::Disconnected);
     }
 
-    /// Handles an expired deadline: that of a liveness check, or that of a resend.
+    /// Handles an expired deadline: that of a Logout, a probe, a liveness check or a resend.
     pub(crate) fn fire_response_deadline(
         &mut self,
         session: SessionIndex,
@@ -87,6 +87,9 @@ impl Engine {
         let session_state = &mut self.sessions[session];
         if session_state.awaited.logout.is_some() {
             self.close_after_hours(session, Ending::Disconnected, sink);
+        } else if session_state.awaited.probe == Some(due) {
+            session_state.awaited.probe = None;
+            self.send_probe(session, sink);
         } else if session_state.awaited.sign_of_life == Some(due) {
             session_state.awaited.sign_of_life = None;
             if session_state.bound.is_some_and(|bound| bound.test_request.is_some()) {

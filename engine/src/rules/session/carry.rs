@@ -1,7 +1,7 @@
 //! Carries the reports that a client may lack over a scheduled reset of its sequence numbers.
 //!
 //! A carried report is sent like one of another partition: it keeps its TransactTime, and log
-//! consumers skip it. Only sessions with hours pay for this. Next: `state/sessions/undelivered.rs`.
+//! consumers skip it. Only sessions with hours pay for this. Next: `receipts.rs`.
 
 use crate::log::event::{DETAILS, Event, RELAYED};
 use crate::log::output::Output;
@@ -9,6 +9,8 @@ use crate::rules::emit::Recipient;
 use crate::rules::partitions::reports::Relayed;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::sessions::unconfirmed::{KeptReport, pop_report};
+use crate::state::tasks::Carry;
 use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{EventFlags, EventHead};
@@ -36,14 +38,16 @@ impl Engine {
     pub(crate) fn keep_undelivered(&mut self, to: Recipient, event: &Event) {
         let session = to.session;
         let (schema, template) = event.template();
-        // An SBE client would match a reject with a request of its new version.
-        let rejects_order = !self.is_binary(session)
-            && event.get::<oe::BusinessReject>().is_some_and(|reject| reject.ref_id[0] != 0);
-        let is_carried = schema == oe::SCHEMA_ID && CARRIED.contains(&template) || rejects_order;
+        let is_carried = match event.get::<oe::BusinessReject>() {
+            Some(notice) if notice.reason == REPORTS_DROPPED => self.rules.confirms_receipt(),
+            // An SBE client would match a reject with a request of its new version.
+            Some(reject) => reject.ref_id[0] != 0 && !self.is_binary(session),
+            None => schema == oe::SCHEMA_ID && CARRIED.contains(&template),
+        };
         if !is_carried || !self.has_scheduled_resets(session) {
             return;
         }
-        let session_state = &mut self.sessions[session];
+        let session_state = &self.sessions[session];
         let doubt =
             if session_state.bound.is_some() { EventFlags::POSS_RESEND } else { EventFlags::EMPTY };
         let mut report = *event;
@@ -57,10 +61,19 @@ impl Engine {
             ..EventHead::ZERO
         };
         report.set_third_party(to.third_party);
-        session_state.undelivered.note_client_heard(session_state.last_in);
-        session_state
-            .undelivered
-            .push(&report, event.has_details().then_some(&self.partitions.details));
+        let details = event.has_details().then_some(self.partitions.details);
+        self.note_client_heard(session);
+        let session_state = &mut self.sessions[session];
+        if !self.rules.confirms_receipt() {
+            return session_state.undelivered.push(&report, details.as_ref());
+        }
+        report.head.number = event.head.number;
+        if session_state.bound.is_some() {
+            session_state.unconfirmed.keep_written(&KeptReport { report, details });
+            self.schedule_probe(session);
+        } else {
+            session_state.unconfirmed.keep_unwritten(&KeptReport { report, details });
+        }
     }
 
     fn has_scheduled_resets(&self, session: SessionIndex) -> bool {
@@ -84,52 +97,64 @@ impl Engine {
         if !self.rules.carries_reports() {
             return;
         }
-        // A FIX client often needs several attempts. An SBE client can read its earlier version.
-        let may_retry = !self.is_binary(session) && !self.sessions[session].undelivered.is_empty();
-        let undelivered = &self.sessions[session].undelivered;
-        if undelivered.carries_at_logon && (has_new_numbers || undelivered.is_carry_deferred) {
-            self.begin_carry(session, sink);
+        if !self.rules.confirms_receipt() {
+            return self.carry_guessed_after_logon(session, has_new_numbers, sink);
         }
-        self.sessions[session].undelivered.carries_at_logon &= may_retry;
-        self.sessions[session].undelivered.note_logon(self.now);
+        // A FIX client often needs several attempts. An SBE client can read its earlier version.
+        let is_fix = !self.is_binary(session);
+        let state = &mut self.sessions[session];
+        state.unconfirmed.is_carry_owed &= is_fix && !state.unconfirmed.is_empty();
+        // A FIX Logon has a number, which is not counted yet.
+        state.unconfirmed.note_logon(state.next_in + u64::from(is_fix), self.now);
+        self.begin_carry(session, sink);
+        self.schedule_probe(session);
     }
 
     /// An SBE client ends the reading of its previous version. If it has reached the last report,
     /// it needs no second copy.
     pub(crate) fn drop_carry(&mut self, session: SessionIndex) {
-        let session_state = &mut self.sessions[session];
-        let has_all = session_state.undelivered.has_sent_all_before(session_state.generation);
-        if has_all && session_state.undelivered.carries_at_logon && !session_state.finished_sending
-        {
-            session_state.undelivered.take_reports_before(session_state.generation);
-            session_state.undelivered.has_overflowed = false;
-            session_state.undelivered.carries_at_logon = false;
+        if !self.rules.confirms_receipt() {
+            return self.drop_guessed_carry(session);
+        }
+        let state = &mut self.sessions[session];
+        let has_all = state.unconfirmed.has_written_all_before(state.generation);
+        if has_all && state.unconfirmed.is_carry_owed && !state.finished_sending {
+            state.unconfirmed.take_reports_before(state.generation);
+            state.unconfirmed.is_carry_owed = false;
         }
     }
 
-    /// Begins to give the undelivered reports new numbers.
+    /// Begins to give the reports of earlier sequences new numbers.
     pub(crate) fn begin_carry(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
-        if self.sessions[session].undelivered.has_overflowed {
-            let notice = oe::BusinessReject {
-                ref_msg_type: *b"8\0\0\0\0\0\0\0",
-                reason: REPORTS_DROPPED,
-                ..Message::ZERO
-            };
-            self.send_to_session(session, &notice, EventFlags::EMPTY, sink);
+        if !self.rules.confirms_receipt() {
+            return self.begin_guessed_carry(session, sink);
         }
-        let session_state = &mut self.sessions[session];
-        let reports = session_state.undelivered.take_reports_before(session_state.generation);
-        self.tasks_mut().carry = Some((session, reports));
+        let state = &mut self.sessions[session];
+        if !state.unconfirmed.has_any_before(state.generation) {
+            return;
+        }
+        let is_incomplete = state.unconfirmed.has_dropped();
+        let reports = state.unconfirmed.take_reports_before(state.generation);
+        self.tasks_mut().carry = Some(Carry { session, reports });
+        if is_incomplete {
+            self.report_dropped_reports(session, sink);
+        }
+    }
+
+    pub(super) fn report_dropped_reports(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
+        let notice = oe::BusinessReject {
+            ref_msg_type: *b"8\0\0\0\0\0\0\0",
+            reason: REPORTS_DROPPED,
+            ..Message::ZERO
+        };
+        self.send_to_session(session, &notice, EventFlags::EMPTY, sink);
     }
 
     /// Sends the next report. It is kept again, because the client may miss this sequence too.
     pub(crate) fn carry_next_report(&mut self, sink: &mut Output<'_>) {
-        let next = self
-            .tasks
-            .carry
-            .as_mut()
-            .and_then(|(session, reports)| Some((*session, reports.pop()?)));
-        let Some((session, (report, details))) = next else {
+        let carry = self.tasks.carry.as_mut().expect("a carry is running");
+        let session = carry.session;
+        let Some(KeptReport { report, details }) = pop_report(&mut carry.reports) else {
             self.tasks.carry = None;
             return;
         };

@@ -19,11 +19,13 @@ const CONFIRMATION_NS: u64 = 2 * NS_PER_S;
 
 impl Engine {
     pub(super) fn log_out_after_hours(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
-        let session_state = &mut self.sessions[session];
-        let Some(bound) = session_state.bound else { return };
-        session_state.undelivered.note_client_heard(session_state.last_in);
+        let Some(bound) = self.sessions[session].bound else { return };
+        self.note_client_heard(session);
+        self.send_probe(session, sink);
+        let session_state = &self.sessions[session];
         let grace_if_lost = session_state.grace_after(&bound, Ending::Disconnected);
         let needs_confirmation = session_state.undelivered.has_doubts()
+            || session_state.unconfirmed.has_written()
             || grace_if_lost != session_state.grace_after(&bound, Ending::LoggedOut);
         if !needs_confirmation || bound.logout_sent || !self.rules.carries_reports() {
             return self.log_out(session, LogoutReason::HoursOver, 0, 0, sink);
@@ -60,6 +62,12 @@ impl Engine {
                 }
                 self.close_after_hours(session, Ending::LoggedOut, sink);
             }
+            j::Heartbeat::TEMPLATE_ID if is_own && self.rules.confirms_receipt() => {
+                if command.head.msg_seq_num.get() == session_state.next_in {
+                    session_state.next_in += 1;
+                }
+                self.on_heartbeat(session, &command);
+            }
             j::Disconnected::TEMPLATE_ID if is_own => {
                 self.close_after_hours(session, Ending::Disconnected, sink)
             }
@@ -93,7 +101,7 @@ impl Engine {
         let session_state = &mut self.sessions[session];
         let awaited = session_state.awaited.logout.take()?;
         if ending == Ending::LoggedOut {
-            session_state.undelivered.note_orderly_logout();
+            self.note_orderly_logout(session);
         } else if let Some(grace_ns) = awaited.grace_if_lost {
             session_state.grace_ends.get_or_insert(self.now + grace_ns);
         }
@@ -105,7 +113,7 @@ impl Engine {
     /// the venue's.
     pub(crate) fn unbind_after_logout(&mut self, session: SessionIndex, was_requested: bool) {
         let is_orderly = !was_requested || self.rules.carries_reports();
-        self.sessions[session].undelivered.note_orderly_logout();
+        self.note_orderly_logout(session);
         self.unbind_connection(
             session,
             if is_orderly { Ending::LoggedOut } else { Ending::Disconnected },

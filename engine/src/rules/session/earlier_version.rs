@@ -81,7 +81,9 @@ impl Engine {
                 match Self::check_retransmit_request(request, next) {
                     Ok((response, last)) => {
                         if self.rules.carries_reports() {
-                            self.sessions[session].undelivered.note_reading(last + 1 == next);
+                            let state = &mut self.sessions[session];
+                            state.undelivered.note_reading(last + 1 == next);
+                            state.unconfirmed.reading.note_request(last + 1 == next);
                         }
                         self.send_to_earlier_version_reader(
                             session,

@@ -173,6 +173,7 @@ impl Engine {
             used.extend(cl_ord_ids.into_iter().map(|entry| self.ids.hub_firm_of(entry)));
             used.extend(self.trades.third_parties());
             used.extend(self.sessions[session].undelivered.third_parties());
+            used.extend(self.sessions[session].unconfirmed.third_parties());
         }
         used.extend(
             self.subscribed_third_parties().flat_map(|it| [it, self.hub_firm_for(session, it)]),

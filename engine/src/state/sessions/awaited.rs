@@ -14,6 +14,8 @@ pub(crate) struct Awaited {
     pub(crate) sign_of_life: Option<u64>,
     /// The confirmation of the Logout at the end of the session's hours.
     pub(crate) logout: Option<AwaitedLogout>,
+    /// When the client is asked to confirm its reports. Since rules 18.
+    pub(crate) probe: Option<u64>,
 }
 
 /// See [`Awaited::logout`]. Since rules 17.
@@ -42,6 +44,7 @@ impl Awaited {
         [
             self.resend.map(|resend| resend.due),
             self.sign_of_life,
+            self.probe,
             self.logout.map(|logout| logout.due),
         ]
         .into_iter()
@@ -50,7 +53,7 @@ impl Awaited {
     }
 
     pub(crate) fn hash(&self, hash: u64) -> u64 {
-        let Self { resend, sign_of_life, logout: _ } = self;
+        let Self { resend, sign_of_life, logout: _, probe: _ } = self;
         let hash = sign_of_life.map_or(hash, |time| mix(hash, time));
         resend.map_or(hash, |AwaitedResend { due, next_in, is_requested_again }| {
             mix(mix(hash, due), next_in << 1 | u64::from(is_requested_again))
@@ -58,7 +61,7 @@ impl Awaited {
     }
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
-        let Self { resend, sign_of_life, logout: _ } = *self;
+        let Self { resend, sign_of_life, logout: _, probe: _ } = *self;
         w.option(sign_of_life);
         w.flag(resend.is_some());
         if let Some(AwaitedResend { due, next_in, is_requested_again }) = resend {
@@ -75,6 +78,6 @@ impl Awaited {
         } else {
             None
         };
-        Ok(Self { resend, sign_of_life, logout: None })
+        Ok(Self { resend, sign_of_life, logout: None, probe: None })
     }
 }

@@ -1,24 +1,18 @@
-//! The reports that a client may not have received, kept for a scheduled reset of its sequence
-//! numbers.
+//! Only for logs of rules 17, which guessed what a client had received. `unconfirmed.rs` has replaced
+//! it.
 //!
-//! Neither protocol acknowledges reports. One that was sent stays *in doubt* until the client logs
-//! out in order, or is still heard well after it. Since rules 17. Next: `rules/session/carry.rs`.
+//! A report that was sent stays *in doubt* until the client logs out in order, or is still heard well
+//! after it.
 
+use super::unconfirmed::{
+    DOUBT_EVENTS_MAX, DOUBT_NS, EVENTS_MAX, Reading, Unconfirmed, load_events, pop_report,
+    save_events,
+};
 use crate::log::event::Event;
 use crate::snapshot::{Reader, SnapshotError, Writer};
-use crate::state::saved_messages::{load_message, save_message};
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::order_entry::SCHEMA_ID;
 use sbe_schemas::types::EventFlags;
 use std::collections::VecDeque;
-use zerocopy::IntoBytes;
-
-/// Events that one session keeps, 32 MiB. A report with details takes two.
-const EVENTS_MAX: usize = 1 << 17;
-
-/// A client may be this far behind with its reading when it sends a message.
-const DOUBT_NS: u64 = 30 * NS_PER_S;
-const DOUBT_EVENTS_MAX: usize = 1024;
 
 /// Whether the client has logged on without reports that it has yet to request.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -29,15 +23,6 @@ enum Gap {
     Possible,
     /// Some were never sent.
     Certain,
-}
-
-/// How much of its previous version an SBE client has requested.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum Reading {
-    #[default]
-    Nothing,
-    Part,
-    ToTheEnd,
 }
 
 #[derive(Default)]
@@ -61,25 +46,18 @@ impl Undelivered {
     pub(crate) fn push(&mut self, report: &Event, details: Option<&Event>) {
         while self.events.len() + 2 > EVENTS_MAX {
             self.has_overflowed |= !self.has_doubts() || self.gap == Gap::Certain;
-            self.pop();
+            pop_report(&mut self.events);
         }
         self.events.push_back(*report);
         self.events.extend(details);
     }
 
-    /// Removes the oldest report and its details.
-    pub(crate) fn pop(&mut self) -> Option<(Event, Option<Event>)> {
-        let report = self.events.pop_front()?;
-        let details = if report.has_details() { self.events.pop_front() } else { None };
-        Some((report, details))
-    }
-
     /// Moves the reports out, except those that the client can request in this generation.
-    pub(crate) fn take_reports_before(&mut self, generation: u32) -> Self {
+    pub(crate) fn take_reports_before(&mut self, generation: u32) -> VecDeque<Event> {
         let first = self.events.iter().position(|event| event.head.generation == generation);
         let current = self.events.split_off(first.unwrap_or(self.events.len()));
         self.gap = Gap::None;
-        Self { events: std::mem::replace(&mut self.events, current), ..Self::default() }
+        std::mem::replace(&mut self.events, current)
     }
 
     /// Whether a report was sent, and may not have arrived. Such reports precede the others.
@@ -100,7 +78,7 @@ impl Undelivered {
     }
 
     fn confirm_oldest(&mut self) {
-        self.pop();
+        pop_report(&mut self.events);
         self.gap = Gap::None;
         self.carries_at_logon &= !self.has_logged_on;
     }
@@ -121,11 +99,7 @@ impl Undelivered {
 
     /// An SBE client has requested reports of its previous version.
     pub(crate) fn note_reading(&mut self, reaches_end: bool) {
-        if reaches_end {
-            self.reading = Reading::ToTheEnd;
-        } else if self.reading == Reading::Nothing {
-            self.reading = Reading::Part;
-        }
+        self.reading.note_request(reaches_end);
     }
 
     /// Whether the last report before this generation was sent to an SBE client, at first or on
@@ -168,6 +142,24 @@ impl Undelivered {
         }
     }
 
+    /// The same reports when rules 18 begin. They have no numbers, so any resend covers them.
+    pub(crate) fn into_unconfirmed(mut self) -> Unconfirmed {
+        let awaits_logon = self.carries_at_logon && !self.has_logged_on;
+        let mut unconfirmed = Unconfirmed::default();
+        unconfirmed.is_carry_owed = self.carries_at_logon;
+        unconfirmed.has_dropped_unwritten = self.has_overflowed;
+        unconfirmed.reading = self.reading;
+        while let Some(kept) = pop_report(&mut self.events) {
+            let was_sent = kept.report.head.flags.has(EventFlags::POSS_RESEND);
+            if was_sent && self.gap != Gap::Certain && !awaits_logon {
+                unconfirmed.keep_written(&kept);
+            } else {
+                unconfirmed.keep_unwritten(&kept);
+            }
+        }
+        unconfirmed
+    }
+
     pub(crate) fn third_parties(&self) -> impl Iterator<Item = u32> {
         self.events.iter().map(Event::third_party)
     }
@@ -179,8 +171,7 @@ impl Undelivered {
         w.flag(self.has_logged_on);
         w.u8(self.gap as u8);
         w.u8(self.reading as u8);
-        w.count(self.events.len());
-        self.events.iter().for_each(|event| save_message(w, event.as_bytes()));
+        save_events(w, &self.events);
     }
 
     pub(crate) fn load(r: &mut Reader<'_>, third_parties: usize) -> Result<Self, SnapshotError> {
@@ -191,20 +182,8 @@ impl Undelivered {
         let gap = [Gap::None, Gap::Possible, Gap::Certain].get(usize::from(r.u8()?)).copied();
         r.check(gap.is_some(), "an invalid gap")?;
         let gap = gap.unwrap_or_default();
-        let readings = [Reading::Nothing, Reading::Part, Reading::ToTheEnd];
-        let reading = readings.get(usize::from(r.u8()?)).copied();
-        r.check(reading.is_some(), "an invalid reading")?;
-        let reading = reading.unwrap_or_default();
-        let mut events = VecDeque::new();
-        for _ in 0..r.u32()? {
-            let event: Event = load_message(r)?;
-            let length =
-                usize::from(event.head.length.get()).wrapping_sub(size_of_val(&event.head));
-            let is_valid =
-                length <= Event::MESSAGE_BYTES_MAX && event.third_party() as usize <= third_parties;
-            r.check(is_valid, "an invalid undelivered report")?;
-            events.push_back(event);
-        }
+        let reading = Reading::load(r)?;
+        let events = load_events(r, third_parties)?;
         Ok(Self {
             events,
             gap,

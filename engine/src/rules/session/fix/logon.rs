@@ -9,6 +9,7 @@ use crate::state::indices::SessionIndex;
 use crate::state::partitions::routed::Notice;
 use crate::state::sessions::awaited::Awaited;
 use crate::state::sessions::session::{Bound, Ending, RequestedRange};
+use crate::state::sessions::unconfirmed::Unconfirmed;
 use crate::state::sessions::undelivered::Undelivered;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
@@ -118,7 +119,7 @@ impl Engine {
         if client_expects < next_out {
             // The client has not counted the Logon, which was ahead: a gap fill takes its number.
             let last = if self.rules.fills_gap_over_logon() { next_out } else { next_out - 1 };
-            self.sessions[session].undelivered.note_resend();
+            self.note_resend(session, client_expects..=last);
             let resend = j::Resend { begin_seq_no: client_expects.into(), end_seq_no: last.into() };
             self.send_to_gateway(session, conn, &resend, sink);
         }
@@ -166,8 +167,8 @@ impl Engine {
         dead_man_ms: u32,
     ) {
         let now = self.now;
+        self.note_client_heard(session);
         let session_state = &mut self.sessions[session];
-        session_state.undelivered.note_client_heard(session_state.last_in);
         session_state.bound = Some(bound);
         session_state.grace_ends = None;
         session_state.arm(dead_man_ms, now);
@@ -184,6 +185,9 @@ impl Engine {
         let session_state = &mut self.sessions[session];
         if !session_state.undelivered.carries_at_logon {
             session_state.undelivered = Undelivered::default();
+        }
+        if !session_state.unconfirmed.is_carry_owed {
+            *session_state.unconfirmed = Unconfirmed::default();
         }
         session_state.generation += 1;
         session_state.next_in = 1;
@@ -250,6 +254,7 @@ impl Engine {
 
     /// The venue stops: sends this session a Logout and waits for its response.
     pub(crate) fn request_logout(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
+        self.send_probe(session, sink);
         let Some(bound) = &mut self.sessions[session].bound else { return };
         if !bound.logout_sent {
             bound.logout_sent = true;

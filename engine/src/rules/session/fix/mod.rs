@@ -274,6 +274,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         match command.template {
+            j::Heartbeat::TEMPLATE_ID => self.on_heartbeat(session, &command),
             j::ResendRequest::TEMPLATE_ID => self.on_resend_request(session, command, sink),
             j::SequenceReset::TEMPLATE_ID => self.on_sequence_reset(session, command, sink),
             j::FundsMove::TEMPLATE_ID if self.rules.shares_funds() => {
@@ -508,7 +509,7 @@ impl Engine {
             return self.log_out(session, LogoutReason::ResendRepeated, 0, 0, sink);
         }
 
-        session_state.undelivered.note_resend();
+        self.note_resend(session, begin..=last);
         let resend = j::Resend { begin_seq_no: begin.into(), end_seq_no: last.into() };
         self.send_to_gateway(session, bound.conn, &resend, sink);
     }

@@ -402,7 +402,14 @@ fn translate(
         msg_type::HEARTBEAT if notices::is_move(fields, expected, directory) => {
             slot.set(&notices::funds_move(fields, head)?);
         }
-        msg_type::HEARTBEAT => slot.set(&j::Heartbeat { head }),
+        msg_type::HEARTBEAT => {
+            slot.set(&j::Heartbeat { head });
+            if let Some(Ok(id)) = fields.get(tag::TEST_REQ_ID).map(parse_uint)
+                && directory.rules().confirms_receipt()
+            {
+                slot.extend(&j::TestRequestSent { test_req_id: id.into() });
+            }
+        }
         msg_type::TEST_REQUEST => {
             let test_req_id = text(fields, tag::TEST_REQ_ID)?;
             slot.set(&j::TestRequest { head, test_req_id });

@@ -32,6 +32,10 @@ pub struct Member {
     pub is_silent: bool,
     /// It logs out instead of requesting a gap.
     pub is_hasty: bool,
+    /// It does not confirm the venue's Logout.
+    pub is_curt: bool,
+    /// It never requests a gap, as if it recovered by mass status.
+    pub skips_gaps: bool,
     style: Style,
     pub window: Option<u64>,
     /// With the life of the venue that it belongs to.
@@ -53,6 +57,8 @@ impl Member {
             fills: Vec::new(),
             is_silent: false,
             is_hasty: false,
+            is_curt: false,
+            skips_gaps: false,
             style,
             window: None,
             connection: None,
@@ -121,6 +127,10 @@ impl Member {
         self.unread.clear();
     }
 
+    pub fn log_out(&mut self, world: &World<Fake>) {
+        self.send_fix(world, "5", "");
+    }
+
     pub fn heartbeat(&mut self, world: &World<Fake>) {
         if !self.is_logged_on {
             return;
@@ -179,10 +189,16 @@ impl Member {
                     self.is_logged_on = true;
                     if !is_next && self.is_hasty {
                         self.send_fix(world, "5", "");
+                    } else if self.skips_gaps {
+                        self.next_in = message.seq() + 1;
                     } else if !is_next {
                         self.send_fix(world, "2", &format!("7={}|16=0|", self.next_in));
                     }
                 }
+                "1" if is_next => {
+                    self.send_fix(world, "0", &format!("112={}|", message.number("112")))
+                }
+                "5" if self.is_curt => self.is_logged_on = false,
                 "2" => self.send_fix(world, "4", &format!("36={}|", self.next_out + 1)),
                 "4" if is_next => self.next_in = message.number("36"),
                 "5" => {

@@ -7,6 +7,7 @@ mod hosts;
 mod library;
 mod members;
 mod previous_version;
+mod receipts;
 
 use config::Config;
 use engine::log::simulated::{Dice, Faults};
