@@ -27,6 +27,9 @@ fn play(seed: u64, shortened_timeline: Option<u32>) {
         }
         for event in &venue.events(0)[seen..] {
             let Ok(fill) = oe::ExecutionReportTrade::read(event.message()) else { continue };
+            if fill.copy_of.get() != 0 {
+                continue;
+            }
             assert!(exec_ids.insert(fill.exec_id.get()), "seed {seed}: an id is used twice");
             trade_ids.insert(fill.trade_id.get());
         }
