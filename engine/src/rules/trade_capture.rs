@@ -35,12 +35,13 @@ impl Engine {
             && self.may_see_trade_of(to, kept.third_parties[side])
     }
 
-    /// A hub's firm sees only its own trades. A drop copy session gets copies of all anyway.
+    /// A hub's firm sees only its own trades. In a drop copy session, also those without a firm.
     fn may_see_trade_of(&self, to: Recipient, trader: u32) -> bool {
-        let firm = self.third_parties.comp_id(to.third_party);
-        firm.is_none()
-            || firm == self.third_parties.comp_id(trader)
-            || self.sessions[to.session].is_drop_copy
+        let Some(firm) = self.third_parties.comp_id(to.third_party) else { return true };
+        match self.third_parties.comp_id(trader) {
+            Some(trader) => trader == firm,
+            None => self.sessions[to.session].is_drop_copy,
+        }
     }
 
     /// `false`: the requester has no subscription with this name. A hub can end those of its firms.

@@ -24,7 +24,7 @@ pub enum RequestKind {
     Quote,
     Replace,
     Cancel,
-    /// It cancels on arrival. Its response has the state of the list, and so waits like a query.
+    /// It cancels on arrival. If orders of its list wait, its response follows them like a query.
     ListCancel,
     QuoteCancel,
     MassCancel,

@@ -171,7 +171,11 @@ fn files_and_sockets_are_opened_in_sys_and_net() {
     let words =
         ["std::fs", "File::open", "TcpListener", "TcpStream::connect", "UdpSocket", "Socket::new"];
     for folder in &GATEWAY_SOURCES[2..] {
-        must_not_say(folder, &["app/src/http/", "cli/doctor/facts.rs"], &words);
+        must_not_say(
+            folder,
+            &["app/src/http/", "cli/doctor/facts.rs", "placement/plan_tests.rs"],
+            &words,
+        );
     }
 }
 

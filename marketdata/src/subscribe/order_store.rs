@@ -357,6 +357,7 @@ mod tests {
         for id in 0..10_000 {
             store.remove(store.find(id).unwrap());
         }
-        assert!(bytes(&store) <= 600 && store.signposts.is_empty());
+        assert!(store.nodes.capacity() <= CAPACITY_KEPT && store.signposts.is_empty());
+        assert!(bytes(&store) <= 92 * CAPACITY_KEPT, "{}", bytes(&store));
     }
 }

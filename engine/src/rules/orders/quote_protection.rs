@@ -5,7 +5,6 @@ use crate::rules::emit::Recipient;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use crate::state::orders::cl_ord_ids::Entry;
 use crate::state::orders::quotes::HubFirm;
 use crate::state::orders::table::Order;
 use crate::state::tasks::{QuoteCancel, Quoting};
@@ -36,6 +35,7 @@ impl Engine {
         let session = self.owners.get(order.owner).session;
         if self.sessions[session].quote_protection.add(self.now, notional) {
             self.tasks_mut().pulls_quotes.push(Reverse(session));
+            self.add_to_notice(session, order.slot(), 0);
         }
     }
 
@@ -60,14 +60,21 @@ impl Engine {
 
     /// Withdraws one side for a quote cancel, and counts it for the protection notice of its firm.
     pub(crate) fn cancel_quote(&mut self, cancel: &QuoteCancel, slot: Slot, sink: &mut Output<'_>) {
-        let firm = self.ids.hub_firm_of(Entry::Open(slot));
-        if firm != 0 && is_protection(cancel) && self.rules.follows_hub_firms() {
-            let pulled =
-                self.quotes.pulled.entry(HubFirm { session: cancel.session, firm }).or_default();
-            pulled.sides += 1;
-            pulled.third_party = self.third_parties.of(slot);
+        if is_protection(cancel) {
+            self.add_to_notice(cancel.session, slot, 1);
         }
         self.withdraw_quote(Some(slot), sink);
+    }
+
+    /// Makes a notice due to the firm of this quote, if it has one.
+    fn add_to_notice(&mut self, session: SessionIndex, slot: Slot, cancelled_sides: u32) {
+        let third_party = self.third_parties.of(slot);
+        let firm = self.hub_firm_for(session, third_party);
+        if firm != 0 && self.rules.follows_hub_firms() {
+            let pulled = self.quotes.pulled.entry(HubFirm { session, firm }).or_default();
+            pulled.sides += cancelled_sides;
+            pulled.third_party = third_party;
+        }
     }
 
     /// Sends one firm its share of a protection notice. `false`: the rest is the session's own.

@@ -107,6 +107,7 @@ impl Engine {
         // A FIX Logon has a number, which is not counted yet.
         state.unconfirmed.note_logon(state.next_in + u64::from(is_fix), self.now);
         self.begin_carry(session, sink);
+        self.sessions[session].unconfirmed.doubt_unwritten();
         self.schedule_probe(session);
     }
 

@@ -45,7 +45,8 @@ impl Engine {
         for session in (0..self.sessions.len() as u32).map(SessionIndex) {
             self.note_client_heard(session);
             let state = &mut self.sessions[session];
-            *state.unconfirmed = std::mem::take(&mut state.undelivered).into_unconfirmed();
+            *state.unconfirmed =
+                std::mem::take(&mut state.undelivered).into_unconfirmed(state.next_in, self.now);
             self.schedule_probe(session);
         }
     }

@@ -22,7 +22,8 @@ impl Engine {
         let Some(bound) = self.sessions[session].bound else { return };
         self.note_client_heard(session);
         self.send_probe(session, sink);
-        let session_state = &self.sessions[session];
+        let session_state = &mut self.sessions[session];
+        session_state.unconfirmed.note_last_request(session_state.next_in);
         let grace_if_lost = session_state.grace_after(&bound, Ending::Disconnected);
         let needs_confirmation = session_state.undelivered.has_doubts()
             || session_state.unconfirmed.has_written()

@@ -55,15 +55,21 @@ impl Engine {
         }
     }
 
+    /// The client skips messages of its own, among which its answer may be.
+    pub(super) fn repeat_probe(&mut self, session: SessionIndex) {
+        self.sessions[session].unconfirmed.forget_probe();
+        self.schedule_probe(session);
+    }
+
     /// Follows the client's Logout or Terminate.
     pub(super) fn note_orderly_logout(&mut self, session: SessionIndex) {
         let logout_numbers = u64::from(!self.is_binary(session));
         let state = &mut self.sessions[session];
         state.undelivered.note_orderly_logout();
-        // The numbers may have been reset since the venue's Logout, which the client has awaited.
-        let next_number =
-            if state.bound.is_some() { state.next_in - logout_numbers } else { u64::MAX };
-        state.unconfirmed.note_orderly_logout(next_number);
+        if state.bound.is_some() {
+            state.unconfirmed.note_last_request(state.next_in - logout_numbers);
+        }
+        state.unconfirmed.note_orderly_logout();
         self.end_confirmed_carry(session);
     }
 

@@ -29,13 +29,22 @@ impl Engine {
             && self.rules.cancels_ahead_of_waits()
     }
 
-    /// A list cancel arrives.
+    /// A list cancel arrives. `false`: no order of its list waits, so it can run as a whole.
     #[cold]
-    pub(super) fn cancel_list_ahead(&mut self, session: SessionIndex, request: &j::ListRequest) {
+    pub(super) fn cancel_list_ahead(
+        &mut self,
+        session: SessionIndex,
+        request: &j::ListRequest,
+    ) -> bool {
         let list = CancelledList { session, list_id: request.list_id, last_ticket: u64::MAX };
         if self.is_list_too_long(session, list.list_id) {
-            return;
+            return false;
         }
+        let mut has_waiting_orders = self
+            .partitions
+            .waiting
+            .requests_of(session)
+            .any(|request| self.is_in_list(&list, &request.origin, &request.command));
         let mut next = 0;
         while self.backlog.requests.has_any_of(session)
             && let Some((position, queued)) = self.backlog.requests.first_from(next)
@@ -44,10 +53,14 @@ impl Engine {
             if queued.numbering == Numbering::New && self.is_in_list(&list, &queued.origin, command)
             {
                 self.backlog.requests.mark_list_cancelled(position);
+                has_waiting_orders = true;
             }
             next = position + 1;
         }
-        self.cancel_list_beyond_backlog(list);
+        if has_waiting_orders {
+            self.cancel_list_beyond_backlog(list);
+        }
+        has_waiting_orders
     }
 
     /// A request whose list was cancelled has left the backlog.

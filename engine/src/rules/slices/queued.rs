@@ -27,8 +27,8 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> bool {
         debug_assert_eq!(self.context.requester().session, session.number());
-        if self.acts_ahead(&command, numbering) {
-            self.cancel_list_ahead(session, command.get());
+        if self.acts_ahead(&command, numbering) && !self.cancel_list_ahead(session, command.get()) {
+            return false;
         }
         self.backlog.is_active && self.queue_if_needed(session, command, numbering, sink)
             || self.sessions[session].has_waiting

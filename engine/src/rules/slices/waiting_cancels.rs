@@ -2,6 +2,7 @@
 //! turn.
 
 use crate::log::output::Output;
+use crate::rules::orders::entry::Target;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::Work;
 use crate::state::book::{Kind, opposite};
@@ -67,6 +68,16 @@ impl Engine {
                 cancel.orig_cl_ord_id = replace.orig_cl_ord_id;
                 cancel.order_id = replace.order_id;
             }
+        }
+        if hub_firm != self.hub_firm(session) {
+            // To the hub, the earlier ClOrdID may mean the order of another firm.
+            let own_route = self.context.third_party();
+            self.context.act_for_third_party(hub_firm);
+            let target =
+                self.find_target_order(session, cancel.order_id.get(), &cancel.orig_cl_ord_id);
+            self.context.act_for_third_party(own_route);
+            let Target::Open(slot) = target else { return false };
+            cancel.order_id = self.books.id(slot).0.into();
         }
         let mut copy = command.bytes.to_vec();
         copy[size_of::<MessageHeader>()..][..size_of_val(&cancel)]

@@ -134,6 +134,13 @@ impl Unconfirmed {
         }
     }
 
+    /// A client that is logged on may learn of the unwritten reports by a query.
+    pub(crate) fn doubt_unwritten(&mut self) {
+        for event in &mut self.unwritten {
+            event.head.flags = event.head.flags.with(EventFlags::POSS_RESEND);
+        }
+    }
+
     /// The reports with these numbers are written again.
     pub(crate) fn note_resend(&mut self, numbers: RangeInclusive<u64>, now: u64) {
         // The client may have discarded the TestRequest, or answered it ahead of its gap.
@@ -156,23 +163,35 @@ impl Unconfirmed {
         for numbers in [0..=0, numbers] {
             let start = self.unwritten.partition_point(|event| number_of(event) < *numbers.start());
             let end = self.unwritten.partition_point(|event| number_of(event) <= *numbers.end());
-            for mut event in self.unwritten.drain(start..end.max(start)) {
+            let resent = start..end.max(start);
+            for event in self.unwritten.range_mut(resent.clone()) {
                 event.head.flags = event.head.flags.with(EventFlags::POSS_RESEND);
                 event.head.time = (now + DOUBT_NS).into();
-                self.written.push_back(event);
+            }
+            // Removing a few from the middle would move megabytes. They stay, as possible resends.
+            let moved = start.min(self.unwritten.len() - resent.end);
+            if moved <= DOUBT_EVENTS_MAX + resent.len() {
+                self.written.extend(self.unwritten.drain(resent));
             }
         }
         self.has_dropped_unwritten &= self.has_unwritten();
     }
 
-    /// `next_number` is the client's sequence number before its Logout. A client that has sent nothing
-    /// else may be leaving because of a gap, so it confirms only what this connection has carried.
-    pub(crate) fn note_orderly_logout(&mut self, next_number: u64) {
+    /// A Logout begins, of either side. `next_number` is the client's sequence number before it. If
+    /// the client has sent nothing since its logon, it may not have requested its gap yet.
+    pub(crate) fn note_last_request(&mut self, next_number: u64) {
         if next_number > self.first_number {
             self.inherited = 0;
         }
+    }
+
+    pub(crate) fn note_orderly_logout(&mut self) {
         self.written.truncate(self.inherited);
         self.has_dropped_written &= self.has_written();
+        self.probe = None;
+    }
+
+    pub(crate) fn forget_probe(&mut self) {
         self.probe = None;
     }
 

@@ -143,7 +143,7 @@ impl Undelivered {
     }
 
     /// The same reports when rules 18 begin. They have no numbers, so any resend covers them.
-    pub(crate) fn into_unconfirmed(mut self) -> Unconfirmed {
+    pub(crate) fn into_unconfirmed(mut self, next_in: u64, now: u64) -> Unconfirmed {
         let awaits_logon = self.carries_at_logon && !self.has_logged_on;
         let mut unconfirmed = Unconfirmed::default();
         unconfirmed.is_carry_owed = self.carries_at_logon;
@@ -156,6 +156,9 @@ impl Undelivered {
             } else {
                 unconfirmed.keep_unwritten(&kept);
             }
+        }
+        if self.gap == Gap::Possible {
+            unconfirmed.note_logon(next_in, now);
         }
         unconfirmed
     }

@@ -266,7 +266,8 @@ fn a_connection_writes_the_same_commands_into_the_ring_without_allocating() {
         let own = CommandHead { received: NOW_NS.into(), ..connection.head() };
         let mut expected = Session::new(version, false).expected;
         for (n, (body, decoded)) in bodies.iter().zip(&commands).enumerate() {
-            expected = Expected { throttled: n >= MESSAGES - THROTTLED, ..expected };
+            let is_cancel = msg_type_of(body) == b"F";
+            expected = Expected { throttled: n >= MESSAGES - THROTTLED && !is_cancel, ..expected };
             let fields = scanner.scan_in(version, body);
             command(&fields, msg_type_of(body), own, &expected, &directory, &mut slot);
             assert_eq!(decoded, slot.bytes(), "{n}: {}", body.escape_ascii());

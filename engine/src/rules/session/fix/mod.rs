@@ -520,6 +520,7 @@ impl Engine {
         command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
+        self.repeat_probe(session);
         let new_seq_no = command.get::<j::SequenceReset>().new_seq_no.get();
         let session_state = &mut self.sessions[session];
         let gap_fill = command.is_gap_fill();

@@ -423,3 +423,24 @@ fn a_cancel_that_reaches_the_stranger_is_found() {
     };
     assert!(play(case).unwrap_err().contains("it has ended the stranger's order"));
 }
+
+#[test]
+fn the_hubs_cancel_of_a_waiting_replace_ends_the_order_of_that_firm() {
+    let case = Case {
+        kind: Kind::Cancel,
+        variant: Variant::Plain,
+        situation: Situation::BehindFunds,
+        sender: Sender::HubFirm("ONE"),
+        stranger: Sender::Session(1),
+    };
+    let mut run = Run::new(case.situation);
+    run.bid_in_list(case.stranger, "x", "2");
+    run.bid_in_list(case.sender, "x", "7");
+    run.obstruct(case);
+    run.send(case.sender, |head| slot_of(&replace(head, "r", "x", Side::Buy, "2", "7")));
+    run.send(Sender::Session(1), |head| slot_of(&cancel(head, "c", "r", Side::Buy)));
+    run.venue.run(40);
+    let reports = Output::all(&run.venue.events(0));
+    let response = reports.iter().find(|report| report.get("clOrdId") == "c").unwrap();
+    assert_eq!([response.kind(), response.get("price")], ["ExecutionReportCanceled", "7"]);
+}

@@ -424,7 +424,11 @@ impl Connection {
         if !only_removes(shared.slot.bytes()) {
             self.decode_command(now, body, Rate::Exceeded, shared);
         }
-        ring.offer(shared.slot.bytes())
+        let is_taken = ring.offer(shared.slot.bytes());
+        if is_taken && self.shapes.is_some() && can_have_shape(body) {
+            self.shape_misses += 1;
+        }
+        is_taken
     }
 
     /// Writes the command for a message into the shared slot.

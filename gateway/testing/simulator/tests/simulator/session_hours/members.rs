@@ -36,6 +36,8 @@ pub struct Member {
     pub is_curt: bool,
     /// It never requests a gap, as if it recovered by mass status.
     pub skips_gaps: bool,
+    /// It sees a gap, but does not get to request it.
+    pub delays_gaps: bool,
     style: Style,
     pub window: Option<u64>,
     /// With the life of the venue that it belongs to.
@@ -59,6 +61,7 @@ impl Member {
             is_hasty: false,
             is_curt: false,
             skips_gaps: false,
+            delays_gaps: false,
             style,
             window: None,
             connection: None,
@@ -191,7 +194,7 @@ impl Member {
                         self.send_fix(world, "5", "");
                     } else if self.skips_gaps {
                         self.next_in = message.seq() + 1;
-                    } else if !is_next {
+                    } else if !is_next && !self.delays_gaps {
                         self.send_fix(world, "2", &format!("7={}|16=0|", self.next_in));
                     }
                 }

@@ -96,5 +96,18 @@ fn a_client_that_requests_no_resend_gets_only_what_was_never_written() {
         run.buyers[buyer].skips_gaps = false;
         run.sell_to(buyer);
     };
-    check(evening, "1");
+    check(evening, "1?");
+}
+
+#[test]
+fn the_end_of_the_hours_confirms_no_gap_that_the_client_has_yet_to_request() {
+    let evening = |run: &mut Run, buyer: usize| {
+        run.buyers[buyer].is_silent = true;
+        run.sell_to(buyer);
+        run.buyers[buyer].is_curt = false;
+        run.buyers[buyer].delays_gaps = true;
+        run.log_on(buyer);
+        run.buyers[buyer].delays_gaps = false;
+    };
+    check(evening, "1?");
 }
