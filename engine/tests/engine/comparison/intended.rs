@@ -132,6 +132,16 @@ pub(super) const CHANGES: &[Change] = &[
             older.before.credit_in_use() > newer.before.credit_in_use() && older.has_shortage()
         },
     },
+    Change {
+        rules: 18,
+        name: "a client that answers no TestRequest and no Logout has confirmed no report",
+        explains: |Difference { older, newer }| {
+            let others = |line: &Line| {
+                Vec::from_iter(line.words.iter().filter(|word| *word != "carried").cloned())
+            };
+            newer.words.len() > older.words.len() && others(older) == others(newer)
+        },
+    },
 ];
 
 impl Difference<'_> {

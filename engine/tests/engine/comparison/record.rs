@@ -2,9 +2,10 @@
 
 use crate::common::event_text::mantissa;
 use crate::play::{Play, Setup};
-use engine::Engine;
 use engine::state::book::Kind;
-use sbe_schemas::types::{EventKind, Phase, Side};
+use engine::{Engine, Event};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{EventHead, EventKind, Phase, Side};
 use zerocopy::IntoBytes;
 
 /// Index of the one instrument that a day trades.
@@ -153,13 +154,36 @@ pub(super) fn play(script: &[String], rules: u16) -> Vec<Line> {
     let mut play = Play::new(&setup);
     let mut before = Market::of(&play.rig.engine);
     let mut lines = Vec::new();
+    let mut test_requests = Vec::new();
     for text in &script[1..] {
-        let words = play.act(text);
-        let visible = play.events.iter().filter(|event| event.kind() != Some(EventKind::Control));
-        let events = visible.flat_map(IntoBytes::as_bytes).copied().collect();
+        let mut words = play.act(text);
+        words.retain(|word| word != "testrequest");
+        let events = visible_bytes(&play.events, &mut test_requests);
         let after = Market::of(&play.rig.engine);
         let before = std::mem::replace(&mut before, after.clone());
         lines.push(Line { text: text.clone(), words, events, before, after });
     }
     lines
+}
+
+/// The reports and market data, numbered as if no TestRequest had been sent. Rules 18 send some on
+/// every day, and as a difference they would hide the rest of it.
+fn visible_bytes(events: &[Event], test_requests: &mut Vec<EventHead>) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    for mut event in events.iter().copied() {
+        let head = event.head;
+        if event.get::<j::TestRequestSent>().is_some() {
+            test_requests.push(head);
+            continue;
+        }
+        if event.kind() == Some(EventKind::Report) {
+            let is_in_sequence =
+                |it: &&EventHead| it.session == head.session && it.generation == head.generation;
+            event.head.number -= test_requests.iter().filter(is_in_sequence).count() as u64;
+        }
+        if event.kind() != Some(EventKind::Control) {
+            bytes.extend(event.as_bytes());
+        }
+    }
+    bytes
 }

@@ -221,7 +221,8 @@ fn responses_go_to_the_third_party_of_their_request() {
     rig.send_slot(1, |head| on_behalf_of(slot_of(&mass_status(flagged(head))), "SECOND"));
     let events = rig.venue.events(0);
     let of_trader = events.iter().filter(|it| it.head.session.get() == 1 && it.template().0 == 1);
-    assert_eq!(Vec::from_iter(of_trader.map(|it| it.third_party())), [1, 2]);
+    // Number 2 is the first firm in the drop copy session.
+    assert_eq!(Vec::from_iter(of_trader.map(|it| it.third_party())), [1, 3]);
 }
 
 #[test]

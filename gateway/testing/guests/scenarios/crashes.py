@@ -71,7 +71,7 @@ def no_id_is_repeated(guest: Guest) -> str:
     if epoch <= feed_before.epoch:
         problems.append("the feed epoch did not rise")
     require(not problems, "; ".join(problems))
-    return f"lost the log's end, warned and reopened; no trade id or ExecID repeats; feed epoch {feed_before.epoch}, then {epoch}"
+    return f"warned and reopened; no trade id or ExecID repeats; feed epoch {feed_before.epoch}, then {epoch}"
 
 
 def start_without_writeback(guest: Guest, durability: str) -> None:
