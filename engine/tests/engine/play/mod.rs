@@ -23,7 +23,7 @@ use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
-    AccountPart, Boolean, CommandFlags, CommandHead, Decimal8, Decimal8Null, ListType,
+    AccountPart, Boolean, CommandFlags, CommandHead, Decimal8, Decimal8Null, EventKind, ListType,
     OrdRejReasonCode, Side,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,6 +44,9 @@ pub(crate) struct Play {
     feed: bool,
     /// OnBehalfOfCompID (115) of the current line.
     hub_firm: Option<String>,
+    /// When rules 18 may send a TestRequest. A wait ticks then under all rules, so that their logs
+    /// have the same sequences.
+    probe_times: BTreeSet<u64>,
 }
 
 #[derive(Clone, Copy)]
@@ -67,6 +70,7 @@ impl Play {
             names: BTreeMap::new(),
             feed: setup.feed,
             hub_firm: None,
+            probe_times: Default::default(),
         };
         for client in 0..setup.clients.len() {
             let events = play.log_on(client, &[]);
@@ -105,6 +109,7 @@ impl Play {
             }
         };
         assert!(self.rig.engine.risk().sums_to_zero(), "money came from nowhere");
+        self.note_probe_time(&events);
         let words = self.output(&events);
         self.events = events;
         words
@@ -115,10 +120,20 @@ impl Play {
         let end = self.rig.now + duration_ns;
         let mut events = Vec::new();
         while self.rig.now < end {
-            self.rig.now = self.rig.engine.next_due().clamp(self.rig.now + 1, end);
-            events.extend(self.rig.send(&j::Tick::ZERO));
+            let probe = self.probe_times.range(self.rig.engine.now() + 1..).next();
+            let due = self.rig.engine.next_due().min(*probe.unwrap_or(&end));
+            self.rig.now = due.clamp(self.rig.now + 1, end);
+            let fired = self.rig.send(&j::Tick::ZERO);
+            self.note_probe_time(&fired);
+            events.extend(fired);
         }
         events
+    }
+
+    fn note_probe_time(&mut self, events: &[Event]) {
+        let reports = events.iter().filter(|event| event.kind() == Some(EventKind::Report));
+        let causes = reports.filter(|event| event.get::<j::TestRequestSent>().is_none());
+        self.probe_times.extend(causes.map(|event| event.head.time.get() + ns("1s")));
     }
 
     /// Begins a new term, which has none of the connections.
