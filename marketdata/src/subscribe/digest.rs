@@ -6,7 +6,7 @@ use sbe_schemas::market_data as md;
 
 /// A snapshot of up to so many orders is also kept as a list. It can then repair its book at once,
 /// which takes under a millisecond.
-const ORDERS_KEPT_MAX: u32 = 4096;
+pub(super) const ORDERS_KEPT_MAX: u32 = 4096;
 
 #[derive(Debug)]
 pub(crate) struct Digest {
@@ -17,10 +17,17 @@ pub(crate) struct Digest {
 }
 
 impl Digest {
-    pub(super) fn new(begin: md::SnapshotBegin) -> Self {
-        let orders = begin.orders.get();
-        let kept = (orders <= ORDERS_KEPT_MAX).then(|| Vec::with_capacity(orders as usize));
+    /// It takes the empty `buffer` if it keeps its orders.
+    pub(super) fn new(begin: md::SnapshotBegin, buffer: &mut Vec<RestingOrder>) -> Self {
+        let kept = (begin.orders.get() <= ORDERS_KEPT_MAX).then(|| std::mem::take(buffer));
         Self { begin, orders: 0, checksum: 0, kept }
+    }
+
+    pub(super) fn return_buffer(self, buffer: &mut Vec<RestingOrder>) {
+        if let Some(kept) = self.kept {
+            *buffer = kept;
+            buffer.clear();
+        }
     }
 
     /// `false`: the order contradicts the snapshot.

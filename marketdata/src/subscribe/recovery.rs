@@ -4,8 +4,8 @@
 //! checksum; `instrument.rs` decides how it is used. What has arrived of an incomplete one is kept:
 //! `pieces.rs` joins it with parts of later cycles. A live book needs only a digest (`digest.rs`).
 
-use super::digest::Digest;
-use crate::book::Book;
+use super::digest::{Digest, ORDERS_KEPT_MAX};
+use crate::book::{Book, RestingOrder};
 use crate::packet::Packet;
 use crate::pieces::{Piece, is_right};
 use sbe_schemas::header::{self, Message};
@@ -56,6 +56,8 @@ pub struct Collector {
     under_way: Option<(md::SnapshotBegin, Book)>,
     /// Instead of `under_way`.
     digest: Option<Digest>,
+    /// For the next digest. It grows only for a larger snapshot than any before.
+    buffer: Vec<RestingOrder>,
     /// What follows a missing packet of a snapshot.
     cut: Option<(md::SnapshotBegin, Book)>,
     pieces: Vec<Piece>,
@@ -116,12 +118,13 @@ impl Collector {
         self.cut(sink);
         self.end_piece(None);
         sink.on_collected(Collected::Begun(begin));
+        self.buffer.reserve(begin.orders.get().min(ORDERS_KEPT_MAX) as usize);
         if begin.orders.get() as usize > self.orders_max {
             sink.on_collected(Collected::Cut(begin));
         } else if sink.needs_book(begin.instrument.get()) {
             self.under_way = Some((begin, Book::empty_at(begin.rpt_seq.get())));
         } else {
-            self.digest = Some(Digest::new(begin));
+            self.digest = Some(Digest::new(begin, &mut self.buffer));
         }
     }
 
@@ -152,7 +155,10 @@ impl Collector {
     fn end(&mut self, end: &md::SnapshotEnd, sink: &mut impl SnapshotSink) {
         self.end_piece(Some(*end));
         match self.digest.take() {
-            Some(digest) if digest.is_right(end) => sink.on_digest(&digest),
+            Some(digest) if digest.is_right(end) => {
+                sink.on_digest(&digest);
+                digest.return_buffer(&mut self.buffer);
+            }
             Some(digest) => sink.on_collected(Collected::Wrong(digest.begin)),
             None => {}
         }

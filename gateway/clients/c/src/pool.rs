@@ -1,12 +1,12 @@
-//! Keeps the small blocks that a thread has freed, so that books whose trees split and merge call
-//! `malloc` only when they grow beyond their earlier size.
+//! Keeps the blocks of up to 256 KiB that a thread has freed, so that books which shrink and grow
+//! call `malloc` only when they grow beyond their earlier size.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
 
-/// Size classes are multiples of this, which is also their alignment.
+/// The smallest size class, and the alignment of all. Each further class doubles the size.
 const STEP: usize = 16;
-const CLASSES: usize = 64;
+const CLASSES: usize = 15;
 
 #[global_allocator]
 static ALLOCATOR: Pool = Pool;
@@ -21,11 +21,12 @@ thread_local! {
 }
 
 fn class_of(layout: Layout) -> Option<usize> {
-    Some((layout.size() - 1) / STEP).filter(|class| *class < CLASSES && layout.align() <= STEP)
+    let class = layout.size().div_ceil(STEP).next_power_of_two().ilog2() as usize;
+    (class < CLASSES && layout.align() <= STEP).then_some(class)
 }
 
 fn layout_of(class: usize) -> Layout {
-    Layout::from_size_align((class + 1) * STEP, STEP).unwrap_or(Layout::new::<u128>())
+    Layout::from_size_align(STEP << class, STEP).unwrap_or(Layout::new::<u128>())
 }
 
 impl FreeLists {
