@@ -3,7 +3,7 @@
 //! ```text
 //! admit ─► route (link, gather) ─► backlog ─► waiting room ─► execute
 //! ```
-//! Most requests pass each stage at once. One that has stayed at a stage goes on through
+//! Most requests pass each stage at once. One that has waited at a stage resumes with
 //! [`Engine::begin_request`]. Next: `state/request_kind.rs`, `state/request_context.rs`.
 
 use super::inbound::Inbound;

@@ -1,7 +1,7 @@
 //! The reports that a client has not confirmed, kept for a scheduled reset of its sequence numbers.
 //!
 //! ```text
-//! no connection ─► unwritten ── resend ─► written ── orderly Logout, answered TestRequest ─► dropped
+//! no connection ─► unwritten ── resend ─► written ── Logout, answered TestRequest ─► dropped
 //! ```
 //! Since rules 18. Next: `rules/session/receipts.rs`, and `rules/session/carry.rs` for the reset.
 

@@ -1,8 +1,8 @@
-//! Only for logs of rules 17, which guessed what a client had received. `unconfirmed.rs` has replaced
-//! it.
+//! Only for logs of rules 17, which guessed what a client had received. `unconfirmed.rs` has
+//! replaced it.
 //!
-//! A report that was sent stays *in doubt* until the client logs out in order, or is still heard well
-//! after it.
+//! A report that was sent stays *in doubt* until the client logs out in order, or is still heard
+//! well after it.
 
 use super::unconfirmed::{
     DOUBT_EVENTS_MAX, DOUBT_NS, EVENTS_MAX, Reading, Unconfirmed, load_events, pop_report,

@@ -23,7 +23,8 @@ struct Tail {
     index: Vec<U64>,
 }
 
-/// Changes the epoch of each intact file from `old` to `new`. [`History::begin_at`] judges the others.
+/// Changes the epoch of each intact file from `old` to `new`. [`History::begin_at`] judges the
+/// others.
 pub(crate) fn move_to_epoch<D: Disk>(disk: &D, data: &Path, old: u32, new: u32) -> io::Result<()> {
     let layout = Layout::new(data);
     for first in layout.firsts(disk, Part::Messages)? {
