@@ -25,6 +25,7 @@
 
 use engine::Event;
 use engine::log::event::RELAYED;
+pub(crate) use engine_rig::commands::mantissa;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
@@ -34,14 +35,6 @@ use sbe_schemas::types::{
     Decimal8Null, EventFlags, EventKind, MassRejReason, OrdRejReasonCode, OrdStatus, OrdType,
     Phase, PhaseReason, RestateCause, Route, Side,
 };
-
-/// `100.05` as a mantissa of 10^-8.
-pub(crate) fn mantissa(decimal: &str) -> i64 {
-    let (sign, digits) = decimal.strip_prefix('-').map_or((1, decimal), |rest| (-1, rest));
-    let (whole, part) = digits.split_once('.').unwrap_or((digits, ""));
-    assert!(part.len() <= 8, "{decimal}");
-    sign * format!("{whole}{part:0<8}").parse::<i64>().unwrap_or_else(|_| panic!("{decimal}"))
-}
 
 /// A mantissa of 10^-8 without zeros at the end.
 pub(crate) fn decimal(value: Decimal8) -> String {

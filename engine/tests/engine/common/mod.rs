@@ -3,29 +3,25 @@
 //! [`Rig`] is an engine that gets one command per batch. In every test, [`Watch`] also checks all
 //! events: sequence numbers of sessions and feed have no gap, only the owner of an order receives
 //! its reports, quantities add up, and the book built from the feed is the engine's.
-//! Next: `event_text.rs` (events as the words of a script), `commands.rs` (client messages).
+//! Next: `event_text.rs` (events as the words of a script), and the crate `engine-rig`.
 #![allow(dead_code, reason = "each test file takes the part it needs")]
 
-pub(crate) mod commands;
 pub(crate) mod event_text;
 pub(crate) mod ledger;
 pub(crate) mod watch;
 
+pub(crate) use engine_rig::rings::{Narrow, Queue};
+pub(crate) use engine_rig::{MORNING, commands};
+
 use commands::slot_of;
 use engine::log::RULES_VERSION;
-use engine::{
-    CommandBuffer, Commands, Engine, Event, Inputs, Limits, ReferenceData, SINK_FREE_MIN, Sink,
-    Step,
-};
+use engine::{Commands, Engine, Event, Limits, ReferenceData, Step};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CancelOnDisconnect, Decimal8, Phase, Protocol};
-use std::collections::VecDeque;
 use watch::Watch;
 
 pub(crate) const NS_PER_S: u64 = 1_000_000_000;
-/// 2026-01-05, 09:00 UTC; the day ends at 17:00.
-pub(crate) const MORNING: u64 = (20_458 * 24 + 9) * 3600 * NS_PER_S;
 pub(crate) const DAY_END_NS: u64 = 17 * 3600 * NS_PER_S;
 
 /// Symbol, tick, lot and largest quantity of the instruments 1, 2, …
@@ -101,50 +97,6 @@ pub(crate) fn reference_data(sessions: &[j::SessionDefine]) -> ReferenceData {
         sessions: sessions.to_vec(),
         ..ReferenceData::default()
     }
-}
-
-/// A ring of commands that holds any number of them.
-#[derive(Default)]
-pub(crate) struct Queue(pub(crate) VecDeque<Vec<u8>>);
-
-impl Inputs for Queue {
-    fn take(&mut self, batch: &mut CommandBuffer) -> usize {
-        let mut taken = 0;
-        while taken < 64
-            && let Some(slot) = self.0.front()
-            && batch.push_slot(slot)
-        {
-            self.0.pop_front();
-            taken += 1;
-        }
-        taken
-    }
-}
-
-/// The smallest possible sink: 64 slots. The test empties it between turns.
-pub(crate) struct Narrow {
-    pub(crate) events: Vec<Event>,
-}
-
-const _: () = assert!(SINK_FREE_MIN == 64);
-
-impl Narrow {
-    pub(crate) fn new() -> Self {
-        Self { events: Vec::with_capacity(SINK_FREE_MIN) }
-    }
-}
-
-impl Sink for Narrow {
-    fn free(&mut self) -> usize {
-        SINK_FREE_MIN - self.events.len()
-    }
-
-    fn slot(&mut self) -> &mut Event {
-        assert!(self.free() > 0, "written without room");
-        self.events.slot()
-    }
-
-    fn publish(&mut self) {}
 }
 
 /// An engine that gets one command per batch, and a copy of all commands for the replay.

@@ -1,8 +1,9 @@
 //! Long responses wait for the link, and leave room for the orders of other members.
 
 use super::rig::{Rig, buy, mass_status};
-use super::script::{Output, mass_action};
 use crate::common;
+use engine_rig::partitions::script::mass_action;
+use engine_rig::reports::Output;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{MassActionScope, MassActionType};

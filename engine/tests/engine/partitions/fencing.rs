@@ -1,7 +1,7 @@
 //! Only the process that continues a partition's log gets its link.
 
 use super::rig::Rig;
-use super::venue::{Venue, limits, partition, restored};
+use super::venue::{limits, partition, restored, routed_venue};
 use engine::Engine;
 use engine::log::simulated::Faults;
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
@@ -70,7 +70,7 @@ fn another_timeline_needs_a_new_epoch_also_while_the_link_is_down() {
 
 #[test]
 fn a_link_of_the_first_version_trades_and_is_upgraded() {
-    let mut venue = Venue::routed(3, 7, Faults::default());
+    let mut venue = routed_venue(3, 7, Faults::default());
     venue.link_version = VERSION_MIN;
     let mut rig = Rig::of(venue);
     for (id, version) in [("a", VERSION_MIN), ("b", VERSION)] {

@@ -2,7 +2,7 @@
 
 use super::rig::{DIRECT, Rig};
 use super::transfers::{ACCOUNTS, FIRM, funded, request, text};
-use super::venue::{Planted, Venue, boolean, instrument, session};
+use super::venue::{Planted, Venue, begin_epoch, boolean, instrument, session};
 use crate::common::commands::slot_of;
 use engine::Engine;
 use engine::log::admin_request::Change;
@@ -137,7 +137,7 @@ fn play(seed: u64, planted: Option<Planted>) -> Result<(), String> {
             }
             venue.is_cut.fill(true);
             epoch += 1;
-            venue.begin_epoch(epoch);
+            begin_epoch(&mut venue, epoch);
             (0..3).for_each(|at| follow(&mut venue, at, home, true));
             check_at_rest(&mut venue, home, traded, reference)?;
             (0..3).for_each(|at| venue.send(at, &Causes::OPERATOR.end()));
@@ -196,7 +196,7 @@ fn restored_positions_that_do_not_fit_the_lot_are_listed_and_follow_a_smaller_lo
 
     venue.restore(1, backup);
     venue.is_cut.fill(true);
-    venue.begin_epoch(2);
+    begin_epoch(&mut venue, 2);
     (0..3).for_each(|at| follow(&mut venue, at, 1, true));
     venue.settle();
     // The new epoch has dropped the copy of the 10, and the restated 7 do not fit.

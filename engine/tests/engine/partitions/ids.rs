@@ -1,6 +1,6 @@
 //! A partition's number changes its ids and nothing else, and a foreign instrument does not trade.
 
-use super::venue::{Venue, boolean, partition, restored};
+use super::venue::{boolean, direct_venue, partition, restored};
 use crate::common::commands::{cancel, order, slot_of};
 use crate::oracle::commands::Generator;
 use crate::oracle::setup::MORNING;
@@ -98,7 +98,7 @@ fn the_same_script_differs_only_in_its_ids() {
 
 #[test]
 fn a_foreign_instrument_and_a_foreign_order_id_find_nothing() {
-    let mut venue = Venue::new(2, 1, Faults::default());
+    let mut venue = direct_venue(2, 1, Faults::default());
     venue.settle();
     for (at, instrument) in [(0, 1), (1, 2), (1, 1)] {
         let head = venue.next(at, 1).unwrap();

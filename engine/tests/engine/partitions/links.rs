@@ -1,7 +1,7 @@
 //! The link: partition 1 relays each report of the others exactly once, whatever fails.
 
 use super::venue::{
-    DROP_COPIES, Planted, TRADERS, Venue, instrument, partition, session, unpacked,
+    DROP_COPIES, Planted, TRADERS, Venue, direct_venue, instrument, partition, session, unpacked,
 };
 use crate::common::commands::{cancel, order, slot_of};
 use engine::Event;
@@ -37,7 +37,8 @@ fn trade(venue: &mut Venue, step: u64) {
 }
 
 fn play(seed: u64, planted: Option<Planted>) -> Venue {
-    let mut venue = Venue::new(3, seed, if planted.is_some() { Faults::default() } else { FAULTS });
+    let mut venue =
+        direct_venue(3, seed, if planted.is_some() { Faults::default() } else { FAULTS });
     let is_calm = planted.is_some();
     venue.hosts[0].planted = planted;
     for step in 0..2500 {
@@ -194,8 +195,8 @@ fn other_definitions_are_rejected() {
         (slot_of(&instrument(4, 2)), LinkError::FirstIsBehind),
         (slot_of(&j::PartitionDefine { epoch: 2.into(), ..partition(2, 2) }), LinkError::Epoch),
     ] {
-        let mut venue = Venue::new(2, 4, Faults::default());
-        venue.hosts[1].definitions.push(command.clone());
+        let mut venue = direct_venue(2, 4, Faults::default());
+        venue.hosts[1].admin.definitions.push(command.clone());
         venue.run(300);
         assert!(venue.errors.contains(&expected) && !venue.links(0)[0].is_up, "{expected:?}");
         let same =
@@ -208,9 +209,9 @@ fn other_definitions_are_rejected() {
 
 #[test]
 fn a_long_outage_first_rejects_orders_and_then_halts_the_partition() {
-    let mut venue = Venue::new(2, 5, Faults::default());
+    let mut venue = direct_venue(2, 5, Faults::default());
     venue.hosts.iter_mut().for_each(|host| {
-        host.definitions.push(slot_of(&j::SessionDefine { firm: 7.into(), ..session(6) }))
+        host.admin.definitions.push(slot_of(&j::SessionDefine { firm: 7.into(), ..session(6) }))
     });
     venue.settle();
     venue.is_cut[1] = true;
@@ -244,7 +245,7 @@ fn a_long_outage_first_rejects_orders_and_then_halts_the_partition() {
 
 #[test]
 fn a_routed_session_logs_on_at_the_first_partition_only() {
-    let mut venue = Venue::new(2, 6, Faults::default());
+    let mut venue = direct_venue(2, 6, Faults::default());
     venue.settle();
     [0, 1].into_iter().for_each(|at| _ = venue.next(at, DROP_COPIES[0]));
     venue.settle();

@@ -1,6 +1,6 @@
 //! A log that goes back again and again issues no ExecID or trade id twice.
 
-use super::venue::{Venue, limits, restored};
+use super::venue::{limits, restored, routed_venue};
 use crate::common::commands::order;
 use engine::log::simulated::Faults;
 use engine::partition::outages::OutagePolicy;
@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 /// Trades, and returns to a random earlier point of the log, which may precede earlier skips.
 fn play(seed: u64, shortened_timeline: Option<u32>) {
-    let mut venue = Venue::routed(1, seed, Faults::default());
+    let mut venue = routed_venue(1, seed, Faults::default());
     venue.settle();
     let oldest = venue.back_up(0);
     venue.policy = Some(OutagePolicy { shortened_timeline, ..OutagePolicy::default() });

@@ -13,7 +13,6 @@ mod rejects;
 mod restores;
 mod rig;
 mod routed;
-mod script;
 mod spending;
 mod transfers;
 mod venue;

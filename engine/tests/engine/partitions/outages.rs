@@ -1,7 +1,6 @@
 //! What routed sessions see of a partition that is down, and what protects their orders there.
 
 use super::rig::{DIRECT, Rig, TIMEOUT, buy, mass_status};
-use super::script::{Output, extended, mass_action, quote};
 use super::venue::{boolean, instrument, partition, session};
 use crate::common::MORNING;
 use crate::common::commands::{cancel, disconnected, name, on_behalf_of, slot_of};
@@ -9,6 +8,8 @@ use engine::partition::carrier::LINK_TIMEOUT_NS;
 use engine::rules::partitions::routing::{
     DELAYED, NOT_IN_PARTITION, PARTITION_DOWN, PARTLY_EXECUTED, SEVERAL_PARTITIONS,
 };
+use engine_rig::partitions::script::{extended, mass_action, quote};
+use engine_rig::reports::Output;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{

@@ -1,7 +1,7 @@
 //! After a start or a pause, cancels and call phases come before any trade.
 
 use super::rig::{DIRECT, Rig, TIMEOUT, buy};
-use super::venue::{Venue, boolean};
+use super::venue::{Venue, boolean, routed_venue};
 use crate::common::commands::{cancel, disconnected, order};
 use crate::common::{self, MORNING};
 use engine::log::simulated::Faults;
@@ -34,7 +34,7 @@ impl Outage {
 /// `is_planted`: its partitions notice no outage.
 fn rig(partitions: u8, seed: u64, is_planted: bool) -> Rig {
     let faults = Faults { delay_turns_max: seed % 4, ..Faults::default() };
-    let mut venue = Venue::routed(partitions, seed, faults);
+    let mut venue = routed_venue(partitions, seed, faults);
     venue.policy.take_if(|_| is_planted);
     let mut rig = Rig::of(venue);
     let limits = j::VenueDefine { slice_steps: (seed as u32 % 2).into(), ..common::venue() };

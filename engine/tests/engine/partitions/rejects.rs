@@ -1,11 +1,11 @@
 //! A reject says only what is true, whichever partition has the order.
 
 use super::rig::{Rig, TIMEOUT, buy};
-use super::script::quote;
 use super::venue::instrument;
 use crate::common::commands::{cancel, name, replace};
 use engine::Commands;
 use engine::log::admin_request::{Change, encode};
+use engine_rig::partitions::script::quote;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CommandFlags, CommandHead, Side};

@@ -3,7 +3,7 @@
 use super::funds::{act, available, booked_in, check_at_rest, entry, execute, recall};
 use super::rig::{DIRECT, Rig};
 use super::transfers::{ACCOUNTS, ASSETS, DEPOSIT, funded, send, transfer};
-use super::venue::{Planted, Venue};
+use super::venue::{Planted, Venue, begin_epoch};
 use crate::common::commands::slot_of;
 use engine::log::simulated::Faults;
 use engine::state::partitions::reconciliation::{corrections, link_losses, unreconciled_peers};
@@ -39,7 +39,7 @@ fn play(seed: u64, planted: Option<Planted>) -> Result<usize, String> {
         let restored = 1 + venue.dice.below(7);
         (0..3).filter(|at| restored >> at & 1 != 0).for_each(|at| venue.restore(at, backups[at]));
         venue.run(50);
-        venue.begin_epoch(epoch);
+        begin_epoch(&mut venue, epoch);
         let before = owned(&venue);
         for _ in 0..300 {
             if !is_calm {
@@ -90,7 +90,7 @@ fn the_ledger_waits_for_every_partition_and_the_lost_move_is_listed() {
     assert_eq!(available(&venue, "A", "USD"), [DEPOSIT - 400, 400, 0]);
     venue.restore(1, backup);
     venue.is_cut[2] = true;
-    venue.begin_epoch(2);
+    begin_epoch(&mut venue, 2);
     venue.run(300);
     assert_eq!(Vec::from_iter(unreconciled_peers(venue.engine(0))), [3]);
     for at in 0..2 {
@@ -113,7 +113,7 @@ fn a_restored_order_trades_again_only_after_a_notice_and_a_reopen_and_under_a_ne
     rig.sell_there("first");
     rig.expect(1, &["ExecutionReportNew", "ExecutionReportTrade"]);
     rig.venue.restore(1, backup);
-    rig.venue.begin_epoch(2);
+    begin_epoch(&mut rig.venue, 2);
     rig.venue.settle();
     rig.expect(1, &["BusinessReject reason=112", "LogoutSent"]);
     rig.sell_there("halted");
@@ -144,7 +144,7 @@ fn a_lost_transfer_can_be_repeated_under_its_reference() {
     send(&mut venue, 0, &transfer("wire", 400, 2));
     venue.settle();
     venue.restore(0, backup);
-    venue.begin_epoch(2);
+    begin_epoch(&mut venue, 2);
     venue.settle();
     send(&mut venue, 0, &transfer("wire", 400, 2));
     venue.settle();

@@ -1,10 +1,10 @@
 //! A simulated venue for tests that send single requests and compare the reports.
 
-use super::script::Output;
-use super::venue::{Venue, session};
+use super::venue::{Venue, routed_venue, session};
 use crate::common::commands::{name, order, slot_of};
 use engine::log::simulated::Faults;
 use engine::partition::carrier::LINK_TIMEOUT_NS;
+use engine_rig::reports::Output;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CommandHead, Side};
@@ -21,12 +21,12 @@ pub(super) struct Rig {
 
 impl Rig {
     pub(super) fn new() -> Self {
-        Self::of(Venue::routed(3, 7, Faults::default()))
+        Self::of(routed_venue(3, 7, Faults::default()))
     }
 
     pub(super) fn of(mut venue: Venue) -> Self {
         let direct = j::SessionDefine { firm: 7.into(), ..session(DIRECT) };
-        venue.hosts.iter_mut().for_each(|host| host.definitions.push(slot_of(&direct)));
+        venue.hosts.iter_mut().for_each(|host| host.admin.definitions.push(slot_of(&direct)));
         venue.settle();
         Self { venue, seen: 0 }
     }

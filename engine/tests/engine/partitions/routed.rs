@@ -1,26 +1,22 @@
 //! One session trades in all partitions as it would in one, and gets one response to each request.
 
 use super::links::{FAULTS, check_exactly_once};
-use super::script::{Output, Script, name_of};
-use super::venue::{TRADERS, Venue};
+use super::venue::{TRADERS, Venue, routed_venue};
 use crate::common;
 use crate::common::commands::slot_of;
 use engine::log::command::head;
 use engine::log::simulated::Faults;
 use engine::log::{Tail, scan};
+use engine_rig::partitions::script::{Script, name_of};
+use engine_rig::reports::{Output, comparable};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use std::collections::BTreeMap;
 
-/// Differ between venues, or depend on the order of partitions.
-const IGNORED: [&str; 8] =
-    ["partition", "orderId", "bidOrderId", "offerOrderId", "execId", "tradeId", "time", "isLast"];
-
 fn play(count: u8, seed: u64, slice_steps: u32) -> Vec<Output> {
-    let (mut venue, mut script) =
-        (Venue::routed(count, seed, Faults::default()), Script::new(seed));
+    let (mut venue, mut script) = (routed_venue(count, seed, Faults::default()), Script::new(seed));
     let limits = j::VenueDefine { slice_steps: slice_steps.into(), ..common::venue() };
-    venue.hosts.iter_mut().for_each(|host| host.definitions.push(slot_of(&limits)));
+    venue.hosts.iter_mut().for_each(|host| host.admin.definitions.push(slot_of(&limits)));
     // In most runs one partition has no rows.
     script.instruments.retain(|instrument| u64::from(*instrument) != seed % 4);
     venue.settle();
@@ -32,33 +28,6 @@ fn play(count: u8, seed: u64, slice_steps: u32) -> Vec<Output> {
         venue.settle();
     }
     Output::all(&venue.events(0))
-}
-
-/// By session and instrument.
-pub(super) fn comparable(reported: &[Output]) -> BTreeMap<(u32, &str), Vec<String>> {
-    let mut streams = BTreeMap::<_, Vec<_>>::new();
-    for report in reported.iter().filter(|it| it.kind() != "ListStatus") {
-        let is_compared = |word: &&str| !IGNORED.contains(&word.split('=').next().unwrap());
-        let words = Vec::from_iter(report.text.split(' ').filter(is_compared));
-        streams
-            .entry((report.session, report.get("instrument")))
-            .or_default()
-            .push(words.join(" "));
-    }
-    // Rejects do not say from which partition they are.
-    streams.iter_mut().filter(|((_, at), _)| at.is_empty()).for_each(|(_, reports)| reports.sort());
-    // The orders of a list come by partition.
-    let lists = reported.iter().filter(|it| it.kind() == "ListStatus");
-    for list in lists.clone() {
-        let summary = ["total", "part", "open"].map(|field| list.get(field)).join(" ");
-        streams.entry((list.session, "lists")).or_default().push(summary);
-    }
-    let orders = lists.flat_map(|list| list.text.split("=(clOrdId=").skip(1));
-    let orders = streams
-        .entry((0, "listed"))
-        .or_insert(orders.map(|it| it.split(')').next().unwrap().into()).collect());
-    orders.sort();
-    streams
 }
 
 /// Each response to a query has one last message, and that is its last.
@@ -148,9 +117,9 @@ pub(super) fn check_responses(venue: &Venue) -> Result<usize, String> {
 }
 
 fn play_with_faults(seed: u64) -> Venue {
-    let (mut venue, mut script) = (Venue::routed(3, seed, FAULTS), Script::new(seed));
+    let (mut venue, mut script) = (routed_venue(3, seed, FAULTS), Script::new(seed));
     let limits = j::VenueDefine { slice_steps: (seed as u32 % 2).into(), ..common::venue() };
-    venue.hosts.iter_mut().for_each(|host| host.definitions.push(slot_of(&limits)));
+    venue.hosts.iter_mut().for_each(|host| host.admin.definitions.push(slot_of(&limits)));
     for _ in 0..2500 {
         match script.dice.hits(80) {
             true => script.ask_venue(&mut venue),
@@ -191,7 +160,7 @@ fn each_request_has_one_response_through_cuts_crashes_and_failovers() {
 
 #[test]
 fn a_planted_loss_of_a_request_is_found() {
-    let (mut venue, mut script) = (Venue::routed(3, 1, Faults::default()), Script::new(1));
+    let (mut venue, mut script) = (routed_venue(3, 1, Faults::default()), Script::new(1));
     let mut orders = 0;
     venue.hosts[1].planted = Some(Box::new(move |command| {
         orders += u32::from(j::NewOrder::read(command).is_ok());

@@ -1,7 +1,7 @@
 //! Transfers between partitions: at every step, each amount is in exactly one balance or queue.
 
 use super::links::FAULTS;
-use super::venue::{Planted, Venue, partition};
+use super::venue::{Planted, Venue, direct_venue, partition};
 use crate::common::commands::slot_of;
 use engine::log::admin_request::{Change, encode};
 use engine::log::command::head;
@@ -62,7 +62,7 @@ pub(super) fn transfer(reference: &str, amount: i128, to_partition: u8) -> j::Pa
 }
 
 pub(super) fn funded(seed: u64, faults: Faults) -> Venue {
-    let mut venue = Venue::new(3, seed, faults);
+    let mut venue = direct_venue(3, seed, faults);
     for at in 0..3 {
         let mut step = Change::default();
         step.push(&j::FirmDefine { firm: FIRM.into(), ..Message::ZERO });

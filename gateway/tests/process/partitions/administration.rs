@@ -1,6 +1,6 @@
 //! One command at partition 1 administers the venue, also while another partition is down.
 
-use super::{assert_rejected, bid, log_on, outcomes, start};
+use super::{bid, log_on, outcomes};
 use serde_json::Value;
 use testkit::rig::partitions::{await_link, clusters, further, second, start_both};
 use testkit::rig::{LOG_KEY, MIO, Setup, URING};
@@ -93,19 +93,6 @@ fn a_restarted_partition_accepts_no_logon_before_it_has_the_revocations() {
 }
 
 #[test]
-fn closing_a_firm_reports_its_balances_in_every_partition() {
-    let [one, _two] = start_both(&Setup::on(URING));
-    one.operate_ok("ledger transfer 5 USD from=1/CLIENT1 to_partition=2 reference=a");
-    for command in ["--dry-run close firm 1", "close firm 1"] {
-        let warnings = one.operate_ok(command)["warnings"].to_string();
-        assert!(
-            warnings.contains("in partition 2: firm 1 leaves a balance of 5 USD"),
-            "{warnings}"
-        );
-    }
-}
-
-#[test]
 fn a_command_for_an_instrument_a_trade_or_an_order_reaches_its_partition() {
     let [one, two] = start_both(&Setup::on(MIO));
     let (mut buyer, mut seller) = (one.log_on("CLIENT1"), one.log_on("CLIENT2"));
@@ -136,89 +123,6 @@ fn a_command_for_an_instrument_a_trade_or_an_order_reaches_its_partition() {
     assert_eq!(two.operate_ok("get request kill")["data"]["affected"], 1);
     let local = apply(&two, "unblock firm 4", &[2]);
     assert_eq!(local["warnings"][0], "it applies to partition 2 only");
-}
-
-#[test]
-fn a_partition_that_was_down_catches_up_with_entities_and_actions() {
-    let [mut one, mut two] = start_both(&with_direct_session());
-    enter(&mut two.log_on("CLIENT1"), "a", "ACME", "150=0");
-    two.kill_9();
-    await_link(&one, false);
-    for command in [
-        NEW_SESSION,
-        &format!("create instrument LATE {TERMS} partition=2"),
-        "set instrument ACME symbol=EMCA",
-        &format!("create instrument ACME {TERMS} partition=2"),
-        "set asset ETH name=ETHER",
-        "kill firm 1",
-        "unblock firm 1",
-        "block firm 2",
-        "suspend session CLIENT1",
-    ] {
-        defer(&one, command);
-    }
-    assert_rejected(&one, "phase LATE halted", "partition 2 is down");
-    assert!(one.operate_ok("drift")["data"].to_string().contains("it is down, and lacks changes"));
-    one.kill_9();
-    one.launch();
-    two.launch();
-    await_link(&one, true);
-
-    assert_eq!(reference_data(&one), reference_data(&two));
-    assert_eq!(two.operate_ok("show orders")["rows"], Value::Array(Vec::new()));
-    assert!(!FixClient::connect(two.address(), "CLIENT1").try_log_on());
-    let mut member = one.log_on("NEW");
-    ["LATE", "EMCA", "ACME"]
-        .into_iter()
-        .for_each(|symbol| _ = enter(&mut member, symbol, symbol, "150=0"));
-    enter(&mut one.log_on("CLIENT2"), "b", "LATE", "150=8");
-
-    // No action is executed again.
-    two.kill_9();
-    two.launch();
-    await_link(&two, true);
-    assert_eq!(two.operate_ok("show orders")["rows"].as_array().unwrap().len(), 3);
-    for command in ["close instrument LATE", "archive instrument LATE"] {
-        apply(&one, command, &[1, 2]);
-    }
-    assert_eq!(reference_data(&one), reference_data(&two));
-}
-
-#[test]
-fn what_a_partition_cannot_apply_is_rejected_or_held_and_delays_nothing_else() {
-    let (one, two, cable) = start(&with_direct_session());
-    enter(&mut two.log_on("CLIENT1"), "a", "ACME", "150=0");
-    let unfund = "set account 1/CLIENT1 funded=false";
-    assert_rejected(&one, unfund, "in partition 2: ");
-    cable.cut();
-    await_link(&one, false);
-    defer(&one, unfund);
-    defer(&one, "set firm 2 open_orders_max=7");
-    cable.mend();
-    await_link(&one, true);
-    apply(&one, "set firm 3 open_orders_max=8", &[1, 2]);
-    assert_eq!(two.operate_ok("get firm 2")["data"]["open_orders_max"], 7);
-    let drift = || one.operate_ok("drift")["data"]["hosts"][1]["problems"].to_string();
-    assert!(drift().contains("account 1/CLIENT1: "), "{}", drift());
-    apply(&one, "cancel firm 1", &[1, 2]);
-    wait_until("it is applied", || drift() == "[]");
-    assert_eq!(two.operate_ok("get account 1/CLIENT1")["data"]["funded"], false);
-}
-
-#[test]
-fn what_would_make_the_partitions_differ_is_rejected() {
-    let [one, two] = start_both(&with_direct_session());
-    for (venue, command, cause) in [
-        (&one, "set instrument BTC-USD partition=2", "only while it is closed"),
-        (&one, "set session CLIENT1 drop_copy=true", "cannot change"),
-        (&one, "set venue partitions=1", "none can be removed"),
-        (&one, &format!("create instrument NEW {TERMS} partition=3"), "partition"),
-        (&two, NEW_SESSION, "without --partition"),
-        (&two, "add-instruments", "without --partition"),
-        (&two, "phase BTC-USD halted", "it concerns partition 1"),
-    ] {
-        assert_rejected(venue, command, cause);
-    }
 }
 
 #[test]

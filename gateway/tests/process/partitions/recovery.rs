@@ -78,29 +78,6 @@ fn a_backup_that_is_started_beside_its_partition_is_turned_away() {
 }
 
 #[test]
-fn an_older_command_of_the_venue_does_not_lift_a_newer_restriction_of_a_partition() {
-    let (one, two, cable) = start(&Setup::on(URING));
-    let mut client = log_on(one.address(), "CLIENT1");
-    for (name, restrict, lift) in
-        [("a", "kill firm 1", "unblock firm 1"), ("b", "phase * halted", "resume *")]
-    {
-        cable.cut();
-        await_link(&one, false);
-        one.operate_ok(lift);
-        two.operate_ok(restrict);
-        cable.mend();
-        await_link(&one, true);
-        // Its response follows the copy of all earlier commands.
-        assert_eq!(outcomes(&one.operate_ok("cancel firm 2")), [vec![1, 2], vec![]]);
-        client.send("D", &bid(name, "ACME"));
-        client.expect("35=8 150=8");
-        one.operate_ok(lift);
-        client.send("D", &bid(name, "ACME"));
-        client.expect("35=8 150=0");
-    }
-}
-
-#[test]
 #[ignore = "full tier: it waits for the link's timeout"]
 fn a_halt_that_was_given_during_a_pause_comes_before_the_overdue_uncross() {
     let setup = Setup::on(URING).real_timeouts().set("venue.reopen_ms", 1);

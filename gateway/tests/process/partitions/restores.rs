@@ -199,23 +199,6 @@ fn an_empty_first_partition_does_not_trade_beside_the_log_of_another() {
     assert_eq!(recovery_of(&one), "operator");
 }
 
-#[test]
-fn an_instrument_trades_in_a_partition_that_is_restored_to_before_its_arrival() {
-    let (one, mut two, _cable) = start(&Setup::on(URING));
-    let (backup, _) = back_up(&two, two.directory().join("backup"));
-    for step in ["close instrument BTC-USD", "set instrument BTC-USD partition=2"] {
-        one.operate_ok(step);
-    }
-    one.operate_ok("activate instrument BTC-USD");
-    replace_data(&mut two, Some(backup));
-    two.launch_with("--halted");
-    reconcile(&one, &two);
-    one.operate_ok("reopen");
-    let mut client = log_on(one.address(), "CLIENT1");
-    client.send("D", &bid("a", "BTC-USD"));
-    client.expect("35=8 150=0");
-}
-
 fn first_position(venue: &Venue) -> Option<String> {
     venue.operate_ok("show positions")["rows"][0]["position"].as_str().map(String::from)
 }
@@ -235,31 +218,4 @@ fn a_restored_position_that_does_not_fit_a_raised_lot_links_once_it_is_lowered()
     one.operate_ok("set instrument ACME lot=1");
     await_reconciliation(&one, &two);
     assert_eq!(first_position(&two).unwrap(), "7");
-}
-
-#[test]
-fn corrections_of_a_moved_position_that_do_not_fit_the_lot_are_listed_until_it_is_lowered() {
-    let (one, mut two, _cable) = start(&Setup::on(URING));
-    one.operate_ok("position adjust ACME 1/CLIENT1 5");
-    let (backup, _) = back_up(&two, two.directory().join("backup"));
-    one.operate_ok("position adjust ACME 1/CLIENT1 2");
-    one.operate_ok("close instrument ACME");
-    one.operate_ok("set instrument ACME partition=1");
-    wait_until("the position has arrived", || first_position(&one).is_some());
-    one.operate_ok("position adjust ACME 1/CLIENT1 3");
-    one.operate_ok("set instrument ACME lot=5");
-
-    replace_data(&mut two, Some(backup));
-    two.launch_with("--halted");
-    reconcile(&one, &two);
-    let warnings = || one.operate_ok("reopen --dry-run")["warnings"].to_string();
-    wait_until("the correction is listed", || {
-        warnings().contains("the position of 1/CLIENT1 in ACME is not corrected by -2 yet")
-    });
-    assert_eq!(first_position(&one).unwrap(), "10");
-    assert_rejected(&one, "set instrument ACME partition=2", "do not fit its lot");
-
-    one.operate_ok("set instrument ACME lot=1");
-    assert_eq!(first_position(&one).unwrap(), "8");
-    assert!(!warnings().contains("not corrected"));
 }

@@ -25,6 +25,11 @@ fn in_transit(venue: &Venue) -> usize {
 #[test]
 fn funds_move_once_and_are_visible_in_transit_whichever_side_is_killed() {
     let (mut one, mut two, cable) = start(&Setup::on(URING));
+    assert_rejected(
+        &one,
+        "ledger deposit 1 USD to=1/CLIENT1 to_partition=2 reference=a",
+        "--partition",
+    );
     let there = transfer(500, "to_partition=2 reference=a");
     assert_eq!(outcomes(&one.operate_ok(&there))[0], [1, 2]);
     assert_eq!(one.operate_ok(&there)["repeated"], true);
@@ -47,32 +52,4 @@ fn funds_move_once_and_are_visible_in_transit_whichever_side_is_killed() {
     wait_until("nothing is in transit", || [&one, &two].map(in_transit) == [0, 0]);
     assert_eq!([&one, &two].map(balance), [DEPOSIT - 426, 426]);
     assert_eq!(one.operate_ok("get ledger b")["data"]["state"], "credited");
-}
-
-#[test]
-fn a_transfer_passes_the_controls_of_a_ledger_entry() {
-    let (one, two, _cable) = start(&Setup::on(URING));
-    one.operate_ok(&transfer(5, "to_partition=2 reference=a"));
-    one.operate_ok("suspend account 2/CLIENT2");
-    for (command, cause) in [
-        (transfer(6, "to_partition=2 reference=a"), "ReferenceReused"),
-        (transfer(5, "to=3/CLIENT3 to_partition=2 reference=a"), "ReferenceReused"),
-        (transfer(6, "from_partition=2 to_partition=1 reference=b"), "InsufficientBalance"),
-        (transfer(1, "to_partition=1 reference=b"), "both are partition 1"),
-        (transfer(1, "to_partition=3 reference=b"), "the partitions are 1 to 2"),
-        (transfer(1, "to=1/NONE to_partition=2 reference=b"), "UnknownAccount"),
-        ("ledger transfer 1 USD from=2/CLIENT2 to_partition=2 reference=b".into(), "NotActive"),
-        ("ledger deposit 1 USD to=1/CLIENT1 to_partition=2 reference=b".into(), "--partition"),
-        ("reverse withdrawal 5 USD from=1/CLIENT1 reference=a".into(), "transfer them back"),
-    ] {
-        assert_rejected(&one, &command, cause);
-    }
-    one.operate_ok("set asset USD approval_above=10");
-    assert_rejected(&one, &transfer(11, "to_partition=2 reference=b"), "ApprovalPending");
-    let id = &one.operate_ok("show approvals")["rows"][0]["approval"];
-    let approve = format!("operate --data data approve {id}");
-    let mut other = testkit::rig::command(testkit::program());
-    other.args(approve.split(' ')).env("SUDO_USER", "second").current_dir(one.directory());
-    assert!(testkit::rig::output(&mut other).status.success());
-    wait_until("it has arrived", || balance(&two) == 16);
 }

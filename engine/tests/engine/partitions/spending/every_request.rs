@@ -6,12 +6,13 @@
 use super::funded;
 use crate::common;
 use crate::common::commands::{cancel, list_entry, name, order, order_list, replace, slot_of};
-use crate::partitions::script::{Output, extended, mass_action, quote};
 use crate::partitions::transfers::text;
-use crate::partitions::venue::{DROP_COPIES, Venue, boolean, session};
+use crate::partitions::venue::{DROP_COPIES, Venue, boolean, routed_venue, session};
 use engine::log::command::{FOR_CUSTOMER, GRANULE_BYTES, seal_slot};
 use engine::log::simulated::Faults;
 use engine::state::request_kind::RequestKind as Kind;
+use engine_rig::partitions::script::{extended, mass_action, quote};
+use engine_rig::reports::Output;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
@@ -86,7 +87,7 @@ struct Run {
 impl Run {
     /// Two partitions, whose slices have one step.
     fn new(situation: Situation) -> Self {
-        let mut venue = funded(Venue::routed(2, 7, Faults::default()));
+        let mut venue = funded(routed_venue(2, 7, Faults::default()));
         let customers = j::SessionDefine {
             comp_id: text("CUSTOMERS"),
             firm: 1.into(),
@@ -95,8 +96,9 @@ impl Run {
             ..Message::ZERO
         };
         for host in &mut venue.hosts {
-            host.definitions.push(slot_of(&customers));
-            host.definitions
+            host.admin.definitions.push(slot_of(&customers));
+            host.admin
+                .definitions
                 .push(slot_of(&j::VenueDefine { slice_steps: 1.into(), ..common::venue() }));
         }
         venue.settle();

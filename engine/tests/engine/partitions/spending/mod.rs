@@ -4,15 +4,16 @@ mod every_request;
 mod waiting;
 
 use super::links::FAULTS;
-use super::routed::{check_responses, comparable};
-use super::script::{Output, Script, mass_action};
+use super::routed::check_responses;
 use super::transfers::text;
-use super::venue::{TRADERS, Venue, boolean, session};
+use super::venue::{TRADERS, Venue, boolean, routed_venue, session};
 use crate::common::commands::slot_of;
 use crate::common::{self, DAY_END_NS};
 use engine::log::simulated::Faults;
 use engine::state::partitions::funds::booked;
 use engine::state::partitions::waiting::waited;
+use engine_rig::partitions::script::{Script, mass_action};
+use engine_rig::reports::{Output, comparable};
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
 use sbe_schemas::journal as j;
@@ -34,7 +35,7 @@ fn firm(orders: u32, notional: i64) -> j::FirmDefine {
 /// All instruments trade the same two assets, which partition 1 has at first.
 fn funded(mut venue: Venue) -> Venue {
     for (at, host) in venue.hosts.iter_mut().enumerate() {
-        for slot in &mut host.definitions {
+        for slot in &mut host.admin.definitions {
             if let Ok(define) = j::InstrumentDefine::read(slot) {
                 *slot = slot_of(&j::InstrumentDefine {
                     base: text("GOLD"),
@@ -43,8 +44,12 @@ fn funded(mut venue: Venue) -> Venue {
                 });
             }
         }
-        let sessions =
-            host.definitions.iter().position(|slot| j::SessionDefine::read(slot).is_ok()).unwrap();
+        let sessions = host
+            .admin
+            .definitions
+            .iter()
+            .position(|slot| j::SessionDefine::read(slot).is_ok())
+            .unwrap();
         let mut more = Vec::from(
             [1, 2].map(|firm| slot_of(&j::FirmDefine { firm: firm.into(), ..Message::ZERO })),
         );
@@ -66,7 +71,7 @@ fn funded(mut venue: Venue) -> Venue {
                 }));
             }
         }
-        host.definitions.splice(sessions..sessions, more);
+        host.admin.definitions.splice(sessions..sessions, more);
     }
     venue
 }
@@ -86,7 +91,7 @@ fn request_balances(venue: &mut Venue, session: u32, part: AccountPart) {
 
 /// Three days with one request at a time, changing limits, and fee tiers.
 fn play_in_turn(count: u8, seed: u64) -> Vec<Output> {
-    let mut venue = funded(Venue::routed(count, seed, Faults::default()));
+    let mut venue = funded(routed_venue(count, seed, Faults::default()));
     let mut script = Script::new(seed);
     venue.settle();
     for tier in 0..8 {
@@ -180,11 +185,11 @@ fn open_orders_of_firm(venue: &Venue) -> u32 {
 fn money_and_limits_hold_and_each_request_has_one_response_through_cuts_and_crashes() {
     let mut waits = 0;
     for seed in 0..testkit::tier::cases(100) {
-        let mut venue = funded(Venue::routed(3, seed, FAULTS));
+        let mut venue = funded(routed_venue(3, seed, FAULTS));
         let limits = j::VenueDefine { slice_steps: (seed as u32 % 2).into(), ..common::venue() };
         for host in &mut venue.hosts {
-            let last = host.definitions.len() - 1;
-            host.definitions.splice(last..last, [slot_of(&limits), slot_of(&firm(7, 300))]);
+            let last = host.admin.definitions.len() - 1;
+            host.admin.definitions.splice(last..last, [slot_of(&limits), slot_of(&firm(7, 300))]);
         }
         let mut script = Script::new(seed);
         for _ in 0..4000 {

@@ -3,9 +3,10 @@
 use super::{define_everywhere, firm, funded};
 use crate::common::commands::{cancel, order, replace};
 use crate::partitions::rig::{Rig, mass_status};
-use crate::partitions::script::{Output, mass_action};
-use crate::partitions::venue::Venue;
+use crate::partitions::venue::routed_venue;
 use engine::log::simulated::Faults;
+use engine_rig::partitions::script::mass_action;
+use engine_rig::reports::Output;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{MassActionScope, MassActionType, Side};
@@ -19,7 +20,7 @@ fn cancel_order(rig: &mut Rig, id: &str, instrument: u32) {
 
 /// The order `a` is open in partition 1. There `w` waits for the silent partition 2.
 fn with_waiting_order() -> Rig {
-    let mut rig = Rig::of(funded(Venue::routed(3, 7, Faults::default())));
+    let mut rig = Rig::of(funded(routed_venue(3, 7, Faults::default())));
     rig.buy(1, "a", 1);
     rig.buy(1, "b", 2);
     cancel_order(&mut rig, "b", 2);
@@ -109,7 +110,7 @@ fn no_order_waits_for_a_second_or_enters_after_an_outage() {
 #[test]
 fn of_orders_that_compete_for_funds_exactly_one_enters() {
     for seed in 0..30 {
-        let mut rig = Rig::of(funded(Venue::routed(3, seed, Faults::default())));
+        let mut rig = Rig::of(funded(routed_venue(3, seed, Faults::default())));
         for instrument in [2, 3] {
             rig.send(1, |head| j::NewOrder {
                 instrument: instrument.into(),
@@ -138,7 +139,7 @@ fn of_orders_that_compete_for_funds_exactly_one_enters() {
 
 #[test]
 fn a_partition_does_not_reuse_its_share_of_a_limit_that_was_lowered() {
-    let mut rig = Rig::of(funded(Venue::routed(3, 7, Faults::default())));
+    let mut rig = Rig::of(funded(routed_venue(3, 7, Faults::default())));
     rig.buy(1, "a", 2);
     rig.buy(1, "b", 3);
     define_everywhere(&mut rig.venue, &firm(0, 60));

@@ -11,6 +11,7 @@ use config::planning::store::Store;
 use config::{Config, ConfigError};
 use engine::log::simulated::Dice;
 use engine::partition::outages::OutagePolicy;
+use engine::state::partitions::incarnation::Incarnation;
 use engine::{Engine, Log, Partition};
 use net::ConnId;
 use sbe_schemas::header::fill_text;
@@ -27,7 +28,7 @@ use storage::log_stream::consumers::ConsumerStatus;
 use storage::membership::Shared;
 
 /// Who waits for a reply.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Caller {
     /// With the number of the operation.
     Operator(u64),
@@ -62,7 +63,11 @@ pub(crate) struct Node {
     pub(crate) calls: Vec<PeerCall>,
     auth: Option<(AuthClient, Checker)>,
     /// No job on the catalog or the shadow engine runs.
-    pub(super) is_busy: bool,
+    pub(crate) is_busy: bool,
+    /// What other partitions learn of this process.
+    pub(crate) incarnation: Incarnation,
+    /// `serve --halted`.
+    pub(crate) starts_halted: bool,
 }
 
 impl Node {
@@ -73,6 +78,7 @@ impl Node {
             seed,
             ids: 0.into(),
             committed_seq: 0.into(),
+            now: 0.into(),
         });
         let (loaded, reference) = (Loaded::from(&setup.config).unwrap(), setup.reference.clone());
         let mut catalog = Catalog::new(loaded, host.clone(), reference);
@@ -94,6 +100,8 @@ impl Node {
             calls: Vec::new(),
             auth: None,
             is_busy: false,
+            incarnation: Incarnation::default(),
+            starts_halted: false,
         };
         (node, responses)
     }
@@ -110,6 +118,11 @@ impl Node {
 
     pub(crate) fn leads(&self) -> bool {
         self.leads
+    }
+
+    /// The version of partition 1's catalog, once it has had all of it.
+    pub(crate) fn copied_catalog(&self) -> Option<u64> {
+        self.service.has_copied().then(|| self.service.copied_catalog())
     }
 
     pub(crate) fn store(&self) -> &Store {
@@ -135,14 +148,18 @@ impl Node {
         now: u64,
     ) -> Result<(), String> {
         self.host.committed_seq.store(partition.engine().seq(), Ordering::Relaxed);
+        self.host.now.store(now, Ordering::Relaxed);
         if let Some(rules) = partition.elected() {
-            partition.detect_outages(OutagePolicy::default());
+            partition.detect_outages(OutagePolicy {
+                starts_halted: self.starts_halted,
+                ..OutagePolicy::default()
+            });
             let term = self.catalog.begin_term(partition, rules, is_alone, now);
             self.service.begin_term(term.map_err(|error| format!("{error:#}"))?);
             self.has_begun_term = true;
         }
         if partition.is_live() && !std::mem::replace(&mut self.leads, true) {
-            self.service.lead(Leading::default());
+            self.service.lead(Leading { incarnation: self.incarnation, ..Leading::default() });
             if self.setup.planted == Some(AdminFault::StaleCredentials) {
                 let secret =
                     Secret::Password { username: None, password_hash: password_hash(&password(0)) };
@@ -215,6 +232,7 @@ struct SimulatedHost {
     seed: u64,
     ids: AtomicU64,
     committed_seq: AtomicU64,
+    now: AtomicU64,
 }
 
 impl Host for SimulatedHost {
@@ -234,7 +252,7 @@ impl Host for SimulatedHost {
     }
 
     fn utc_ns(&self) -> u64 {
-        0
+        self.now.load(Ordering::Relaxed)
     }
 
     fn random_id(&self) -> String {

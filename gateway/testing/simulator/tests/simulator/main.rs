@@ -19,6 +19,7 @@ mod fix_rules;
 mod history;
 mod journal;
 mod log_misbehaves;
+mod partitions;
 mod planted;
 mod replay_service;
 mod sbe_pair;

@@ -1,6 +1,5 @@
 //! Client messages as commands, with the header that a gateway would write.
 
-use super::event_text::mantissa;
 use engine::Conn;
 use engine::log::command::{GRANULE_BYTES, seal_slot, slot_bytes, write_slot};
 use sbe_schemas::header::{Message, fill_text};
@@ -11,14 +10,14 @@ use sbe_schemas::types::{
 };
 
 /// The bytes of a message as they are in a command ring.
-pub(crate) fn slot_of<M: Message>(message: &M) -> Vec<u8> {
+pub fn slot_of<M: Message>(message: &M) -> Vec<u8> {
     let mut slot = vec![0; slot_bytes::<M>()];
     write_slot(message, &mut slot);
     slot
 }
 
 /// Names the third party for whom a command is. Its head must have the flag for that.
-pub(crate) fn on_behalf_of(mut slot: Vec<u8>, comp_id: &str) -> Vec<u8> {
+pub fn on_behalf_of(mut slot: Vec<u8>, comp_id: &str) -> Vec<u8> {
     let written = 8 + usize::from(u16::from_le_bytes([slot[0], slot[1]]));
     if slot.len() - written < 24 {
         slot.resize(slot.len() + 64, 0);
@@ -30,7 +29,7 @@ pub(crate) fn on_behalf_of(mut slot: Vec<u8>, comp_id: &str) -> Vec<u8> {
 }
 
 /// The same for a MassQuote with its entries.
-pub(crate) fn mass_quote(block: &j::MassQuote, entries: &[j::MassQuoteQuotes]) -> Vec<u8> {
+pub fn mass_quote(block: &j::MassQuote, entries: &[j::MassQuoteQuotes]) -> Vec<u8> {
     let mut slot = vec![0; 1024];
     let written = j::MassQuoteEncoder::new(&mut slot)
         .block(block)
@@ -43,7 +42,7 @@ pub(crate) fn mass_quote(block: &j::MassQuote, entries: &[j::MassQuoteQuotes]) -
 }
 
 /// The same for a NewOrderList with its orders.
-pub(crate) fn order_list(block: &j::NewOrderList, orders: &[j::NewOrderListOrders]) -> Vec<u8> {
+pub fn order_list(block: &j::NewOrderList, orders: &[j::NewOrderListOrders]) -> Vec<u8> {
     let mut slot = vec![0; 1024];
     let written = j::NewOrderListEncoder::new(&mut slot)
         .block(block)
@@ -56,7 +55,7 @@ pub(crate) fn order_list(block: &j::NewOrderList, orders: &[j::NewOrderListOrder
 }
 
 /// One order of a list, with the terms of an order that comes alone.
-pub(crate) fn list_entry(order: &j::NewOrder) -> j::NewOrderListOrders {
+pub fn list_entry(order: &j::NewOrder) -> j::NewOrderListOrders {
     j::NewOrderListOrders {
         cl_ord_id: order.cl_ord_id,
         side: order.side,
@@ -72,12 +71,12 @@ pub(crate) fn list_entry(order: &j::NewOrder) -> j::NewOrderListOrders {
 }
 
 /// A connection of gateway 1.
-pub(crate) fn conn(slot: u16, generation: u32) -> Conn {
+pub fn conn(slot: u16, generation: u32) -> Conn {
     Conn { gateway: 1, slot, generation }
 }
 
 /// The header of message `number` of a session on this connection. The verdict is Fine.
-pub(crate) fn head(session: u32, conn: Conn, number: u64) -> CommandHead {
+pub fn head(session: u32, conn: Conn, number: u64) -> CommandHead {
     CommandHead {
         session: session.into(),
         gateway: conn.gateway.into(),
@@ -89,24 +88,24 @@ pub(crate) fn head(session: u32, conn: Conn, number: u64) -> CommandHead {
     }
 }
 
-pub(crate) fn name(text: &str) -> [u8; 36] {
+pub fn name(text: &str) -> [u8; 36] {
     fill_text(text.as_bytes()).unwrap()
 }
 
-pub(crate) fn logon(head: CommandHead, heartbeat_s: u32) -> j::Logon {
+pub fn logon(head: CommandHead, heartbeat_s: u32) -> j::Logon {
     j::Logon { head, heartbeat_s: heartbeat_s.into(), ..j::Logon::ZERO }
 }
 
-pub(crate) fn disconnected(head: CommandHead) -> j::Disconnected {
+pub fn disconnected(head: CommandHead) -> j::Disconnected {
     j::Disconnected { head, reason: DisconnectReason::PeerClosed.into() }
 }
 
-pub(crate) fn due(head: CommandHead, subject: DueWhat) -> j::Due {
+pub fn due(head: CommandHead, subject: DueWhat) -> j::Due {
     j::Due { head, what: subject.into() }
 }
 
 /// A DAY limit order on instrument 1, in words: `order(head, "A", Side::Buy, "10", "100.01")`.
-pub(crate) fn order(
+pub fn order(
     head: CommandHead,
     cl_ord_id: &str,
     side: Side,
@@ -131,7 +130,7 @@ pub(crate) fn order(
     }
 }
 
-pub(crate) fn cancel(head: CommandHead, cl_ord_id: &str, orig: &str, side: Side) -> j::CancelOrder {
+pub fn cancel(head: CommandHead, cl_ord_id: &str, orig: &str, side: Side) -> j::CancelOrder {
     j::CancelOrder {
         head,
         cl_ord_id: name(cl_ord_id),
@@ -143,7 +142,7 @@ pub(crate) fn cancel(head: CommandHead, cl_ord_id: &str, orig: &str, side: Side)
 }
 
 /// A replace. Its arguments are those of [`order`].
-pub(crate) fn replace(
+pub fn replace(
     head: CommandHead,
     cl_ord_id: &str,
     orig: &str,
@@ -166,4 +165,12 @@ pub(crate) fn replace(
         stop_px: Decimal8Null::NULL,
         display_qty: Decimal8Null::NULL,
     }
+}
+
+/// `100.05` as a mantissa of 10^-8.
+pub fn mantissa(decimal: &str) -> i64 {
+    let (sign, digits) = decimal.strip_prefix('-').map_or((1, decimal), |rest| (-1, rest));
+    let (whole, part) = digits.split_once('.').unwrap_or((digits, ""));
+    assert!(part.len() <= 8, "{decimal}");
+    sign * format!("{whole}{part:0<8}").parse::<i64>().unwrap_or_else(|_| panic!("{decimal}"))
 }

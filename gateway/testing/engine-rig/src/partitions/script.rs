@@ -1,38 +1,43 @@
-//! Random requests of routed sessions, and what their clients are notified.
+//! Random requests of routed sessions.
 
-use super::venue::{INSTRUMENTS, TRADERS, Venue};
-use crate::common::commands::{
-    cancel, list_entry, mass_quote, name, order, order_list, replace, slot_of,
-};
-use engine::Event;
+use super::{Administration, Venue};
+use crate::commands::{cancel, list_entry, mass_quote, name, order, order_list, replace, slot_of};
 use engine::log::command::seal_slot;
 use engine::log::simulated::Dice;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    AccountPart, Acknowledge, Boolean, CommandHead, Decimal8, Decimal8Null, EventFlags, EventKind,
-    ListType, MassActionScope, MassActionType, OrdType, Side,
+    AccountPart, Acknowledge, Boolean, CommandHead, Decimal8, Decimal8Null, ListType,
+    MassActionScope, MassActionType, OrdType, Side,
 };
+
+/// The sessions that trade. The last one is binary.
+pub const TRADERS: u32 = 3;
+pub const INSTRUMENTS: u8 = 3;
 
 const ONE: i64 = 100_000_000;
 
-pub(super) struct Script {
-    pub(super) dice: Dice,
+pub struct Script {
+    pub dice: Dice,
     /// Requests so far. It gives each its name.
     count: u64,
     /// Session, name, instrument and side.
     orders: Vec<(u32, String, u32, Side)>,
     /// The instruments that get orders.
-    pub(super) instruments: Vec<u32>,
+    pub instruments: Vec<u32>,
 }
 
 impl Script {
-    pub(super) fn new(seed: u64) -> Self {
+    pub fn new(seed: u64) -> Self {
         let instruments = (1..=INSTRUMENTS.into()).collect();
         Self { dice: Dice(seed), count: 0, orders: Vec::new(), instruments }
     }
 
-    fn begin(&mut self, venue: &mut Venue, session: u32) -> Option<(CommandHead, String)> {
+    fn begin(
+        &mut self,
+        venue: &mut Venue<impl Administration>,
+        session: u32,
+    ) -> Option<(CommandHead, String)> {
         self.count += 1;
         Some((venue.next(0, session)?, format!("r{}", self.count)))
     }
@@ -42,7 +47,7 @@ impl Script {
     }
 
     /// Sends a request for one instrument.
-    pub(super) fn trade(&mut self, venue: &mut Venue) -> Option<()> {
+    pub fn trade(&mut self, venue: &mut Venue<impl Administration>) -> Option<()> {
         let back = self.dice.below(12) as usize;
         let earlier = self.orders.iter().nth_back(back).cloned().filter(|_| self.dice.hits(400));
         let session = earlier.as_ref().map_or_else(|| self.trader(), |it| it.0);
@@ -86,7 +91,7 @@ impl Script {
     }
 
     /// Sends a market order, or a list whose exit needs more than its entry.
-    pub(super) fn trade_at_market(&mut self, venue: &mut Venue) -> Option<()> {
+    pub fn trade_at_market(&mut self, venue: &mut Venue<impl Administration>) -> Option<()> {
         let session = self.trader();
         let (head, id) = self.begin(venue, session)?;
         let instrument = (1 + self.dice.below(INSTRUMENTS.into()) as u32).into();
@@ -117,7 +122,7 @@ impl Script {
     }
 
     /// Sends a request for all instruments.
-    pub(super) fn ask_venue(&mut self, venue: &mut Venue) -> Option<()> {
+    pub fn ask_venue(&mut self, venue: &mut Venue<impl Administration>) -> Option<()> {
         let session = self.trader();
         let is_binary = session == TRADERS;
         let (head, id) = self.begin(venue, session)?;
@@ -170,7 +175,7 @@ impl Script {
     }
 }
 
-pub(super) fn extended(command: &impl Message, extension: &impl Message) -> Vec<u8> {
+pub fn extended(command: &impl Message, extension: &impl Message) -> Vec<u8> {
     let mut slot = vec![0; 1024];
     let offset = command.encode(&mut slot).unwrap();
     let written = offset + extension.encode(&mut slot[offset..]).unwrap();
@@ -180,7 +185,7 @@ pub(super) fn extended(command: &impl Message, extension: &impl Message) -> Vec<
     slot
 }
 
-pub(super) fn mass_action(
+pub fn mass_action(
     head: CommandHead,
     id: &str,
     action: MassActionType,
@@ -196,7 +201,7 @@ pub(super) fn mass_action(
 }
 
 /// A bid at 7 and an offer at 13 in each instrument.
-pub(super) fn quote(head: CommandHead, id: u64, instruments: &[u32]) -> Vec<u8> {
+pub fn quote(head: CommandHead, id: u64, instruments: &[u32]) -> Vec<u8> {
     let entry = |instrument: &u32| j::MassQuoteQuotes {
         instrument: (*instrument).into(),
         bid_price: Decimal8Null::new(Some(7 * ONE)),
@@ -208,74 +213,8 @@ pub(super) fn quote(head: CommandHead, id: u64, instruments: &[u32]) -> Vec<u8> 
     mass_quote(&block, &Vec::from_iter(instruments.iter().map(entry)))
 }
 
-/// A report as text, followed by its details.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct Output {
-    pub(super) session: u32,
-    pub(super) text: String,
-    pub(super) third_party: u32,
-    /// The status of one order.
-    is_single: bool,
-}
-
-impl Output {
-    pub(super) fn all(events: &[Event]) -> Vec<Self> {
-        let reports = events.windows(2).filter(|pair| pair[1].kind() == Some(EventKind::Report));
-        let reported = |pair: &[Event]| {
-            let mut text = crate::fixtures::describe(pair[1].message());
-            if pair[1].has_details() {
-                assert!(pair[0].is_details() && pair[0].head.number == pair[1].head.number);
-                text = format!("{text} {}", crate::fixtures::describe(pair[0].message()));
-            }
-            let is_single = pair[1].head.flags.has(EventFlags::SINGLE_STATUS);
-            Self {
-                session: pair[1].head.session.get(),
-                text: text.replace('\n', ""),
-                third_party: pair[1].third_party(),
-                is_single,
-            }
-        };
-        reports.map(reported).collect()
-    }
-
-    pub(super) fn kind(&self) -> &str {
-        self.text.split(' ').next().unwrap()
-    }
-
-    /// The first field with this name; empty if there is none.
-    pub(super) fn get(&self, field: &str) -> &str {
-        let mut values =
-            self.text.split(' ').filter_map(|word| word.strip_prefix(field)?.strip_prefix('='));
-        values.next().unwrap_or("")
-    }
-
-    /// The name of the request whose response it ends.
-    pub(super) fn ends(&self) -> Option<String> {
-        let is_last = matches!(self.get("isLast"), "1" | "True");
-        let (prefix, field) = match self.kind() {
-            "ExecutionReportNew" | "ExecutionReportRejected" | "ExecutionReportReplaced" => {
-                ("", "clOrdId")
-            }
-            "CancelReject" | "MassActionReport" => ("", "clOrdId"),
-            "ExecutionReportCanceled"
-                if self.get("cause") == "Client" && !self.get("origClOrdId").is_empty() =>
-            {
-                ("", "clOrdId")
-            }
-            "ExecutionReportStatus" if is_last || self.is_single => ("", "massStatusReqId"),
-            "StatusUnknownOrder" => ("", "massStatusReqId"),
-            "PositionReport" | "TradeReport" if is_last => ("", "requestId"),
-            "InstrumentInfo" if is_last => ("r", "requestId"),
-            "QuoteAck" => ("r", "quoteId"),
-            "HeartbeatSent" => ("", "testReqId"),
-            _ => return None,
-        };
-        Some(format!("{prefix}{}", self.get(field)))
-    }
-}
-
 /// The name of a request of a [`Script`]. Lists have none.
-pub(super) fn name_of(command: &[u8]) -> Option<String> {
+pub fn name_of(command: &[u8]) -> Option<String> {
     let named = |name: &[u8]| String::from_utf8_lossy(text(name)).into_owned();
     let numbered = |number: zerocopy::little_endian::U64| format!("r{number}");
     None.or(j::NewOrder::read(command).ok().map(|it| named(&it.cl_ord_id)))
