@@ -349,6 +349,7 @@
       <choice name="Repeated" description="Since rules 16, from a link: the SBE request has a number that was used">4</choice>
       <choice name="Counts" description="Since rules 16, from a link: the response is the number of positions">5</choice>
       <choice name="Moves" description="Since rules 17, of a LinkCredit: it changes no booked balance">6</choice>
+      <choice name="InRecovery" description="Since rules 18, from a link: partition 1 is in recovery, so the order must not enter">7</choice>
     </set>
     <set name="EventFlags" encodingType="uint8">
       <choice name="Admin" description="Replaced by a gap fill when resent">0</choice>
@@ -429,6 +430,14 @@
       <ref name="cumQty" type="Decimal8"/>
       <ref name="avgPx" type="Decimal8"/>
       <type name="ordStatus" primitiveType="uint8" description="OrdStatus (39); 0: no order"/>
+    </composite>
+    <composite name="AuctionRecap" description="The last AuctionIndicative or AuctionResult of one kind of auction">
+      <type name="state" primitiveType="uint8" description="0: there is none; 1: indicative; 2: result"/>
+      <type name="imbalanceSide" primitiveType="uint8" description="1 buy, 2 sell, 0 none"/>
+      <ref name="price" type="Decimal8Null"/>
+      <ref name="qty" type="WideDecimal8"/>
+      <ref name="imbalanceQty" type="WideDecimal8"/>
+      <type name="time" primitiveType="uint64" description="Nanoseconds since 1970-01-01 UTC"/>
     </composite>
   </types>
 
@@ -1365,6 +1374,49 @@
     <field name="head" id="1" type="CommandHead"/>
     <field name="resumesAt" id="2" type="uint64" description="Time of the start. Its batch can have an earlier one"/>
     <field name="timeline" id="3" type="uint32" description="Timeline of the log. A later one skips more"/>
+  </sbe:message>
+  <sbe:message name="IsolationDefine" id="173" description="Since rules 18: whether a further partition trades without partition 1">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="haltsDirectSessions" id="2" type="Boolean" description="It begins a recovery even if a direct session is connected"/>
+  </sbe:message>
+  <sbe:message name="LinkCensus" id="174" description="Since rules 18: visits each partition twice, to bound what was available of a balance in between">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="balance" id="2" type="BalanceName"/>
+    <field name="sum" id="3" type="WideDecimal8" description="In the second lap: the highest booked amounts that were available"/>
+    <field name="number" id="4" type="uint64" description="Of the origin's censuses"/>
+    <field name="origin" id="5" type="uint8" description="Its partition"/>
+    <field name="toPartition" id="6" type="uint8" description="The next to visit"/>
+    <field name="isSecondLap" id="7" type="Boolean"/>
+    <field name="hasSkipped" id="8" type="Boolean" description="The sum lacks a partition"/>
+  </sbe:message>
+  <sbe:message name="LinkFetch" id="175" description="Since rules 18: a LinkAsk whose spare has a bound. The response is a LinkAsk">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="balance" id="2" type="BalanceName"/>
+    <field name="wanted" id="3" type="WideDecimal8"/>
+    <field name="shortage" id="4" type="WideDecimal8"/>
+    <field name="spareMax" id="5" type="WideDecimal8" description="A giver adds half of what it has left, up to this"/>
+    <field name="number" id="6" type="uint64"/>
+    <field name="origin" id="7" type="uint8"/>
+  </sbe:message>
+  <sbe:message name="LinkRefund" id="176" description="Since rules 18: the sender has returned what its last ask brought. Partition 1 passes it on to the givers">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="balance" id="2" type="BalanceName"/>
+  </sbe:message>
+  <sbe:message name="LinkHalt" id="177" description="Since rules 18: the operator has halted or resumed an instrument">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="instrument" id="2" type="uint32"/>
+    <field name="isHalted" id="3" type="Boolean"/>
+  </sbe:message>
+  <sbe:message name="LinkRecap" id="178" description="Since rules 18: the last trade and auction results of an instrument that moves">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="instrument" id="2" type="uint32"/>
+    <field name="toPartition" id="3" type="uint8"/>
+    <field name="tradeId" id="4" type="uint64"/>
+    <field name="tradePrice" id="5" type="Decimal8"/>
+    <field name="tradeQty" id="6" type="Decimal8"/>
+    <field name="tradeTime" id="7" type="uint64"/>
+    <field name="opening" id="8" type="AuctionRecap"/>
+    <field name="closing" id="9" type="AuctionRecap"/>
   </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>

@@ -299,4 +299,6 @@ conditions! {
     follows_hub_firms: 18,
     /// A scheduled reset repeats only the reports that no Logout or TestRequest has confirmed.
     confirms_receipt: 18,
+    /// No routed order enters while partition 1 is in recovery, and its absence can halt the others.
+    shares_recovery: 18,
 }

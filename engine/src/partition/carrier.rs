@@ -34,6 +34,8 @@ const CONFIRM_ENTRIES: u64 = WINDOW_ENTRIES / 4;
 /// Commands for one batch, as from a gateway's ring.
 const TURN_COMMANDS_MAX: usize = 170;
 
+const ENDED_BY_LINK: Causes = Causes::LINK.with(Causes::ISOLATED);
+
 /// Why a connection must be closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkError {
@@ -107,8 +109,12 @@ struct Connection {
     is_sender_logged: bool,
     /// The version of the peer's catalog when it greeted.
     catalog: u64,
-    /// The end of the recovery is on its way into the log.
-    has_caught_up: bool,
+    /// The ends of these causes are on their way into the log.
+    ended: Causes,
+    /// By the peer's last frame.
+    is_peer_recovering: bool,
+    /// By this side's last frame.
+    is_recovering: bool,
     received_ns: u64,
     sent_ns: u64,
     /// `None` until this side has greeted.
@@ -156,7 +162,9 @@ impl Carrier {
             sender: j::LinkPeer::ZERO,
             is_sender_logged: false,
             catalog: 0,
-            has_caught_up: false,
+            ended: Causes::NONE,
+            is_peer_recovering: false,
+            is_recovering: false,
             received_ns: now,
             sent_ns: now,
             own: None,
@@ -244,6 +252,7 @@ impl Carrier {
             connection.compared = has_all.then_some(peer_head.definitions);
         }
         connection.received_ns = now;
+        connection.is_peer_recovering = frame.introduction.is_recovering != 0;
         if connection.sender != frame.sender() {
             connection.sender = frame.sender();
             connection.is_sender_logged = false;
@@ -323,17 +332,20 @@ impl Carrier {
     }
 
     /// Ends the cause `LINK`, once this partition has all cancels, kills and halts that have
-    /// waited.
+    /// waited. `ISOLATED` also needs partition 1 to have reopened.
     fn end_recovery_if_caught_up(&mut self, engine: &Engine) {
-        if engine.recovery.causes.has(Causes::LINK)
+        if engine.recovery.causes.has(ENDED_BY_LINK)
             && let Some(connection) = &mut self.connection
             && connection.is_up
             && connection.arrived >= connection.delayed
             && self.copied_catalog >= connection.catalog
-            && !connection.has_caught_up
         {
-            connection.has_caught_up = true;
-            append_slot(&Causes::LINK.end(), &mut self.inbound);
+            let over = if connection.is_peer_recovering { Causes::LINK } else { ENDED_BY_LINK };
+            let ending = engine.recovery.causes.among(over).without(connection.ended);
+            if ending != Causes::NONE {
+                connection.ended = connection.ended.with(ending);
+                append_slot(&ending.end(), &mut self.inbound);
+            }
         }
     }
 
@@ -352,7 +364,7 @@ impl Carrier {
         let Some(connection) = &mut self.connection else { return Ok(false) };
         let link = engine.partitions.link(self.peer).ok_or(LinkError::UnknownPartition)?;
         let awaits_catalog =
-            engine.recovery.causes.has(Causes::LINK) && self.copied_catalog < connection.catalog;
+            engine.recovery.causes.has(ENDED_BY_LINK) && self.copied_catalog < connection.catalog;
         let mut entries: &[u8] = &[];
         match (connection.own, connection.peer_head) {
             // The greeting waits until everything from the previous connection is applied.
@@ -371,6 +383,7 @@ impl Carrier {
                 entries = connection.take_entries(link, peer_head.received.get());
                 let unconfirmed = link.received.count - own.received.get();
                 let has_news = own.is_suspended != u8::from(self.is_suspended)
+                    || connection.is_recovering != engine.recovery.is_active()
                     || own.definitions.sessions.get() as usize != engine.sessions.len()
                     || own.definitions.instruments.get() as usize != engine.instruments.len();
                 let interval_ns = match unconfirmed {
@@ -387,6 +400,7 @@ impl Carrier {
         }
         // The frame after the greeting accepts that of the peer, and is due at once.
         connection.sent_ns = if connection.own.is_some() { now } else { 0 };
+        connection.is_recovering = engine.recovery.is_active();
         let own = head_for(engine, link, connection.own.map(|own| own.definitions));
         let own = connection.own.insert(FrameHead {
             version: connection.version,

@@ -72,7 +72,8 @@ pub(super) struct Introduction {
     timeline: U32,
     rules: U16,
     is_replicated: u8,
-    padding: u8,
+    /// 1: the sender is in recovery. Release 0.3.0 sends 0.
+    pub(super) is_recovering: u8,
 }
 
 impl Introduction {
@@ -85,7 +86,7 @@ impl Introduction {
             timeline: sender.timeline.into(),
             rules: (engine.rules.version() as u16).into(),
             is_replicated: sender.is_replicated.into(),
-            padding: 0,
+            is_recovering: engine.recovery.is_active().into(),
         }
     }
 }

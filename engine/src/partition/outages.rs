@@ -1,11 +1,14 @@
-//! The leader's decisions about recovery: when it begins after a start or a pause, and when it
-//! ends.
+//! The leader's decisions about recovery: when it begins, and when it ends.
+//!
+//! An outage is a time in which members could not cancel: the process was down or paused, its log
+//! did not commit, or partition 1 was absent (`isolation.rs`).
 //!
 //! It has no clock and no log: `turn/` gives it the time and appends its commands. A new leader
-//! finds the causes in the engine, and starts their times again. `carrier.rs` ends the cause `LINK`
-//! when the link has caught up. Next: `state/recovery.rs`.
+//! finds the causes in the engine, and starts their times again. `carrier.rs` ends the causes `LINK`
+//! and `ISOLATED` when the link has caught up. Next: `state/recovery.rs`.
 
 use super::carrier::LINK_TIMEOUT_NS;
+use super::isolation::Isolation;
 use crate::log::Rules;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
@@ -31,12 +34,27 @@ pub struct OutagePolicy {
     pub slack_ns: u64,
 }
 
+/// The log at the beginning of a turn.
+#[derive(Clone, Copy)]
+pub(super) struct LogProgress {
+    pub(super) applied_batches: u64,
+    pub(super) awaits_commit: bool,
+}
+
 #[derive(Default)]
 pub(super) struct OutageWatch {
     /// `None`: a gap in time is no outage, as with a simulated clock.
     pub(super) policy: Option<OutagePolicy>,
-    /// `None`: the partition does not serve clients yet.
-    last_turn: Option<u64>,
+    /// The last turn in which the log had committed something, or had nothing to commit. `None`: the
+    /// partition does not serve clients yet.
+    last_progress: Option<u64>,
+    /// The batches that were applied by then.
+    batches: u64,
+    /// The causes that the silence since then has begun.
+    begun: Causes,
+    /// The silence has outlasted the timeout of links.
+    pub(super) has_lost_links: bool,
+    isolation: Isolation,
     /// Since when the recovery waits for partition 1.
     unlinked_since: Option<u64>,
     /// Since when members can cancel.
@@ -80,30 +98,36 @@ impl OutageWatch {
 
     /// The ports are open, and turns follow each other from now on.
     pub(super) fn begin_serving(&mut self, now: u64) {
-        *self = Self { policy: self.policy, last_turn: Some(now), ..Self::default() };
+        *self = Self { policy: self.policy, last_progress: Some(now), ..Self::default() };
     }
 
     pub(super) fn note_first_partition_contact(&mut self) {
         self.unlinked_since = None;
     }
 
-    /// The causes that follow from a pause of this process since its last turn.
+    /// The causes that begin now, after a pause of this process or during a stall of its log.
     #[inline]
-    pub(super) fn on_turn(&mut self, engine: &Engine, now: u64) -> Causes {
-        let Some(last_turn) = &mut self.last_turn else { return Causes::NONE };
-        let pause_ns = now.saturating_sub(std::mem::replace(last_turn, now));
-        if pause_ns < u64::from(OUTAGE_MS_MIN) * NS_PER_MS {
-            Causes::NONE
-        } else {
-            self.on_pause(engine, pause_ns)
+    pub(super) fn on_turn(&mut self, engine: &Engine, log: LogProgress, now: u64) -> Causes {
+        let Some(last_progress) = self.last_progress else { return Causes::NONE };
+        let silence_ns = now.saturating_sub(last_progress);
+        let is_short = silence_ns < u64::from(OUTAGE_MS_MIN) * NS_PER_MS;
+        let causes = if is_short { Causes::NONE } else { self.on_silence(engine, silence_ns) };
+        if !log.awaits_commit || log.applied_batches != self.batches {
+            self.last_progress = Some(now);
+            self.batches = log.applied_batches;
+            self.begun = Causes::NONE;
         }
+        causes
     }
 
     #[cold]
-    fn on_pause(&mut self, engine: &Engine, pause_ns: u64) -> Causes {
+    fn on_silence(&mut self, engine: &Engine, silence_ns: u64) -> Causes {
         let Some(policy) = self.policy else { return Causes::NONE };
-        let silence_ns = pause_ns.saturating_sub(policy.slack_ns);
-        let causes = causes_after(engine, silence_ns, silence_ns > LINK_TIMEOUT_NS);
+        let silence_ns = silence_ns.saturating_sub(policy.slack_ns);
+        let was_unlinked = silence_ns > LINK_TIMEOUT_NS;
+        self.has_lost_links |= was_unlinked;
+        let causes = causes_after(engine, silence_ns, was_unlinked).without(self.begun);
+        self.begun = self.begun.with(causes);
         if causes != Causes::NONE {
             self.unlinked_since = None;
             self.reachable_since = None;
@@ -123,12 +147,21 @@ impl OutageWatch {
         } else if partitions.is_queue_full() && engine.rules.has_recovery() {
             return Some(Causes::QUEUE.begin());
         }
+        if let Some(policy) = self.policy
+            && self.last_progress.is_some()
+            && self.isolation.begins(engine, now, policy.slack_ns)
+        {
+            return Some(Causes::ISOLATED.begin());
+        }
         if recovery.causes.has(Causes::LINK) {
             if partitions.links.iter().any(|link| link.is_up) {
                 self.unlinked_since = None;
             }
             let timeout_ns = LINK_WAIT_NS + self.policy.map_or(0, |policy| policy.slack_ns);
             let is_over = now >= *self.unlinked_since.get_or_insert(now) + timeout_ns;
+            if is_over && self.isolation.follows_start(engine) {
+                return Some(Causes::ISOLATED.begin());
+            }
             return is_over.then(|| Causes::LINK.end());
         }
         if recovery.causes.has(Causes::OUTAGE) {
@@ -143,11 +176,18 @@ impl OutageWatch {
 /// `was_unlinked`: partition 1 may have queued cancels meanwhile.
 fn causes_after(engine: &Engine, silence_ns: u64, was_unlinked: bool) -> Causes {
     let awaits_link = was_unlinked && engine.partitions.number != FIRST;
-    let is_outage = silence_ns >= engine.recovery.outage_ns() && engine.open_orders() != 0;
+    let is_outage = silence_ns >= engine.recovery.outage_ns() && may_have_open_orders(engine);
     match (awaits_link, is_outage) {
         (true, true) if engine.recovery.reopen_ms != 0 => Causes::LINK.with(Causes::OUTAGE),
         (true, _) => Causes::LINK,
         (false, true) => Causes::OUTAGE,
         (false, false) => Causes::NONE,
     }
+}
+
+/// Partition 1 does not know the orders of the others, and members cancel those through it.
+fn may_have_open_orders(engine: &Engine) -> bool {
+    let has_relayed = engine.partitions.links.iter().any(|link| link.received.count != 0);
+    engine.open_orders() != 0
+        || engine.partitions.number == FIRST && engine.recovery.reopen_ms != 0 && has_relayed
 }

@@ -43,13 +43,16 @@ impl Causes {
     pub const OPERATOR: Self = Self(8);
     /// The partitions have not all reconciled a new link epoch.
     pub const RESTORE: Self = Self(16);
+    /// Routed members cannot reach this partition, or partition 1 has not reopened since.
+    pub const ISOLATED: Self = Self(32);
     /// Each cause with its name in metrics and responses.
-    pub const NAMED: [(Self, &'static str); 5] = [
+    pub const NAMED: [(Self, &'static str); 6] = [
         (Self::OUTAGE, "outage"),
         (Self::LINK, "link"),
         (Self::QUEUE, "queue"),
         (Self::OPERATOR, "operator"),
         (Self::RESTORE, "restore"),
+        (Self::ISOLATED, "isolated"),
     ];
 
     /// Whether it has one of these.
@@ -61,6 +64,12 @@ impl Causes {
     #[must_use]
     pub const fn with(self, causes: Self) -> Self {
         Self(self.0 | causes.0)
+    }
+
+    /// The intersection.
+    #[must_use]
+    pub const fn among(self, causes: Self) -> Self {
+        Self(self.0 & causes.0)
     }
 
     /// The difference.
@@ -100,6 +109,8 @@ pub(crate) struct Recovery {
     pub(crate) causes: Causes,
     pub(crate) outage_ms: u32,
     pub(crate) reopen_ms: u32,
+    /// `venue.halt_without_first_partition`.
+    pub(crate) halts_direct_sessions: bool,
     /// No timer fires, although the time advances.
     pub(crate) holds_timers: bool,
     pub(crate) calls: BTreeMap<InstrumentIndex, ReopeningCall>,
@@ -111,6 +122,7 @@ impl Default for Recovery {
             causes: Causes::NONE,
             outage_ms: OUTAGE_MS_DEFAULT,
             reopen_ms: 0,
+            halts_direct_sessions: false,
             holds_timers: false,
             calls: BTreeMap::new(),
         }
@@ -144,7 +156,8 @@ impl Recovery {
     }
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
-        let Self { causes, outage_ms, reopen_ms, holds_timers, calls } = self;
+        let Self { causes, outage_ms, reopen_ms, halts_direct_sessions: _, holds_timers, calls } =
+            self;
         w.u8(causes.0);
         w.u32(*outage_ms);
         w.u32(*reopen_ms);
@@ -163,6 +176,7 @@ impl Recovery {
             causes: Causes(r.u8()?),
             outage_ms: r.u32()?,
             reopen_ms: r.u32()?,
+            halts_direct_sessions: false,
             holds_timers: r.flag()?,
             calls: BTreeMap::new(),
         };

@@ -142,6 +142,9 @@ impl Engine {
         if self.rules.routes_every_response() {
             self.save_request_additions(w);
         }
+        if self.rules.shares_recovery() {
+            self.save_partition_additions(w);
+        }
     }
 
     /// Restores the engine that [`Engine::save`] was called on. Memory is allocated for `limits`,
@@ -371,6 +374,9 @@ impl Engine {
         }
         if self.rules.routes_every_response() {
             self.load_request_additions(r)?;
+        }
+        if self.rules.shares_recovery() {
+            self.load_partition_additions(r)?;
         }
         Ok(())
     }

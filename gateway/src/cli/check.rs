@@ -73,6 +73,7 @@ fn print_valid(
     let sessions = config.session.len();
     let mut warnings = config.warnings();
     warnings.extend(config.passed_expiries(utc_now_ns()));
+    warnings.extend(file.isolation_warning());
     // Only a warning: the file may be meant for another host.
     let mut warn = |ConfigError { key, problem, fix, .. }| {
         warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));

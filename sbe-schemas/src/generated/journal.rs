@@ -1667,6 +1667,85 @@ sbe_messages! {
         timeline: U32,
     }
 
+    /// Since rules 18: whether a further partition trades without partition 1.
+    pub struct IsolationDefine = 173, 41 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// It begins a recovery even if a direct session is connected.
+        halts_direct_sessions: BooleanCode => haltsDirectSessions,
+    }
+
+    /// Since rules 18: visits each partition twice, to bound what was available of a balance in
+    /// between.
+    pub struct LinkCensus = 174, 121 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// A balance or a limit, as all partitions know it.
+        balance: BalanceName as block,
+        /// In the second lap: the highest booked amounts that were available.
+        sum: WideDecimal8 as block,
+        /// Of the origin's censuses.
+        number: U64,
+        /// Its partition.
+        origin: u8,
+        /// The next to visit.
+        to_partition: u8 => toPartition,
+        is_second_lap: BooleanCode => isSecondLap,
+        /// The sum lacks a partition.
+        has_skipped: BooleanCode => hasSkipped,
+    }
+
+    /// Since rules 18: a LinkAsk whose spare has a bound. The response is a LinkAsk.
+    pub struct LinkFetch = 175, 150 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// A balance or a limit, as all partitions know it.
+        balance: BalanceName as block,
+        /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+        wanted: WideDecimal8 as block,
+        /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+        shortage: WideDecimal8 as block,
+        /// A giver adds half of what it has left, up to this.
+        spare_max: WideDecimal8 as block => spareMax,
+        number: U64,
+        origin: u8,
+    }
+
+    /// Since rules 18: the sender has returned what its last ask brought. Partition 1 passes it on
+    /// to the givers.
+    pub struct LinkRefund = 176, 93 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// A balance or a limit, as all partitions know it.
+        balance: BalanceName as block,
+    }
+
+    /// Since rules 18: the operator has halted or resumed an instrument.
+    pub struct LinkHalt = 177, 45 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        instrument: U32,
+        is_halted: BooleanCode => isHalted,
+    }
+
+    /// Since rules 18: the last trade and auction results of an instrument that moves.
+    pub struct LinkRecap = 178, 177 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        instrument: U32,
+        to_partition: u8 => toPartition,
+        trade_id: U64 => tradeId,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        trade_price: Decimal8 => tradePrice,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        trade_qty: Decimal8 => tradeQty,
+        trade_time: U64 => tradeTime,
+        /// The last AuctionIndicative or AuctionResult of one kind of auction.
+        opening: AuctionRecap as block,
+        /// The last AuctionIndicative or AuctionResult of one kind of auction.
+        closing: AuctionRecap as block,
+    }
+
     /// Since rules 17: the regulatory fields of an order, which its reports return.
     pub struct Annotation = 106, 117 bytes {
         /// FIX fields, each a code from 128 on and its text; zero padded.

@@ -783,6 +783,8 @@ sbe_sets! {
         COUNTS = 5 => Counts,
         /// Since rules 17, of a LinkCredit: it changes no booked balance.
         MOVES = 6 => Moves,
+        /// Since rules 18, from a link: partition 1 is in recovery, so the order must not enter.
+        IN_RECOVERY = 7 => InRecovery,
     }
 
     /// Conditions of an order: ExecInst (18) and venue terms.

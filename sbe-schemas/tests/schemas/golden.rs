@@ -87,7 +87,8 @@ fn every_block() -> Vec<Known> {
             ThirdPartyDefined ThirdPartyRouted FormerSymbol LogonRefused ConnectionClose Resend BatchEnd Opened LeadLost
             AccountDefine AdminAnswer FeesDefine FirmDefine MassAction OrderMassStatusRequest
             PhaseSet ReferencePriceSet AuctionRelease AuctionRulesDefine
-            RecoverySet RecoveryDefine TimersHold LinkPeer IdsSkip
+            RecoverySet RecoveryDefine TimersHold LinkPeer IdsSkip IsolationDefine
+            LinkCensus LinkFetch LinkRefund LinkHalt LinkRecap
             Annotation AnnotatedDetails FundsRecall LinkAsk LinkFunds LinkDebt ReferenceClaim
             LinkVolume FundsMove LinkReports LinkEpoch InstrumentMove LinkPosition LinkHandover
             ScheduleDefine Transfer PermissionsDefine SessionWindow

@@ -8,7 +8,7 @@
 mod calendar;
 mod resumption;
 
-use super::outages::OutageWatch;
+use super::outages::{LogProgress, OutageWatch};
 use super::pacing::{Pacing, PacketRule};
 use super::residency::Residency;
 use super::slice_pacing::SlicePacing;
@@ -84,6 +84,8 @@ pub struct Partition<L> {
     in_batch: bool,
     /// The next batch.
     pending: CommandBuffer,
+    /// The bytes at its beginning that did not come from the rings.
+    own_bytes: usize,
     /// Whether `pending` takes further commands, as it does until the log's current write has
     /// ended.
     is_extending: bool,
@@ -147,6 +149,7 @@ impl<L: Log> Partition<L> {
             applied_bytes: 0,
             in_batch: false,
             pending: CommandBuffer::new(),
+            own_bytes: 0,
             is_extending: false,
             priority_runs: VecDeque::new(),
             early_run: Vec::new(),
@@ -219,7 +222,12 @@ impl<L: Log> Partition<L> {
         if self.role == Role::Following || self.elected_term.is_some() {
             return 0;
         }
-        let causes = self.outages.on_turn(&self.engine, now);
+        let has_batch = self.batches_in_flight != 0 || !self.pending.is_empty();
+        let log = LogProgress {
+            applied_batches: self.batches,
+            awaits_commit: has_batch && !self.in_batch,
+        };
+        let causes = self.outages.on_turn(&self.engine, log, now);
         if causes != Causes::NONE {
             self.resume_after_pause(causes, now);
         }
@@ -458,6 +466,7 @@ impl<L: Log> Partition<L> {
             self.is_early = Commands::new(&self.early_run).all(|slot| self.pending.push_slot(slot));
             assert!(self.is_early, "an empty batch has room");
             self.early_run.clear();
+            self.own_bytes = self.pending.bytes().len();
             return 0;
         }
         while take_run(&mut self.priority_runs, &mut self.pending) {
@@ -471,6 +480,7 @@ impl<L: Log> Partition<L> {
             if self.delays_logons
                 || self.engine.recovery.is_active()
                 || self.engine.partitions.is_queue_full()
+                || self.engine.partitions.lacks_first()
             {
                 self.push_recovery(now);
             }
@@ -480,6 +490,7 @@ impl<L: Log> Partition<L> {
                 self.admin_in_flight = self.batches_in_flight + 1;
             }
         }
+        self.own_bytes = self.pending.bytes().len();
         let taken = if self.priority_runs.is_empty() { inputs.take(&mut self.pending) } else { 0 };
         // Every batch has a command, if only a Tick: recovery decides by the next batch's sequence
         // whether a damaged one had been acknowledged.

@@ -104,7 +104,7 @@ impl<L: Log> Partition<L> {
         self.priority_runs.push_back(run_of(&hold_timers(Boolean::False)));
     }
 
-    /// Begins a recovery before anything that has waited during a pause is logged.
+    /// Begins a recovery before anything that has waited during a pause or a stall is logged.
     #[cold]
     pub(super) fn resume_after_pause(&mut self, causes: Causes, now: u64) {
         if !self.engine.rules.has_recovery() {
@@ -114,6 +114,22 @@ impl<L: Log> Partition<L> {
         append_slot(&hold_timers(Boolean::True), &mut self.early_run);
         self.priority_runs.push_front(run_of(&causes.begin()));
         self.release_timers(now);
+
+        // Orders have joined the next batch while the last one was being written.
+        let batch = self.pending.bytes().to_vec();
+        if let Some((own, of_rings)) = batch.split_at_checked(self.own_bytes) {
+            self.pending.clear();
+            assert!(Commands::new(own).all(|slot| self.pending.push_slot(slot)), "they did fit");
+            self.priority_runs.push_back(of_rings.to_vec());
+        }
+    }
+
+    /// Whether the links must be closed, because the log has not committed for their timeout. The
+    /// peers then treat this partition as down.
+    #[doc(hidden)]
+    #[inline]
+    pub fn take_link_stall(&mut self) -> bool {
+        std::mem::take(&mut self.outages.has_lost_links)
     }
 
     /// Appends the next decision about a recovery, or lets clients log on.

@@ -21,6 +21,11 @@ impl Engine {
         AdminResult::Done
     }
 
+    pub(crate) fn on_isolation_define(&mut self, define: &j::IsolationDefine) -> AdminResult {
+        self.recovery.halts_direct_sessions = define.halts_direct_sessions == Boolean::True.into();
+        AdminResult::Done
+    }
+
     /// Applies a decision of the leader, or the operator's `reopen`.
     pub(crate) fn on_recovery_set(&mut self, set: &j::RecoverySet, sink: &mut Output<'_>) {
         if self.context.operator().admin_ticket() != 0 {

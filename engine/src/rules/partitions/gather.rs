@@ -116,6 +116,8 @@ impl Engine {
     /// Queues the gather's request for each other partition that participates.
     fn send_gather_parts(&mut self, session: SessionIndex, position: usize) {
         debug_assert!(self.partitions.number == FIRST, "only partition 1 gathers");
+        let request = &self.partitions.routed[session.place()].gathers[position].request;
+        let recovery_flag = self.recovery_flag_for(request.bytes());
         let partitions = &mut *self.partitions;
         let gather = &mut partitions.routed[session.place()].gathers[position];
         let mut test_request = [0; TEST_REQUEST_BYTES];
@@ -127,7 +129,7 @@ impl Engine {
             gather.request.bytes()
         };
         let is_counting = gather.stage == Stage::Counting;
-        let flags = if is_counting { CommandFlags::COUNTS } else { CommandFlags::EMPTY };
+        let flags = if is_counting { CommandFlags::COUNTS } else { recovery_flag };
         for link in partitions.links.iter_mut().filter(|link| gather.participants.has(link.peer)) {
             queue_request(link, command, gather.number, flags);
         }

@@ -9,9 +9,10 @@ use crate::state::book::slot::SLOT_BITS;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::gather::PartitionSet;
+use crate::state::partitions::incarnation::rules_of_link;
 use crate::state::partitions::link::{Link, head_mut};
 use crate::state::partitions::{FIRST, PARTITIONS_MAX};
-use crate::state::request_kind::{Class, Numbering, RequestKind};
+use crate::state::request_kind::{Class, Numbering, RequestKind, only_removes};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
@@ -220,8 +221,19 @@ impl Engine {
             flags.has(CommandFlags::REPEATED) && self.rules.routes_doubtful_requests();
         let is_resend = is_repeated || self.is_resent_order(&command);
         self.check_link_admits(&self.partitions.links[link_index], session, command, is_resend)?;
+        let flags = flags.with(self.recovery_flag_for(command.bytes));
         queue_request(&mut self.partitions.links[link_index], command.bytes, 0, flags);
         Ok(())
+    }
+
+    /// Marks a request that must enter no order, because this partition is in recovery. Its own
+    /// partition responds, since only that knows the original of a resend.
+    pub(super) fn recovery_flag_for(&self, command: &[u8]) -> CommandFlags {
+        let is_stopped = self.recovery.is_active()
+            && self.rules.shares_recovery()
+            && RequestKind::of(command).enters_orders()
+            && !only_removes(command);
+        if is_stopped { CommandFlags::IN_RECOVERY } else { CommandFlags::EMPTY }
     }
 
     /// Whether a request can go to a link now. Cancels and resends wait for one that is down.
@@ -239,7 +251,10 @@ impl Engine {
         let bytes_max =
             self.partitions.queue_bytes_max() / if command.kind.cancels() { 1 } else { 2 };
         let has_room = link.queued_bytes() < bytes_max || command.kind.is(Class::SessionMessage);
+        let would_ignore_recovery = self.recovery_flag_for(command.bytes) != CommandFlags::EMPTY
+            && !rules_of_link(self, link.peer).shares_recovery();
         Err(match link.is_up {
+            true if would_ignore_recovery => Obstacle::Rejected(PARTITION_DOWN),
             false if !((command.kind.cancels() || is_resend) && is_defined && has_room) => {
                 Obstacle::Rejected(PARTITION_DOWN)
             }
@@ -280,7 +295,9 @@ impl Engine {
             let rows = self.count_positions(session, command);
             self.signal_gather(session, Signal::Count(rows), sink);
         } else if is_delayed && command.kind.enters_orders() {
-            self.reject_delayed(session, command, sink);
+            self.reject_unexecuted(session, command, DELAYED, sink);
+        } else if command.head.flags.has(CommandFlags::IN_RECOVERY) && !self.recovery.is_active() {
+            self.reject_unexecuted(session, command, PARTITION_DOWN, sink);
         } else if !self.reject_if_not_local(session, command, sink)
             && !self.postpone_if_needed(session, command, Numbering::New, sink)
         {
@@ -288,15 +305,16 @@ impl Engine {
         }
     }
 
-    /// Responds to an order that has waited for the link. A resend gets the fate of its original.
-    fn reject_delayed(
+    /// Responds to an order that must not enter. A resend gets the fate of its original.
+    fn reject_unexecuted(
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
+        cause: u8,
         sink: &mut Output<'_>,
     ) {
         if !self.is_resent_order(&command) {
-            return self.reject_request(session, command, DELAYED, sink);
+            return self.reject_request(session, command, cause, sink);
         }
         let mut reason = RESEND_UNCHECKED;
         if let Some(cl_ord_id) = command.cl_ord_id() {
@@ -308,7 +326,7 @@ impl Engine {
                 || self.backlog.requests.has_any_of(session)
                 || self.sessions[session].has_waiting;
             if !may_exist {
-                reason = DELAYED;
+                reason = cause;
             }
         }
         self.reject_request(session, command, reason, sink);

@@ -66,6 +66,12 @@ pub fn rules_of_peer(engine: &Engine, peer: u8) -> Rules {
     }
 }
 
+/// The rules that both ends of a link know. One that never was up has no entries of later rules.
+pub(crate) fn rules_of_link(engine: &Engine, peer: u8) -> Rules {
+    let of_peer = engine.partitions.link(peer).map_or(0, |link| link.last_peer.rules.get());
+    engine.rules.min(Rules::new(of_peer.max(RULES_OF_FIRST_LINK)))
+}
+
 /// The oldest rules among the partitions that copy this one's reference data.
 pub fn oldest_rules_of_copies(engine: &Engine) -> Rules {
     let further = super::FIRST + 1..=engine.partitions.count;

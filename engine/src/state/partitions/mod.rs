@@ -5,6 +5,7 @@
 //! others. Next: `link.rs` (the queue to a peer), `routed.rs`, `gather.rs`,
 //! `transfers.rs`, `save.rs` and `rules/partitions/`.
 
+mod additions;
 pub(crate) mod asks;
 pub(crate) mod balance_rows;
 pub mod funds;
@@ -150,6 +151,12 @@ impl Partitions {
         self.number != FIRST && self.links[0].queued_bytes() > self.queue_bytes_max() / 2
     }
 
+    /// Whether this is a further partition whose link is down.
+    #[inline]
+    pub(crate) fn lacks_first(&self) -> bool {
+        self.number != FIRST && !self.links[0].is_up
+    }
+
     /// Whether the reports that wait for partition 1 have reached their limit.
     #[inline]
     pub(crate) fn is_queue_full(&self) -> bool {
@@ -158,9 +165,12 @@ impl Partitions {
 
     /// Whether a session logs on at partition 1 only.
     pub(crate) fn routes(&self, s: &Session) -> bool {
-        let acts_for_others = s.is_drop_copy && s.firm & OWN_FIRM != 0;
-        self.are_defined() && !(s.is_direct || s.serves_customers || acts_for_others)
+        self.are_defined() && !(s.is_direct || s.serves_customers || acts_for_others(s))
     }
+}
+
+fn acts_for_others(session: &Session) -> bool {
+    session.is_drop_copy && session.firm & OWN_FIRM != 0
 }
 
 /// A link as the operator sees it.
@@ -233,6 +243,12 @@ impl Engine {
     pub(crate) fn reports_over_link(&self, session: SessionIndex) -> bool {
         let s = &self.sessions[session];
         s.is_remote || s.copied_to.is_some_and(|copy| self.sessions[copy].is_remote)
+    }
+
+    /// Whether a session that can send orders is connected to this partition itself.
+    pub(crate) fn has_connected_trader(&self) -> bool {
+        let mut connected = self.sessions.iter().filter(|session| session.bound.is_some());
+        connected.any(|session| !session.is_drop_copy || acts_for_others(session))
     }
 
     /// Whether this is partition 1, and the session is routed.

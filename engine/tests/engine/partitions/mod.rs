@@ -5,6 +5,7 @@ mod fencing;
 mod funds;
 mod handovers;
 mod ids;
+mod isolation;
 mod links;
 mod lost_ids;
 mod outages;

@@ -116,7 +116,8 @@ fn a_partition_that_learns_of_its_lost_reports_waits_for_the_operator() {
     rig.venue.crash(1, 10);
     rig.venue.run(5000);
     assert_eq!([0, 1].map(|at| causes_of(rig.venue.engine(at))), [Causes::NONE, Causes::OPERATOR]);
-    rig.venue.send(1, &Causes::OPERATOR.end());
+    rig.venue.run(200);
+    rig.venue.send(1, &Causes::OPERATOR.with(Causes::ISOLATED).end());
     rig.venue.run(2000);
     assert_eq!(causes_of(rig.venue.engine(1)), Causes::NONE);
 }

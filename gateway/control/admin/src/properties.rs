@@ -66,7 +66,10 @@ declare! {
         outage_ms [Since(17)],
         reopen_ms [Since(17)],
     }
-    VENUE_OPTIONS: VenueOptions { auctions_wait_for_operator [Since(18), Kept], }
+    VENUE_OPTIONS: VenueOptions {
+        auctions_wait_for_operator [Since(18), Kept],
+        halt_without_first_partition [Since(18), Kept],
+    }
     LIMITS: LimitsTable {
         sessions_max, instruments_max, orders_max, pages_max, accounts_max, assets_max,
         iceberg_slices_max, fills_max, trailing_stops_max, reserve_percent, slice_steps, event_slots,

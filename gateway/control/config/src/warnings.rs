@@ -7,6 +7,25 @@ use std::collections::{BTreeSet, HashSet};
 /// Names in one warning.
 const NAMES_MAX: usize = 10;
 
+impl crate::ConfigFile {
+    /// Advice for partition 1 of a venue with a web gateway, until its file has made the choice.
+    pub fn isolation_warning(&self) -> Option<String> {
+        let Config { venue, session, .. } = &self.config;
+        let is_undecided = venue.partitions.is_some()
+            && venue.partition == 1
+            && self.options.halt_without_first_partition.is_none();
+        let of_web_gateway = session.iter().find(|session| session.acts_for_others)?;
+        is_undecided.then(|| {
+            format!(
+                "the web gateway's session {} is direct: while partition 1 is down, its clients \
+                 trade against orders that routed members cannot cancel; set \
+                 venue.halt_without_first_partition to true, or to false to accept that",
+                of_web_gateway.comp_id
+            )
+        })
+    }
+}
+
 impl Config {
     /// What `portcullis check` warns of.
     pub fn warnings(&self) -> Vec<String> {

@@ -9,7 +9,7 @@ use engine::state::recovery::{Causes, causes_of, has_reopening_call};
 use sbe_schemas::types::AdminResult;
 
 /// The causes that wait for a time or for the operator. The others protect the link.
-const ENDED_BY_REOPEN: Causes = Causes::OPERATOR.with(Causes::OUTAGE);
+const ENDED_BY_REOPEN: Causes = Causes::OPERATOR.with(Causes::OUTAGE).with(Causes::ISOLATED);
 
 /// Why partition 1 takes no `reopen`, and no partition a command that moves money.
 pub(crate) fn describe_reconciliation(engine: &Engine) -> Option<String> {

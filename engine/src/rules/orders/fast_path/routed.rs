@@ -53,6 +53,7 @@ impl Engine {
             (order_id == 0 || issuer_of(order_id) == home) && partitions.symbol_holders.is_empty();
         let is_admitted = link.is_up
             && !link.is_suspended
+            && !(self.recovery.is_active() && self.rules.shares_recovery())
             && session_index.0 < link.defined.sessions
             && instrument <= link.defined.instruments
             && link.queued_bytes() < partitions.queue_bytes_max() / 2;

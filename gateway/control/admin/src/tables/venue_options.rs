@@ -16,14 +16,24 @@ pub struct VenueOptions {
     /// Default: false.
     /// See docs/administration.md#extended-auctions.
     pub auctions_wait_for_operator: Option<bool>,
+    /// After `outage_ms` without partition 1, a further partition takes only cancels, even if a direct
+    /// session is connected. Otherwise such sessions trade on, also against routed members' orders.
+    ///
+    /// Default: false.
+    /// See docs/outages.md#partition-1-is-down.
+    pub halt_without_first_partition: Option<bool>,
 }
 
 impl VenueOptions {
     /// The name of the field `auctions_wait_for_operator`.
     pub const AUCTIONS_WAIT_FOR_OPERATOR: &str = "auctions_wait_for_operator";
 
+    /// The name of the field `halt_without_first_partition`.
+    pub const HALT_WITHOUT_FIRST_PARTITION: &str = "halt_without_first_partition";
+
     /// The names of all fields.
-    pub const KEYS: [&str; 1] = [Self::AUCTIONS_WAIT_FOR_OPERATOR];
+    pub const KEYS: [&str; 2] =
+        [Self::AUCTIONS_WAIT_FOR_OPERATOR, Self::HALT_WITHOUT_FIRST_PARTITION];
 
     /// Reads them from the fields of a venue, and ignores the others.
     ///

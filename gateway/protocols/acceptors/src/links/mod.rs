@@ -71,6 +71,7 @@ struct Peer {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Failure {
     Closed,
+    Stalled,
     Link(LinkError),
 }
 
@@ -116,6 +117,14 @@ impl Links {
             peer.pipe = None;
             peer.rivals.clear();
             peer.carrier.close();
+        }
+    }
+
+    /// Ends the current connections, because this partition has been unable to apply their entries.
+    #[cold]
+    pub fn close_for_stall(&mut self) {
+        for peer in self.peers.iter_mut().filter(|peer| peer.pipe.is_some()) {
+            peer.on_result(Err(Failure::Stalled));
         }
     }
 
@@ -304,6 +313,9 @@ impl Peer {
             Ok(()) => tracing::info!("link to partition {peer}: up"),
             Err(Failure::Closed) => {
                 tracing::warn!("link to partition {peer}: down: the peer has closed the connection")
+            }
+            Err(Failure::Stalled) => {
+                tracing::warn!("link to partition {peer}: down: this partition has stalled")
             }
             Err(Failure::Link(error)) => tracing::warn!("link to partition {peer}: down: {error}"),
         }

@@ -12,7 +12,7 @@ use std::io::{self, Write};
 use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation};
 
 /// Commands without a session that the operator never needs to repeat.
-const ROUTINE: [u16; 20] = [
+const ROUTINE: [u16; 25] = [
     j::LinkEpoch::TEMPLATE_ID,
     j::LinkPosition::TEMPLATE_ID,
     j::LinkHandover::TEMPLATE_ID,
@@ -20,6 +20,11 @@ const ROUTINE: [u16; 20] = [
     j::LinkReports::TEMPLATE_ID,
     j::FundsRecall::TEMPLATE_ID,
     j::LinkAsk::TEMPLATE_ID,
+    j::LinkCensus::TEMPLATE_ID,
+    j::LinkFetch::TEMPLATE_ID,
+    j::LinkRefund::TEMPLATE_ID,
+    j::LinkHalt::TEMPLATE_ID,
+    j::LinkRecap::TEMPLATE_ID,
     j::LinkDebt::TEMPLATE_ID,
     j::ReferenceClaim::TEMPLATE_ID,
     j::TimersHold::TEMPLATE_ID,

@@ -21,6 +21,14 @@ impl<A: Administration> Venue<A> {
         }
     }
 
+    /// A side has been silent for too long itself.
+    pub(super) fn time_out(&mut self, link: usize, side: usize) {
+        if self.wires[link].is_open[side] {
+            self.errors.push(LinkError::Timeout);
+            self.close(link, side);
+        }
+    }
+
     pub(super) fn connect_links(&mut self) {
         for link in 1..self.hosts.len() {
             let has_carrier =

@@ -64,6 +64,8 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
     rig.case("out of sequence").operate(command!(LinkDebt { head: entry(9, 0) }));
     rig.case("reconciled").operate(command!(LinkEpoch { head: entry(8, 0) }));
     move_instrument(rig, empty, balance);
+    rig.case("set").operate(command!(IsolationDefine {}));
+    visit_and_fetch(rig, empty, balance);
     rig.case("passed on").operate(j::FundsRecall {
         balance,
         amount: Amount::MAX.wide(),
@@ -89,6 +91,18 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
         to_account,
         ..transfer
     });
+}
+
+/// The entries of rules 18.
+fn visit_and_fetch(rig: &mut Rig, instrument: u32, balance: BalanceName) {
+    let census = command!(LinkCensus { head: entry(11, 0), origin: 2_u8, to_partition: 1_u8 });
+    rig.case("visited").operate(j::LinkCensus { balance, ..census });
+    let fetch = command!(LinkFetch { head: entry(12, 0), origin: 2_u8 });
+    rig.case("served").operate(j::LinkFetch { balance, wanted: Amount::ONE.wide(), ..fetch });
+    rig.case("kept").operate(j::LinkRefund { balance, head: entry(13, 0) });
+    rig.case("stored").operate(command!(LinkHalt { head: entry(14, 0), instrument: instrument }));
+    let recap = command!(LinkRecap { head: entry(15, 0), instrument: instrument });
+    rig.case("stored").operate(j::LinkRecap { to_partition: 1, ..recap });
 }
 
 /// An instrument leaves, and returns with a position.

@@ -57,6 +57,14 @@ impl Planner<'_> {
                 boolean(options.auctions_wait_for_operator == Some(true)).into();
             self.push(&j::AuctionRulesDefine { waits_for_operator, ..Message::ZERO })?;
         }
+        if let Some(venue) = edit(Kind::Venue)
+            && venue.sets_field(VenueOptions::HALT_WITHOUT_FIRST_PARTITION)
+        {
+            let options = VenueOptions::of(&venue.after).expect("it is normalized");
+            let halts_direct_sessions =
+                boolean(options.halt_without_first_partition == Some(true)).into();
+            self.push(&j::IsolationDefine { halts_direct_sessions, ..Message::ZERO })?;
+        }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("bust_approval")) {
             let needs_approval = boolean(settings.venue.bust_approval == Some(true)).into();
             self.push(&j::BustControls { needs_approval, ..Message::ZERO })?;

@@ -1,0 +1,18 @@
+//! Saves what the state of partitions has gained with rules 18.
+
+use crate::snapshot::{Reader, SnapshotError, Writer};
+use crate::state::engine::Engine;
+
+impl Engine {
+    pub(crate) fn save_partition_additions(&self, w: &mut Writer<'_>) {
+        w.flag(self.recovery.halts_direct_sessions);
+    }
+
+    pub(crate) fn load_partition_additions(
+        &mut self,
+        r: &mut Reader<'_>,
+    ) -> Result<(), SnapshotError> {
+        self.recovery.halts_direct_sessions = r.flag()?;
+        Ok(())
+    }
+}
