@@ -301,4 +301,6 @@ conditions! {
     confirms_receipt: 18,
     /// No routed order enters while partition 1 is in recovery, and its absence can halt the others.
     shares_recovery: 18,
+    /// The debit of a funded account waits in the engine for the funds of other partitions.
+    lets_debits_wait: 18,
 }

@@ -182,6 +182,7 @@ impl Engine {
         let (part, row) = match before {
             Before::Position(instrument, _) => (Part::Positions, instrument),
             Before::Balance(asset, _) => {
+                self.note_peak(BalanceKey { account, asset });
                 self.settle_debt(BalanceKey { account, asset });
                 (Part::Balances, asset)
             }

@@ -34,6 +34,7 @@ use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::admin::requests::{Open, Request};
 use crate::state::engine::Engine;
+use crate::state::partitions::debits::Wakening;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean};
@@ -56,6 +57,7 @@ impl Engine {
             }
             (j::AdminCommit::TEMPLATE_ID, None) => AdminResult::Done,
             (_, None) => return false,
+            (_, Some(AdminResult::Done)) if self.hold_debit(command, sink) => return true,
             (_, Some(AdminResult::Done)) => match self.apply_admin_step(command, sink) {
                 Some(result) => result,
                 None => return false,
@@ -76,7 +78,7 @@ impl Engine {
     }
 
     /// Applies a step that ends at once. `None`: the caller applies the command.
-    fn apply_admin_step(
+    pub(crate) fn apply_admin_step(
         &mut self,
         command: Inbound<'_>,
         sink: &mut Output<'_>,
@@ -278,10 +280,15 @@ impl Engine {
     }
 
     /// Marks the open request as interrupted when a new term begins. There is at most one, because
-    /// a leader logs one request after another and the backlog has been finished.
+    /// a leader logs one request after another and the backlog has been finished. Waiting debits
+    /// end in their turns.
     pub(crate) fn interrupt_admin_requests(&mut self, sink: &mut Output<'_>) {
         self.admin.revoked.clear();
-        while let Some((_, open)) = self.admin.requests.open.pop_first() {
+        self.wake_debits(|_| true, Wakening::Expired);
+        let debits = &self.partitions.debits.waiting;
+        let others =
+            self.admin.requests.open.extract_if(.., |ticket, _| !debits.contains_key(ticket));
+        for (_, open) in Vec::from_iter(others) {
             if let Some(request) = self.admin.requests.by_seq.get_mut(&open.seq) {
                 request.result = AdminResult::Interrupted;
                 let finished = finished(request);

@@ -11,6 +11,7 @@ use super::funds::{mantissa, wide};
 use super::sessions::boolean;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
+use crate::state::partitions::asks::Supply;
 use crate::state::partitions::funds::sharing_peers;
 use crate::state::partitions::resources::{AMOUNT_MAX, Resource};
 use sbe_schemas::header::Message;
@@ -19,17 +20,6 @@ use sbe_schemas::types::AdminResult;
 
 /// Orders of partition 1 can take what it has collected. It then asks the same giver again.
 const REPEATS_MAX: u8 = 32;
-
-/// How an ask has ended.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Supply {
-    /// The resource has arrived, or another ask may bring it.
-    Ample,
-    /// All that the venue had has arrived.
-    Exhausted,
-    /// The rest may be in a partition that is down.
-    CutOff,
-}
 
 impl Engine {
     pub(crate) fn on_funds_recall(&mut self, recall: &j::FundsRecall) -> Result<(), AdminResult> {
@@ -202,6 +192,7 @@ impl Engine {
         {
             self.wake_waiters_of(resource, Supply::CutOff);
         }
+        self.wake_debits_without(peer);
     }
 
     pub(super) fn is_link_up(&self, peer: u8) -> bool {

@@ -101,6 +101,8 @@ impl Engine {
     }
 
     pub(crate) fn needs_watching(&self, account: u32) -> bool {
-        self.subscriptions.watches(account) || self.partitions.funds.is_in_debt(account)
+        self.subscriptions.watches(account)
+            || self.partitions.funds.is_in_debt(account)
+            || self.partitions.debits.watches_account(account)
     }
 }

@@ -12,6 +12,7 @@ use crate::state::admin::references::old_booking;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
+use crate::state::partitions::debits::awaits_funds;
 use crate::state::partitions::funds::{BalanceKey, awaits_approval, sharing_peers};
 use crate::state::partitions::link::head_mut;
 use crate::state::partitions::resources::{AMOUNT_MAX, FUNDS, Resource};
@@ -32,6 +33,7 @@ pub(super) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
         || j::LinkVolume::decode(command)
             .is_ok_and(|(entry, ..)| (0..=AMOUNT_MAX).contains(&mantissa(entry.volume)))
         || j::LinkAsk::decode(command).is_ok_and(|(ask, ..)| fits(ask.wanted) && fits(ask.shortage))
+        || j::LinkCensus::decode(command).is_ok_and(|(census, ..)| fits(census.sum))
         || j::LinkEpoch::decode(command).is_ok()
         || j::LinkPosition::decode(command).is_ok_and(|(position, ..)| fits(position.quantity))
         || j::LinkHandover::decode(command).is_ok()
@@ -202,6 +204,7 @@ impl Engine {
             || old_booking(&self.admin, reference).is_some();
         if is_booked
             || awaits_approval(self, reference)
+            || awaits_funds(self, reference)
             || self.partitions.link(claim.partition).is_none()
         {
             return AdminResult::InUse;

@@ -62,9 +62,8 @@
 //! queues the `LinkCredit`, so each amount is in exactly one balance or queue.
 //!
 //! **An account's balance is the sum of its *booked* balances**, which leave out moves between
-//! partitions. So no move changes the sum, at any positions of the logs. Before a debit, the admin
-//! service surveys the partitions and recalls the shortage; the engine's ordinary checks then
-//! decide.
+//! partitions. So no move changes the sum, at any positions of the logs. The debit of a funded
+//! account waits in the engine for what it lacks; the ordinary checks then decide.
 //!
 //! **A request that lacks a *resource*, funds or a share of a limit, goes to the *waiting room*,**
 //! and runs again once that is fetched. Partition 1 serves the *asks* for a resource in turn, and
@@ -74,13 +73,14 @@
 //! | --- | --- |
 //! | `state/partitions/funds.rs` | Booked balances, debts and reference claims |
 //! | `funds.rs`, `debts.rs`, `demand.rs` | Moves; sharing debts; what a command debits |
+//! | `debits.rs`, `census.rs` | An operator's debit that waits; the proof for its rejection |
 //! | `epochs.rs` | Reconciles the moves after a restore |
 //! | `handovers.rs`, `rerouting.rs` | Moves an instrument; changes a session's route |
 //! | `rules/orders/needs.rs` | The resources that a request needs |
 //! | `shortages.rs`, `asks.rs` | Whether a request waits; fetching a resource |
 //! | `rules/slices/waiting.rs`, `waiting_cancels.rs` | The waiting room, and mass cancels in it |
 //! | `shares.rs`, `volumes.rs`, `balance_rows.rs` | Limit shares; fee volumes; routed balances |
-//! | service: `partitions/funds.rs`, `survey.rs` | The survey and the recalls before a command |
+//! | service: `partitions/references.rs`, `recalls.rs` | References; the debits that do not wait |
 //! | service: `partitions/reads.rs`, `sums.rs` | Reads of all partitions |
 //! | web: `admin_api/venue.rs` | The same for the web gateway's own routes |
 //!
@@ -90,6 +90,8 @@
 
 mod asks;
 mod balance_rows;
+mod census;
+mod debits;
 mod debts;
 pub mod demand;
 pub mod epochs;
@@ -113,6 +115,7 @@ use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::market::trades::ID_BITS;
+use crate::state::partitions::debits::Wakening;
 use crate::state::partitions::link::{Defined, Position, sender_of};
 use crate::state::partitions::{EPOCH_MAX, FIRST, PARTITIONS_MAX, QUEUE_MIB_MAX};
 use reports::Relayed;
@@ -193,6 +196,7 @@ impl Engine {
     #[inline(never)]
     pub(crate) fn on_link_command(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) -> bool {
         if command.template == j::LinkState::TEMPLATE_ID {
+            self.partitions.debits.vacant_seq = Some(self.seq);
             self.on_link_state(command.get());
             return true;
         }
@@ -212,7 +216,14 @@ impl Engine {
             j::LinkCredit::TEMPLATE_ID => self.on_link_credit(sender, command.get()),
             j::LinkFunds::TEMPLATE_ID => self.on_link_funds(sender, command.get()),
             j::ReferenceClaim::TEMPLATE_ID => _ = self.on_reference_claim(command.get()),
-            j::LinkAsk::TEMPLATE_ID => self.on_link_ask(sender, command.get()),
+            j::LinkAsk::TEMPLATE_ID => {
+                self.partitions.debits.vacant_seq = Some(self.seq);
+                self.on_link_ask(sender, command.get());
+            }
+            j::LinkCensus::TEMPLATE_ID if self.rules.lets_debits_wait() => {
+                self.partitions.debits.vacant_seq = Some(self.seq);
+                self.on_link_census(command.get());
+            }
             j::LinkVolume::TEMPLATE_ID => self.on_link_volume(sender, command.get()),
             j::LinkDebt::TEMPLATE_ID => self.on_link_debt(command.get()),
             j::LinkPosition::TEMPLATE_ID => self.on_link_position(command.get()),
@@ -313,6 +324,9 @@ impl Engine {
     pub(crate) fn fire_partition_timer(&mut self, due: u64) {
         match self.partitions.waiting.first_due() {
             Some((first, waiter)) if first == due => self.wake_waiter(waiter),
+            _ if self.partitions.debits.first_due() == due => {
+                self.wake_debits(|debit| debit.due == due, Wakening::Expired);
+            }
             _ => self.continue_volumes(),
         }
     }

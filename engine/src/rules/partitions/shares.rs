@@ -4,9 +4,9 @@
 //! limit changes, a further partition keeps only what it uses, and may not use that again without
 //! asking.
 
-use super::asks::Supply;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
+use crate::state::partitions::asks::Supply;
 use crate::state::partitions::funds::sharing_peers;
 use crate::state::partitions::resources::{Limit, Resource};
 use crate::state::risk::Blocked;

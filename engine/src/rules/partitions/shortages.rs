@@ -4,7 +4,6 @@
 //! and it gets their reject once the venue has no more. Next: `rules/orders/needs.rs`,
 //! `rules/slices/waiting.rs`.
 
-use super::asks::Supply;
 use super::routing::{Obstacle, PARTITION_DOWN};
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
@@ -12,6 +11,8 @@ use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
+use crate::state::partitions::asks::Supply;
+use crate::state::partitions::debits::{Awaited, Wakening};
 use crate::state::partitions::funds::sharing_peers;
 use crate::state::partitions::resources::Resource;
 use crate::state::partitions::waiting::{Need, Shortage, Waiter};
@@ -125,6 +126,12 @@ impl Engine {
     /// Ends the ask for a resource. Its oldest waiter gets the first turn.
     pub(super) fn wake_waiters_of(&mut self, resource: Resource, supply: Supply) {
         let number = self.partitions.asks.open.remove(&resource);
+        if let Resource::Funds(key) = resource {
+            self.wake_debits(
+                |debit| debit.awaits == Awaited::Funds(key),
+                Wakening::Fetched(supply),
+            );
+        }
         while let Some(waiter) = self.partitions.waiting.newest_awaiting(resource) {
             let attempts = &mut self.partitions.waiting.wait_mut(waiter, self.now).attempts;
             // An older ask may have missed a deposit that came before the request.

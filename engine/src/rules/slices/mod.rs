@@ -253,13 +253,7 @@ impl Engine {
                 j::AuctionRelease::TEMPLATE_ID
                 | j::TradeBust::TEMPLATE_ID
                 | j::ReferencePriceSet::TEMPLATE_ID => {
-                    self.rules.has_market_price()
-                        && self.backlog.jobs.iter().any(|job| {
-                            matches!(
-                                job.work,
-                                Work::Cascade(_) | Work::Phases(_) | Work::FollowUps | Work::Timers
-                            )
-                        })
+                    self.rules.has_market_price() && self.has_jobs_on_prices()
                 }
                 // These must not overtake an overdue timer of the same subject.
                 j::DayEndSet::TEMPLATE_ID => self.day_ends <= self.now,
@@ -279,6 +273,13 @@ impl Engine {
             self.begin_slice();
         }
         is_barrier
+    }
+
+    /// Whether stops or auctions are due, which must see the current prices.
+    pub(crate) fn has_jobs_on_prices(&self) -> bool {
+        self.backlog.jobs.iter().any(|job| {
+            matches!(job.work, Work::Cascade(_) | Work::Phases(_) | Work::FollowUps | Work::Timers)
+        })
     }
 
     pub(crate) fn begin_slice(&mut self) {

@@ -6,6 +6,7 @@ use crate::state::engine::Engine;
 impl Engine {
     pub(crate) fn save_partition_additions(&self, w: &mut Writer<'_>) {
         w.flag(self.recovery.halts_direct_sessions);
+        self.save_debits(w);
     }
 
     pub(crate) fn load_partition_additions(
@@ -13,6 +14,8 @@ impl Engine {
         r: &mut Reader<'_>,
     ) -> Result<(), SnapshotError> {
         self.recovery.halts_direct_sessions = r.flag()?;
+        self.load_debits(r)?;
+        self.partitions.find_due();
         Ok(())
     }
 }

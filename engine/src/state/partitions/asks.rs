@@ -33,6 +33,17 @@ pub(crate) struct Turn {
     pub(crate) repeats: u8,
 }
 
+/// How an ask has ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Supply {
+    /// The resource has arrived, or another ask may bring it.
+    Ample,
+    /// All that the venue had has arrived.
+    Exhausted,
+    /// The rest may be in a partition that is down.
+    CutOff,
+}
+
 /// Partition 1 begins with the whole of a limit, and the others with nothing.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Share {

@@ -42,6 +42,11 @@ impl BalanceKey {
         }
     }
 
+    pub(super) fn save(self, w: &mut Writer<'_>) {
+        w.u32(self.account);
+        w.u32(self.asset);
+    }
+
     /// What orders and withdrawals can use in this partition.
     pub fn available(self, engine: &Engine) -> i128 {
         engine.risk.money().balance(self.account, self.asset).available()
@@ -200,8 +205,7 @@ impl Engine {
 pub(super) fn save_by_balance(w: &mut Writer<'_>, map: &BTreeMap<BalanceKey, i128>) {
     w.count(map.len());
     for (key, value) in map {
-        w.u32(key.account);
-        w.u32(key.asset);
+        key.save(w);
         w.i128(*value);
     }
 }

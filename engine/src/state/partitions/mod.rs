@@ -8,6 +8,7 @@
 mod additions;
 pub(crate) mod asks;
 pub(crate) mod balance_rows;
+pub mod debits;
 pub mod funds;
 pub(crate) mod gather;
 pub mod handovers;
@@ -69,12 +70,13 @@ pub(crate) struct Partitions {
     pub(crate) unpacker: Option<Box<Unpacker>>,
     pub(crate) funds: funds::SharedFunds,
     pub(crate) asks: asks::Asks,
+    pub(crate) debits: debits::Debits,
     pub(crate) waiting: waiting::WaitingRoom,
     pub(crate) volumes: volumes::SharedVolumes,
     pub(crate) balance_rows: balance_rows::BalanceRows,
     pub(crate) reconciliation: reconciliation::Reconciliation,
     pub(crate) handovers: handovers::Handovers,
-    /// The earliest timer of `waiting` and `volumes`.
+    /// The earliest timer of `waiting`, `debits` and `volumes`.
     pub(crate) due: u64,
     /// By asset: transfers from other partitions less those to them, without those that are moves.
     net_received: BTreeMap<u32, i128>,
@@ -101,6 +103,7 @@ impl Partitions {
             net_received: BTreeMap::new(),
             funds: funds::SharedFunds::default(),
             asks: asks::Asks::default(),
+            debits: debits::Debits::default(),
             waiting: waiting::WaitingRoom::default(),
             volumes: volumes::SharedVolumes::default(),
             balance_rows: balance_rows::BalanceRows::default(),
@@ -120,7 +123,12 @@ impl Partitions {
 
     pub(crate) fn find_due(&mut self) {
         let volumes = self.volumes.scan.map_or(u64::MAX, |scan| scan.due);
-        self.due = self.waiting.first_due().map_or(u64::MAX, |(due, _)| due).min(volumes);
+        self.due = self
+            .waiting
+            .first_due()
+            .map_or(u64::MAX, |(due, _)| due)
+            .min(volumes)
+            .min(self.debits.first_due());
     }
 
     /// The limit of each link's queue.

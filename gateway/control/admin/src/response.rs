@@ -155,7 +155,9 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
         R::RequestIdReused => "this request id was used for a different command; choose a new one",
         R::ReferenceReused => "this reference was booked with different content; choose a new one",
         R::InProgress => "the first request with this id is still running",
-        R::Interrupted => "the leader failed during the request; retry it to complete it",
+        R::Interrupted => {
+            "the leader or a partition failed during the request; retry it to complete it"
+        }
         R::Forbidden => "the role of this key does not permit the command",
     })
 }

@@ -17,6 +17,9 @@ use admin::{Outcome, Response};
 use sbe_schemas::types::AdminResult;
 use serde::Deserialize;
 use std::sync::Arc;
+use std::time::Duration;
+
+const REPEAT_INTERVAL: Duration = Duration::from_millis(50);
 
 const SEND_TO_FIRST: &str = "partition 1 owns the reference data, and the others copy it. Send the command there, without --partition";
 
@@ -51,7 +54,7 @@ impl Core {
         let mut turn = None;
         if reach == Reach::Local && moves_money(command) {
             match self.prepare_funds(&forwarded(), own).await? {
-                Prepared::Here(taken) => turn = Some(taken),
+                Prepared::Here(taken) => turn = taken,
                 Prepared::Elsewhere(holder) => reach = Reach::Only(holder.into()),
                 Prepared::Decided(response) => return Ok(response.into()),
             }
@@ -80,6 +83,16 @@ impl Core {
             unmatched = self.describe_unmatched_transfers().await?;
         }
         let mut response = self.command(parsed, author.clone(), role, step).await?;
+        if moves_money(command) {
+            // A copy of a waiting debit gets the result of the first.
+            while response.logged_result() == Some(AdminResult::InProgress) {
+                self.io.pause(REPEAT_INTERVAL).await;
+                response = self.command(parsed, author.clone(), role, None).await?;
+            }
+            if response.logged_result() == Some(AdminResult::Interrupted) {
+                return Err(self.explain_interruption().await);
+            }
+        }
         drop(turn);
         if own == FIRST && reach == Reach::Running && response.ok {
             response.warnings.extend(unmatched);

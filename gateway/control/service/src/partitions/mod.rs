@@ -19,6 +19,8 @@ mod funds;
 pub(crate) mod messages;
 mod old_transfers;
 pub(crate) mod reads;
+mod recalls;
+mod references;
 pub(crate) mod restores;
 mod restrictions;
 pub(crate) mod source;

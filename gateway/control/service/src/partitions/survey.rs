@@ -12,6 +12,7 @@ use admin::request::LedgerEntry;
 use config::planning::store::{Names, name_of};
 use engine::Engine;
 use engine::log::admin_request::Change;
+use engine::state::partitions::debits::{awaits_funds, debits_wait};
 use engine::state::partitions::funds::{
     BalanceKey, awaits_approval, booked_balances, claimant, sharing_peers,
 };
@@ -54,14 +55,16 @@ pub(super) struct Findings {
     pub(super) reference: Option<ReferenceUse>,
     /// It has the hold that the entry names.
     pub(super) has_hold: bool,
+    /// It and its peers have rules 18. Release 0.3.0 does not send it.
+    #[serde(default)]
+    pub(super) debits_wait: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
 pub(super) enum ReferenceUse {
     Booked,
     BookedOtherwise,
-    /// An entry waits for its approval in this partition, or partition 1 has left the reference to
-    /// it.
+    /// An entry waits in this partition, or partition 1 has left the reference to it.
     ReservedFor(u8),
 }
 
@@ -109,6 +112,13 @@ pub(super) struct Survey {
     pub(super) absence: Option<String>,
 }
 
+impl Survey {
+    pub(super) fn require_all(&self, reason: &str) -> Handled<()> {
+        let Some(absence) = &self.absence else { return Ok(()) };
+        Err(Response::unavailable(format!("{absence}, and {reason}")).into())
+    }
+}
+
 pub(super) fn use_of_reference(
     engine: &Engine,
     names: &Names,
@@ -119,7 +129,8 @@ pub(super) fn use_of_reference(
     // Transfers between partitions have references of their own in each.
     let booking = crate::ledger::record(engine, &entry.reference);
     if booking.is_none_or(|booking| booking.to_partition.is_some()) {
-        let waiting = awaits_approval(engine, reference).then_some(own);
+        let waiting =
+            (awaits_approval(engine, reference) || awaits_funds(engine, reference)).then_some(own);
         return waiting.or_else(|| claimant(engine, reference)).map(ReferenceUse::ReservedFor);
     }
     let result =
@@ -161,6 +172,7 @@ impl Core {
                 reference: entry.and_then(|entry| {
                     use_of_reference(engine, &catalog.store.names, &entry, partition)
                 }),
+                debits_wait: debits_wait(engine),
                 has_hold: hold.is_some_and(|booking| booking.held.is_some()),
             }
         });

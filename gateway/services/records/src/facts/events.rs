@@ -8,6 +8,7 @@ use crate::facts::reference::{definition, exact_auction, finished_action, instru
 use crate::facts::tables::FormerSymbol;
 use crate::facts::{Changes, annotations, audit, days, orders, state, text_of};
 use engine::log::{BatchRef, annotation};
+use engine::state::partitions::debits::{ExecutedDebit, executed_debit, has_postponed_debit};
 use engine::state::partitions::handovers::{PositionMove, moved_positions};
 use engine::{Engine, Event};
 use sbe_schemas::Amount;
@@ -126,7 +127,9 @@ impl BatchRows {
         self.ledger.transit(to, at, engine, command);
         let is_repeated =
             matches!(self.result, Some(AdminResult::Skipped | AdminResult::AlreadyBooked));
-        if is_of_operator(command) && !is_repeated {
+        if let Some(debit) = executed_debit(engine) {
+            self.add_debit(to, engine, at, debit);
+        } else if is_of_operator(command) && !is_repeated && !has_postponed_debit(engine) {
             finished_action(to, at, command, self.result);
             definition(to, engine, command);
             if let Ok(post) = j::LedgerPost::read(command) {
@@ -134,6 +137,24 @@ impl BatchRows {
             } else if let Ok(reverse) = j::LedgerReverse::read(command) {
                 self.ledger.reverse(to, at, engine, &reverse);
             }
+        }
+    }
+
+    /// Adds the rows of a debit that has waited for its funds, under the sequence at which it ran.
+    fn add_debit(&mut self, to: &mut Changes, engine: &Engine, at: Moment, debit: &ExecutedDebit) {
+        let ExecutedDebit { command, result, changes, .. } = debit;
+        if *result != AdminResult::AlreadyBooked {
+            finished_action(to, at, command, Some(*result));
+        }
+        if let Ok(post) = j::LedgerPost::read(command) {
+            self.ledger.post(to, at, engine, &post);
+        } else if let Ok(transfer) = j::Transfer::read(command) {
+            let asset = engine.risk().money().name_for(&transfer.asset);
+            for (key, amount) in changes {
+                self.ledger.transfer(to, at, (i64::from(key.account) + 1, asset), *amount);
+            }
+        } else {
+            self.ledger.transit(to, at, engine, command);
         }
     }
 

@@ -5,7 +5,8 @@
 
 use engine::Engine;
 use engine::state::indices::SessionIndex;
-use engine::state::partitions::funds::booked;
+use engine::state::partitions::debits::executed_debit;
+use engine::state::partitions::funds::{BalanceKey, booked};
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Boolean;
@@ -94,13 +95,13 @@ impl Funds {
 
     pub(super) fn after_command(&mut self, engine: &Engine, changes: &mut Vec<BalanceChange>) {
         self.watched.dedup();
-        for before in self.watched.drain(..) {
+        let of_command = self.watched.drain(..).filter_map(|before| {
             let Reading { account, asset, .. } = before;
             let after = Reading::of(engine, account, asset);
-            if after == before {
-                continue;
-            }
-            let delta = after.total - before.total;
+            (after != before).then(|| (BalanceKey { account, asset }, after.total - before.total))
+        });
+        let of_debit = executed_debit(engine).into_iter().flat_map(|debit| &debit.changes);
+        for (BalanceKey { account, asset }, delta) in of_command.chain(of_debit.copied()) {
             if engine.customer_session(account).is_some() {
                 changes.push(BalanceChange {
                     session: super::customers::client(account),

@@ -2,6 +2,7 @@
 
 mod administration;
 mod comparison;
+mod debits;
 mod ledger;
 mod restores;
 
