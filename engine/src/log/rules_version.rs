@@ -303,4 +303,6 @@ conditions! {
     shares_recovery: 18,
     /// The debit of a funded account waits in the engine for the funds of other partitions.
     lets_debits_wait: 18,
+    /// A reduction overtakes requests that wait for funds, and a waiting quote removes its old sides.
+    reduces_on_arrival: 18,
 }

@@ -5,6 +5,7 @@
 
 use super::counted_price::Pricing;
 use super::lists::new_order;
+use super::quotes::RequestedSide;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -13,7 +14,7 @@ use crate::state::request_kind::RequestKind;
 use crate::state::risk::exposure::{Exposure, RiskReject};
 use crate::state::units::Lots;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{CxlRejReason, ListType, OrdRejReason, Side};
+use sbe_schemas::types::{CxlRejReason, Decimal8Null, ListType, OrdRejReason};
 
 /// The rejects of orders and replaces that another partition may avert.
 const SHORTAGES: [RiskReject; 3] = [
@@ -47,10 +48,12 @@ impl Engine {
             else {
                 return;
             };
-            for entry in quote.quotes.iter() {
-                Side::ALL.into_iter().for_each(|side| {
-                    self.add_needs_of_quote(needs, session, account, entry.block, side)
-                });
+            let cancelled = self.marks_of_running_quote().cancelled;
+            for mut wanted in RequestedSide::all_of(command.bytes) {
+                if cancelled.has(wanted.entry, wanted.side) {
+                    wanted.price = Decimal8Null::NULL;
+                }
+                self.add_needs_of_quote(needs, session, account, wanted);
             }
         } else if let Ok(list) = j::NewOrderList::view(command.bytes) {
             let count = list.orders.len();
@@ -100,15 +103,10 @@ impl Engine {
         needs: &mut Vec<Need>,
         session: SessionIndex,
         account: u32,
-        entry: &j::MassQuoteQuotes,
-        side: Side,
+        RequestedSide { instrument, side, price, qty, .. }: RequestedSide,
     ) {
-        let Some(instrument) = InstrumentIndex::from_number(entry.instrument.get()) else { return };
+        let Some(instrument) = InstrumentIndex::from_number(instrument) else { return };
         let Some(definition) = self.instruments.get(instrument.place()) else { return };
-        let (price, qty) = match side {
-            Side::Buy => (entry.bid_price, entry.bid_qty.get()),
-            Side::Sell => (entry.offer_price, entry.offer_qty.get()),
-        };
         if let Some(slot) = self.quote_of(session, instrument, side) {
             let old = self.exposure_of(self.orders.get(slot));
             self.add_needs(needs, &old, &old.with_qty(Lots::ZERO), Some(-1));

@@ -49,13 +49,43 @@ impl Engine {
             // Its other sides must still replace the quotes before them.
             Verdict::GiveUp(_) if command.kind == RequestKind::Quote => return false,
             Verdict::GiveUp(obstacle) => self.reject_for_obstacle(session, command, obstacle, sink),
+            Verdict::Fetch(..) if self.only_reduces_quotes(session, &command) => return false,
             Verdict::Fetch(resource, amount) => {
-                if self.hold_request(session, command, sink) {
+                if !self.hold_request(session, command, sink) {
+                    return true;
+                }
+                if self.rules.reduces_on_arrival()
+                    && self.withdraw_changed_sides(session, &command, 0)
+                {
+                    // That changes what it lacks, so it asks in its next turn.
+                    self.partitions.waiting.await_resource(waiter, resource);
+                    self.wake_waiter(waiter);
+                } else {
                     self.fetch_for(waiter, resource, amount);
                 }
             }
         }
         true
+    }
+
+    /// Whether this partition has all that a request takes beyond what it frees.
+    pub(crate) fn has_all_that_it_adds(
+        &mut self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+    ) -> bool {
+        let mut needs = std::mem::take(&mut self.partitions.waiting.needs);
+        needs.clear();
+        self.add_needs_of_request(&mut needs, session, command);
+        let is_lacking =
+            |need: &Need| need.peak.is_some_and(|peak| peak > 0 && self.lacks(need.resource, peak));
+        let has_all = !needs.iter().any(is_lacking);
+        self.partitions.waiting.needs = needs;
+        has_all
+    }
+
+    fn lacks(&self, resource: Resource, amount: i128) -> bool {
+        amount > self.free_amount(resource) || self.is_frozen(resource)
     }
 
     /// The same for the exit of a list.
@@ -87,8 +117,7 @@ impl Engine {
     }
 
     fn judge_need(&self, waiter: Waiter, &Need { resource, peak, .. }: &Need) -> Verdict {
-        let is_lacking =
-            |amount: &i128| *amount > self.free_amount(resource) || self.is_frozen(resource);
+        let is_lacking = |amount: &i128| self.lacks(resource, *amount);
         let Some(amount) = peak.filter(is_lacking) else { return Verdict::Check };
         let down = Verdict::GiveUp(Obstacle::Rejected(PARTITION_DOWN));
         if let Some(wait) = self.partitions.waiting.waits.get(&waiter) {

@@ -20,6 +20,8 @@ mod pending_cancels;
 mod queued;
 mod waiting;
 mod waiting_cancels;
+mod waiting_quotes;
+mod waiting_reductions;
 
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::event::CONTROL;

@@ -4,7 +4,8 @@
 //! arrival ─► backlog ─► waiting room ─► execution
 //! ```
 //! A request never goes back to the backlog. If it conflicts with a job, it gets a turn in each slice.
-//! Since rules 17. Next: `waiting_cancels.rs`, `rules/partitions/shortages.rs`.
+//! Since rules 17. Only added risk waits: see `waiting_cancels.rs`, `waiting_reductions.rs` and
+//! `waiting_quotes.rs`. Next: `rules/partitions/shortages.rs`.
 
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::event::CONTROL;
@@ -15,6 +16,7 @@ use crate::state::backlog::{Origin, Work};
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::orders::quotes::QuoteMarks;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
 use crate::state::request_context::Awaits;
 use crate::state::request_kind::{Class, Numbering, RequestKind};
@@ -78,11 +80,25 @@ impl Engine {
         if is_cancel && self.cancel_ahead_of_replace(session, command, sink) {
             return true;
         }
+        let may_reduce = command.kind == RequestKind::Replace
+            && numbering == Numbering::New
+            && self.rules.reduces_on_arrival();
+        if may_reduce && self.reduce_ahead(session, command, sink) {
+            return true;
+        }
+        let is_quote = self.is_fresh_quote(&command, numbering);
+        if is_quote && self.may_quote_overtake(session, &command) {
+            return false;
+        }
         if self.partitions.waiting.has_room(waiter) {
             let request = self.waiting_request(session, command, numbering);
             self.add_to_waiting_room(session, request, sink);
             if is_cancel {
                 self.cancel_waiting_order(session, command.get());
+            } else if may_reduce {
+                self.reduce_waiting_order(session, &command);
+            } else if is_quote {
+                self.supersede_quotes(session, &command);
             }
         } else if class == Class::SessionMessage || self.acts_ahead(&command, numbering) {
             return false;
@@ -145,16 +161,18 @@ impl Engine {
         } else {
             self.account_of_entry(session, &command)
         };
-        let request = WaitingRequest {
+        let mut request = WaitingRequest {
             origin,
             since: self.now,
             numbering,
             account,
             is_cancelled: false,
             precedes_cancel: false,
+            quote: QuoteMarks::default(),
             command: command.bytes.into(),
         };
-        WaitingRequest { is_cancelled: self.is_hit_by_later_job(session, &request), ..request }
+        self.apply_later_cancels(session, &mut request);
+        request
     }
 
     fn add_to_waiting_room(
@@ -238,7 +256,8 @@ impl Engine {
             && command.kind.enters_orders()
             && self.now > since + AGE_MAX_NS;
         let has_jobs = self.backlog.jobs.iter().any(|job| !matches!(job.work, Work::Waiters));
-        if has_jobs && !is_cancelled && !is_late {
+        let is_rejected = (is_cancelled || is_late) && !self.cancel_all_sides(waiter);
+        if has_jobs && !is_rejected {
             let class = command.class(numbering).expect("a waiting request has a class");
             if self.hold_by_jobs(session, &command, class, u64::MAX).is_some() {
                 return AfterTurn::Held;
@@ -253,7 +272,7 @@ impl Engine {
 
         // 3. Execute it. It may begin to wait again.
         self.resume_request(origin, &command, sink);
-        if is_cancelled || is_late {
+        if is_rejected {
             let reason = if is_cancelled { CANCELLED_WHILE_WAITING } else { DELAYED };
             self.reject_for_obstacle(session, command, Obstacle::Rejected(reason), sink);
         } else {

@@ -38,10 +38,14 @@ impl Engine {
         let mut ready = Vec::new();
         for (&waiter, wait) in candidates {
             let Waiter::Client(session, _) = waiter else { continue };
+            let cancelled_sides = wait.requests[0].quote.cancelled;
             for request in &mut wait.requests {
-                request.is_cancelled |= self.would_cancel(work, hub_firm, session, request);
+                self.apply_cancel(work, hub_firm, session, request);
             }
-            ready.extend(wait.requests[0].is_cancelled.then_some(waiter));
+            let first = &wait.requests[0];
+            if first.is_cancelled || first.quote.cancelled != cancelled_sides {
+                ready.push(waiter);
+            }
         }
         self.partitions.waiting.waits = waits;
         ready.into_iter().for_each(|waiter| self.wake_waiter(waiter));
@@ -100,7 +104,9 @@ impl Engine {
             return;
         };
         let requests = &mut self.partitions.waiting.wait_mut(waiter, self.now).requests;
-        if !is_plain {
+        let is_reduced = requests[position].precedes_cancel
+            && j::ReplaceOrder::decode(&requests[position + 1].command).is_ok();
+        if !is_plain || is_reduced {
             requests[position].is_cancelled = true;
         } else if !std::mem::replace(&mut requests[position].precedes_cancel, true) {
             let newest = requests.pop_back().expect("the cancel waits");
@@ -183,18 +189,32 @@ impl Engine {
             .any(reaches)
     }
 
-    /// Whether a cancel has come while the request was in the backlog.
-    pub(super) fn is_hit_by_later_job(
+    /// Applies the cancels that have come while a request was in the backlog.
+    pub(super) fn apply_later_cancels(&self, session: SessionIndex, request: &mut WaitingRequest) {
+        let ticket = request.origin.ticket;
+        for job in self.backlog.jobs.iter().filter(|job| job.origin.ticket > ticket) {
+            let hub_firm = self.cancelling_hub_firm(&job.work, &job.origin.requester);
+            self.apply_cancel(&job.work, hub_firm, session, request);
+        }
+    }
+
+    fn apply_cancel(
         &self,
+        work: &Work,
+        hub_firm: u32,
         session: SessionIndex,
-        request: &WaitingRequest,
-    ) -> bool {
-        self.backlog.jobs.iter().filter(|job| job.origin.ticket > request.origin.ticket).any(
-            |job| {
-                let hub_firm = self.cancelling_hub_firm(&job.work, &job.origin.requester);
-                self.would_cancel(&job.work, hub_firm, session, request)
-            },
-        )
+        request: &mut WaitingRequest,
+    ) {
+        if !self.would_cancel(work, hub_firm, session, request) {
+            return;
+        }
+        let is_quote = RequestKind::of(&request.command) == RequestKind::Quote;
+        match work.cancels() {
+            Some(filter) if is_quote && self.rules.reduces_on_arrival() => {
+                request.cancel_sides(&filter)
+            }
+            _ => request.is_cancelled = true,
+        }
     }
 
     /// The hub's firm whose own orders a task cancels; 0: those of all.

@@ -7,6 +7,7 @@ impl Engine {
     pub(crate) fn save_partition_additions(&self, w: &mut Writer<'_>) {
         w.flag(self.recovery.halts_direct_sessions);
         self.save_debits(w);
+        self.save_waiting_additions(w);
     }
 
     pub(crate) fn load_partition_additions(
@@ -15,6 +16,7 @@ impl Engine {
     ) -> Result<(), SnapshotError> {
         self.recovery.halts_direct_sessions = r.flag()?;
         self.load_debits(r)?;
+        self.load_waiting_additions(r)?;
         self.partitions.find_due();
         Ok(())
     }

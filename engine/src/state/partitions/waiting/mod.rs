@@ -8,6 +8,7 @@ use super::resources::Resource;
 use crate::state::backlog::Origin;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::orders::quotes::QuoteMarks;
 use crate::state::request_kind::Numbering;
 use sbe_schemas::internal::NS_PER_MS;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -79,8 +80,9 @@ pub(crate) struct WaitingRequest {
     pub(crate) account: Option<u32>,
     /// A cancel has hit it, and it must not enter.
     pub(crate) is_cancelled: bool,
-    /// Its own cancel is the next request, so it may enter only if it does not trade.
+    /// Its own cancel or reduction is the next request, so it may enter only if it does not trade.
     pub(crate) precedes_cancel: bool,
+    pub(crate) quote: QuoteMarks,
     pub(crate) command: Box<[u8]>,
 }
 
@@ -140,6 +142,11 @@ impl WaitingRoom {
         self.waits
             .entry(waiter)
             .or_insert_with(|| Wait { attempts: Attempts::since(since), ..Wait::default() })
+    }
+
+    /// The requests of a waiter that has some.
+    pub(crate) fn queue_mut(&mut self, waiter: Waiter) -> &mut VecDeque<WaitingRequest> {
+        &mut self.waits.get_mut(&waiter).expect("it waits").requests
     }
 
     pub(crate) fn push(&mut self, waiter: Waiter, request: WaitingRequest) {

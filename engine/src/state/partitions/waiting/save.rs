@@ -6,6 +6,7 @@ use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::backlog::Origin;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::orders::quotes::{QuoteMarks, SideSet};
 use crate::state::partitions::resources::Resource;
 use crate::state::request_kind::Numbering;
 
@@ -72,6 +73,29 @@ impl Engine {
         Ok(())
     }
 
+    /// What the waiters have gained with rules 18.
+    pub(crate) fn save_waiting_additions(&self, w: &mut Writer<'_>) {
+        for wait in self.partitions.waiting.waits.values() {
+            for request in &wait.requests {
+                let QuoteMarks { withdrawn, cancelled, superseded } = request.quote;
+                [withdrawn, cancelled, superseded].into_iter().for_each(|sides| w.u32(sides.0));
+            }
+        }
+    }
+
+    pub(crate) fn load_waiting_additions(&mut self, r: &mut Reader<'_>) -> Loaded<()> {
+        for waiter in Vec::from_iter(self.partitions.waiting.waits.keys().copied()) {
+            for request in self.partitions.waiting.queue_mut(waiter) {
+                request.quote = QuoteMarks {
+                    withdrawn: SideSet(r.u32()?),
+                    cancelled: SideSet(r.u32()?),
+                    superseded: SideSet(r.u32()?),
+                };
+            }
+        }
+        Ok(())
+    }
+
     fn load_waiter(&self, r: &mut Reader<'_>) -> Loaded<Waiter> {
         let Some(session) = SessionIndex::from_number(r.u32()?) else {
             return r.u64().map(Waiter::Exit);
@@ -92,6 +116,7 @@ impl Engine {
             account: self.load_optional_account(r)?,
             is_cancelled: r.flag()?,
             precedes_cancel: r.flag()?,
+            quote: QuoteMarks::default(),
             command: r.blob()?.into(),
         };
         r.check(

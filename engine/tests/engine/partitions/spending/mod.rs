@@ -1,16 +1,19 @@
 //! Orders spend one account in all partitions, under one set of limits and fees.
 
 mod every_request;
+mod reductions;
 mod waiting;
 
 use super::links::FAULTS;
+use super::rig::Rig;
 use super::routed::check_responses;
 use super::transfers::text;
 use super::venue::{TRADERS, Venue, boolean, routed_venue, session};
 use crate::common::commands::slot_of;
 use crate::common::{self, DAY_END_NS};
+use engine::Engine;
 use engine::log::simulated::Faults;
-use engine::state::partitions::funds::booked;
+use engine::state::partitions::funds::{BalanceKey, booked};
 use engine::state::partitions::waiting::waited;
 use engine_rig::partitions::script::{Script, mass_action};
 use engine_rig::reports::{Output, comparable};
@@ -32,16 +35,30 @@ fn firm(orders: u32, notional: i64) -> j::FirmDefine {
     }
 }
 
+fn with_assets(define: j::InstrumentDefine) -> j::InstrumentDefine {
+    j::InstrumentDefine { base: text("GOLD"), quote: text("USD"), ..define }
+}
+
+fn dollars_of_first_trader(engine: &Engine) -> BalanceKey {
+    let account = engine.risk().find_account(1, &session(1).account).unwrap();
+    BalanceKey { account, asset: engine.risk().money().find_asset(&text("USD")).unwrap() }
+}
+
+/// Moves dollars of the first trader to a partition.
+fn place(rig: &mut Rig, partition: usize, dollars: i64) {
+    let engine = rig.venue.engine(partition - 1);
+    let balance = dollars_of_first_trader(engine).name(engine);
+    let amount = sbe_schemas::Amount::from_mantissa((dollars * ONE).into()).wide();
+    rig.venue.send(partition - 1, &j::FundsRecall { balance, amount, ..Message::ZERO });
+    rig.venue.settle();
+}
+
 /// All instruments trade the same two assets, which partition 1 has at first.
 fn funded(mut venue: Venue) -> Venue {
     for (at, host) in venue.hosts.iter_mut().enumerate() {
         for slot in &mut host.admin.definitions {
             if let Ok(define) = j::InstrumentDefine::read(slot) {
-                *slot = slot_of(&j::InstrumentDefine {
-                    base: text("GOLD"),
-                    quote: text("USD"),
-                    ..define
-                });
+                *slot = slot_of(&with_assets(define));
             }
         }
         let sessions = host

@@ -46,7 +46,12 @@ pub(super) fn acknowledgement(w: &mut Writer<'_>, m: &QuoteAck, c: &Context<'_>)
         w.padded(TAG_QUOTE_MSG_ID, &request.name);
     }
     w.uint(tag::QUOTE_STATUS, status);
-    attributes::reason(w, tag::TEXT, Some(request.objection), reason.map_or(b"", texts::rejected));
+    attributes::reason(
+        w,
+        tag::TEXT,
+        Some(request.objection),
+        reason.map_or(b"", texts::rejected_quote),
+    );
     if kind != Some(RequestKind::SingleQuote) {
         if let Some(reason) = reason
             && status == REJECTED

@@ -104,7 +104,7 @@ pub fn business_rejected(reason: u8, throttled: bool) -> &'static [u8] {
         RESEND_UNCHECKED => {
             b"the resend could not be checked, and its original may have been executed"
         }
-        CANCELLED_WHILE_WAITING => b"cancelled while it waited for funds; it was not executed",
+        CANCELLED_WHILE_WAITING => CANCELLED_IN_WAIT,
         VENUE_RESTORED => b"the venue was restored: request trades and mass status",
         REPORTS_DROPPED => b"older reports were dropped: request trades and mass status",
         PARTLY_EXECUTED => b"executed, but perhaps not in all partitions: send it again",
@@ -125,6 +125,13 @@ pub(super) fn business_reject_reason(reason: u8) -> u8 {
         | NOT_AT_HAND => 0,
         standard => standard,
     }
+}
+
+const CANCELLED_IN_WAIT: &[u8] = b"cancelled while it waited for funds; it was not executed";
+
+/// A quote is never for an auction alone, so only a wait can make it too late.
+pub(super) fn rejected_quote(reason: OrdRejReason) -> &'static [u8] {
+    if reason == OrdRejReason::TooLateToEnter { CANCELLED_IN_WAIT } else { rejected(reason) }
 }
 
 /// Text (58) of a rejected order (150=8), by OrdRejReason (103).

@@ -1,0 +1,202 @@
+//! Lets a replace that only reduces its order overtake the requests that wait for funds.
+//!
+//! It supersedes the waiting replaces of that order, which are rejected in their turn. Any other
+//! replace waits as a whole. Since rules 18.
+
+use crate::log::output::Output;
+use crate::rules::orders::entry::Target;
+use crate::rules::orders::replace::Replacement;
+use crate::rules::session::inbound::Inbound;
+use crate::state::book::slot::Slot;
+use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
+use crate::state::orders::cl_ord_ids::Entry;
+use crate::state::partitions::waiting::{Waiter, WaitingRequest};
+use crate::state::request_kind::Numbering;
+use crate::state::units::{Lots, TickPrice};
+use sbe_schemas::header::{Message, MessageHeader};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::Side;
+use std::collections::BTreeSet;
+use zerocopy::IntoBytes;
+
+impl Engine {
+    /// Whether a change moves an order's price no closer to a trade, and raises its quantity only if
+    /// its value falls.
+    pub(super) fn is_reduction(&self, slot: Slot, new: &Replacement) -> bool {
+        let order = self.orders.get(slot);
+        let definition = &self.instruments[order.instrument];
+        let value =
+            |ticks, lots| definition.notional(TickPrice(ticks), Lots(lots - order.filled_lots));
+        let is_smaller =
+            new.lots <= order.lots || value(new.ticks, new.lots) <= value(order.ticks, order.lots);
+        let is_ended = new.lots == order.filled_lots;
+        let keeps_trigger = new.stop_ticks == self.stop_ticks(order);
+        let keeps_price = order.is_market() || retreats(order.side, order.ticks, new.ticks);
+        is_ended || is_smaller && keeps_price && keeps_trigger && new.terms.is_none()
+    }
+
+    /// Executes a replace that reduces an open order. `false`: it must wait.
+    pub(super) fn reduce_ahead(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) -> bool {
+        let waiter = self.current_waiter(session);
+        let count = self.partitions.waiting.queue_mut(waiter).len();
+        let Some(renamed) = self.without_waiting_names(session, &command, count) else {
+            return false;
+        };
+        let renamed = Inbound::stored(&renamed);
+        let Some(slot) = self.amended_order(session, &renamed) else { return false };
+        let checked = self.check_replace_request(session, slot, &renamed);
+        if !checked.is_ok_and(|replacement| self.is_reduction(slot, &replacement)) {
+            return false;
+        }
+        let superseded = self.waiting_replaces_of(session, slot);
+        let order = self.books.id(slot);
+        let name = *self.ids.of_open(slot);
+        self.on_replace_order(session, renamed, sink);
+        // A duplicate changes nothing.
+        if self.books.find(order).is_none_or(|slot| *self.ids.of_open(slot) != name) {
+            self.supersede_replaces(waiter, &superseded);
+        }
+        true
+    }
+
+    /// Applies a client's newest waiting request, a replace, to an order that waits before it. If it
+    /// reduces that, it moves right behind it, like a cancel.
+    pub(super) fn reduce_waiting_order(&mut self, session: SessionIndex, command: &Inbound<'_>) {
+        let waiter = self.current_waiter(session);
+        let own = self.partitions.waiting.queue_mut(waiter).len() - 1;
+        let Some(renamed) = self.without_waiting_names(session, command, own) else { return };
+        let replace = *Inbound::stored(&renamed).get::<j::ReplaceOrder>();
+        let requests = &self.partitions.waiting.waits[&waiter].requests;
+        let is_its_order = |request: &WaitingRequest| {
+            j::NewOrder::decode(&request.command).is_ok_and(|(new, ..)| reduces_new(&replace, new))
+                && self.is_of_current_firm(session, request)
+        };
+        let Some(position) = requests.iter().position(is_its_order) else { return };
+        let follower = j::CancelOrder::decode(&requests[position + 1].command);
+        if requests[position].precedes_cancel && follower.is_ok() {
+            return;
+        }
+        let mut superseded = self.chain_of_replaces(session, |request, earlier| {
+            earlier.orig_cl_ord_id == replace.orig_cl_ord_id
+                && self.is_of_current_firm(session, request)
+        });
+        superseded.retain(|earlier| (position..own).contains(earlier));
+        self.supersede_replaces(waiter, &superseded);
+
+        let requests = self.partitions.waiting.queue_mut(waiter);
+        requests[position].precedes_cancel = true;
+        let newest = requests.pop_back().expect("the replace waits");
+        requests.insert(position + 1, WaitingRequest { command: renamed.into(), ..newest });
+    }
+
+    /// A copy of a replace that names its order as it was called before the first `count` waiting
+    /// requests. `None`: one of them has its ClOrdID.
+    fn without_waiting_names(
+        &self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+        count: usize,
+    ) -> Option<Vec<u8>> {
+        let mut replace = *command.get::<j::ReplaceOrder>();
+        let requests = &self.partitions.waiting.waits[&self.current_waiter(session)].requests;
+        for request in
+            requests.range(..count).rev().filter(|it| self.is_of_current_firm(session, it))
+        {
+            if Inbound::stored(&request.command).cl_ord_ids().any(|id| *id == replace.cl_ord_id) {
+                return None;
+            }
+            if let Ok((earlier, ..)) = j::ReplaceOrder::decode(&request.command)
+                && earlier.cl_ord_id == replace.orig_cl_ord_id
+                && replace.order_id.get() == 0
+            {
+                replace.orig_cl_ord_id = earlier.orig_cl_ord_id;
+                replace.order_id = earlier.order_id;
+            }
+        }
+        let mut copy = command.bytes.to_vec();
+        copy[size_of::<MessageHeader>()..][..size_of_val(&replace)]
+            .copy_from_slice(replace.as_bytes());
+        Some(copy)
+    }
+
+    fn waiting_replaces_of(&self, session: SessionIndex, slot: Slot) -> Vec<usize> {
+        let owners = [0, self.ids.hub_firm_of(Entry::Open(slot))];
+        self.chain_of_replaces(session, |request, replace| {
+            let target =
+                self.find_target_order(session, replace.order_id.get(), &replace.orig_cl_ord_id);
+            matches!(target, Target::Open(found) if found == slot)
+                && owners
+                    .contains(&self.hub_firm_for(session, request.origin.requester.third_party))
+        })
+    }
+
+    /// The positions of the waiting replaces that pass a test, and of those that name them.
+    fn chain_of_replaces(
+        &self,
+        session: SessionIndex,
+        names_order: impl Fn(&WaitingRequest, &j::ReplaceOrder) -> bool,
+    ) -> Vec<usize> {
+        let requests = &self.partitions.waiting.waits[&self.current_waiter(session)].requests;
+        let mut names = BTreeSet::new();
+        let mut positions = Vec::new();
+        for (position, request) in requests.iter().enumerate() {
+            let Ok((replace, ..)) = j::ReplaceOrder::decode(&request.command) else { continue };
+            let firm = self.hub_firm_for(session, request.origin.requester.third_party);
+            let follows =
+                replace.order_id.get() == 0 && names.contains(&(firm, replace.orig_cl_ord_id));
+            if request.numbering == Numbering::New && (follows || names_order(request, replace)) {
+                names.insert((firm, replace.cl_ord_id));
+                positions.push(position);
+            }
+        }
+        positions
+    }
+
+    fn supersede_replaces(&mut self, waiter: Waiter, positions: &[usize]) {
+        for position in positions {
+            self.partitions.waiting.queue_mut(waiter)[*position].is_cancelled = true;
+        }
+        if positions.first() == Some(&0) {
+            self.wake_waiter(waiter);
+        }
+    }
+
+    /// Whether a waiting request will be executed for the hub's firm of the current one, if any.
+    pub(super) fn is_of_current_firm(
+        &self,
+        session: SessionIndex,
+        request: &WaitingRequest,
+    ) -> bool {
+        request.numbering == Numbering::New
+            && self.hub_firm_for(session, request.origin.requester.third_party)
+                == self.hub_firm(session)
+    }
+}
+
+/// Whether a price stays, or moves away from the other side.
+fn retreats(side: Side, from: i64, to: i64) -> bool {
+    if side == Side::Buy { to <= from } else { to >= from }
+}
+
+/// Whether a replace names a new order, and lowers its quantity or moves its limit away.
+fn reduces_new(replace: &j::ReplaceOrder, new: &j::NewOrder) -> bool {
+    let Some(((from, to), side)) = new.price.get().zip(replace.price.get()).zip(new.side.known())
+    else {
+        return false;
+    };
+    let is_named = replace.orig_cl_ord_id == new.cl_ord_id
+        && replace.order_id.get() == 0
+        && replace.instrument == new.instrument
+        && replace.side == new.side;
+    let is_changed = to != from || replace.order_qty != new.order_qty;
+    is_named
+        && is_changed
+        && retreats(side, from, to)
+        && replace.order_qty.get() <= new.order_qty.get()
+}
