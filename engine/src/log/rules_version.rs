@@ -305,4 +305,8 @@ conditions! {
     lets_debits_wait: 18,
     /// A reduction overtakes requests that wait for funds, and a waiting quote removes its old sides.
     reduces_on_arrival: 18,
+    /// A spare follows its asker's use, and a rejected request returns what it has fetched.
+    bounds_fetches: 18,
+    /// A market buy for an auction fetches up to its value at its edge.
+    fetches_up_to_edge: 18,
 }

@@ -16,6 +16,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::lists::ListRole;
 use crate::state::orders::table::{Order, has_trigger};
+use crate::state::partitions::fetches::Outcome;
 use crate::state::partitions::waiting::Waiter;
 use crate::state::risk::exposure::{Exposure, RiskReject};
 use crate::state::units::Lots;
@@ -294,8 +295,11 @@ impl Engine {
 
     /// Activates an exit and its sibling, if the account's limits and balances allow them.
     pub(crate) fn enter_exit(&mut self, exit: OrderId, sink: &mut Output<'_>) {
+        if self.books.find(exit).is_none() {
+            self.end_attempt(Waiter::Exit(exit.0), Outcome::Rejected);
+        }
         self.try_to_enter_exit(exit, sink);
-        self.partitions.waiting.forget_unless_waiting(Waiter::Exit(exit.0));
+        self.end_attempt(Waiter::Exit(exit.0), Outcome::Accepted);
     }
 
     fn try_to_enter_exit(&mut self, exit: OrderId, sink: &mut Output<'_>) {
@@ -312,6 +316,7 @@ impl Engine {
             if self.wait_if_exit_is_short(exit, &exposure) {
                 return;
             }
+            self.end_attempt(Waiter::Exit(exit.0), Outcome::Rejected);
             for slot in pair.into_iter().flatten() {
                 self.cancel_list_order(slot, CancelCause::NotCovered, sink);
             }

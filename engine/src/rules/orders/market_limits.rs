@@ -48,6 +48,7 @@ impl Engine {
         if self.rules.has_auction_ranges() {
             if order.is_market() {
                 self.set_limit_price(slot, self.auction_limit(order, order.ticks));
+                self.fetch_for_rise(slot);
             }
             return;
         }
@@ -93,11 +94,12 @@ impl Engine {
             while let Some(queue) = next {
                 next = self.advance_market_queue(queue);
                 self.move_market_order(queue.next, limit_of(self, self.orders.get(queue.next)));
+                self.fetch_for_rise(queue.next);
             }
         }
     }
 
-    fn move_market_order(&mut self, slot: Slot, limit: Ticks) {
+    pub(crate) fn move_market_order(&mut self, slot: Slot, limit: Ticks) {
         let order = *self.orders.get(slot);
         // An order that earlier rules have published stays at its price.
         if limit == order.ticks || self.books.resting_as(slot) != Some(Kind::Hidden) {
@@ -119,7 +121,7 @@ impl Engine {
     }
 
     /// The limit of a market order in a call: the edge, as far as [`Self::covered_limit`] allows.
-    pub(super) fn auction_limit(&self, order: &Order, covered: Ticks) -> Ticks {
+    pub(crate) fn auction_limit(&self, order: &Order, covered: Ticks) -> Ticks {
         let definition = &self.instruments[order.instrument];
         let edge = match definition.edge(order.side) {
             _ if !self.rules.has_market_edges() => definition.end_of_range(order.side),
@@ -241,7 +243,11 @@ impl Engine {
 }
 
 /// The highest price up to `high` that passes a check which higher prices fail first; at least `low`.
-fn highest_passing(mut low: Ticks, mut high: Ticks, passes: impl Fn(Ticks) -> bool) -> Ticks {
+pub(crate) fn highest_passing(
+    mut low: Ticks,
+    mut high: Ticks,
+    passes: impl Fn(Ticks) -> bool,
+) -> Ticks {
     if passes(high) {
         return high;
     }

@@ -10,7 +10,7 @@ mod fast_path;
 pub mod forgotten;
 mod list_requests;
 pub mod lists;
-mod market_limits;
+pub(crate) mod market_limits;
 pub(crate) mod mass_actions;
 pub(crate) mod matching;
 mod minimum;

@@ -124,7 +124,7 @@ impl Engine {
         }
     }
 
-    fn add_needs(
+    pub(crate) fn add_needs(
         &self,
         needs: &mut Vec<Need>,
         old: &Exposure,

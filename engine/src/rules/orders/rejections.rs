@@ -58,6 +58,7 @@ impl Engine {
         reason: OrdRejReason,
         sink: &mut Output<'_>,
     ) {
+        self.note_rejection();
         let are_own = self.are_own_parties(session, new.party_firm.get(), new.party_user.get());
         let reject = oe::ExecutionReportRejected {
             exec_id: self.counters.take_exec_id().into(),
@@ -143,6 +144,7 @@ impl Engine {
         rejection: Rejection,
         sink: &mut Output<'_>,
     ) {
+        self.note_rejection();
         let (order_id, status, entry) = match target {
             Target::Open(slot) => {
                 let order = self.orders.get(slot);

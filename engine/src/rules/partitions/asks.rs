@@ -13,6 +13,7 @@ use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::asks::Supply;
 use crate::state::partitions::funds::sharing_peers;
+use crate::state::partitions::incarnation::rules_of_link;
 use crate::state::partitions::resources::{AMOUNT_MAX, Resource};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -27,12 +28,13 @@ impl Engine {
         if !sharing_peers(self).any(|peer| self.is_link_up(peer)) {
             return Err(AdminResult::NotActive);
         }
-        self.ask_for(resource, mantissa(recall.amount), false);
+        self.ask_for(resource, mantissa(recall.amount), 0);
         Ok(())
     }
 
-    /// Asks that this amount be free here. With `wants_spare`, later orders seldom have to ask.
-    pub(super) fn ask_for(&mut self, resource: Resource, amount: i128, wants_spare: bool) {
+    /// Asks that this amount be free here. A giver adds half of what it has left, up to `spare_max`,
+    /// so that later orders seldom have to ask.
+    pub(super) fn ask_for(&mut self, resource: Resource, amount: i128, spare_max: i128) {
         let origin = self.partitions.number;
         let asks = &mut self.partitions.asks;
         asks.last_number += 1;
@@ -43,27 +45,55 @@ impl Engine {
             wanted: wide(amount.min(AMOUNT_MAX)),
             number,
             origin,
-            wants_spare: boolean(wants_spare),
+            wants_spare: boolean(spare_max != 0),
             ..Message::ZERO
         };
         if origin == FIRST {
-            return self.begin_to_serve(resource, ask);
+            return self.begin_to_serve(resource, ask, spare_max);
         }
         if self.is_frozen(resource) {
             self.send_funds(FIRST, resource, self.free_amount(resource));
         }
         let wanted = wide(amount.saturating_sub(self.free_amount(resource)).clamp(0, AMOUNT_MAX));
-        self.queue_entry(FIRST, &j::LinkAsk { wanted, ..ask });
+        self.send_ask(FIRST, &j::LinkAsk { wanted, ..ask }, spare_max);
     }
 
-    pub(super) fn on_link_ask(&mut self, sender: u8, ask: &j::LinkAsk) {
+    fn send_ask(&mut self, peer: u8, ask: &j::LinkAsk, spare_max: i128) {
+        if ask.wants_spare != boolean(true) || !rules_of_link(self, peer).bounds_fetches() {
+            return self.queue_entry(peer, ask);
+        }
+        let j::LinkAsk { head, balance, wanted, shortage, number, origin, .. } = *ask;
+        let spare_max = wide(spare_max);
+        self.queue_entry(
+            peer,
+            &j::LinkFetch { head, balance, wanted, shortage, spare_max, number, origin },
+        );
+    }
+
+    pub(super) fn on_link_fetch(&mut self, sender: u8, fetch: &j::LinkFetch) {
+        let j::LinkFetch { head, balance, wanted, shortage, spare_max, number, origin } = *fetch;
+        let wants_spare = boolean(true);
+        let ask = j::LinkAsk {
+            head,
+            balance,
+            wanted,
+            shortage,
+            number,
+            origin,
+            wants_spare,
+            ..Message::ZERO
+        };
+        self.on_link_ask(sender, &ask, mantissa(spare_max));
+    }
+
+    pub(super) fn on_link_ask(&mut self, sender: u8, ask: &j::LinkAsk, spare_max: i128) {
         let own = self.partitions.number;
         let is_response = if own == FIRST { sender != ask.origin } else { own == ask.origin };
         match (Resource::find(self, &ask.balance), own, is_response) {
-            (Some(resource), FIRST, false) => self.begin_to_serve(resource, *ask),
+            (Some(resource), FIRST, false) => self.begin_to_serve(resource, *ask, spare_max),
             (Some(resource), FIRST, true) => self.on_response_of_giver(resource, sender, ask),
             (Some(resource), _, false) => {
-                self.give_for(ask, FIRST, resource, mantissa(ask.shortage));
+                self.give_for(ask, FIRST, resource, mantissa(ask.shortage), spare_max);
                 self.queue_entry(
                     FIRST,
                     &j::LinkAsk { shortage: wide(self.free_amount(resource)), ..*ask },
@@ -78,16 +108,28 @@ impl Engine {
         }
     }
 
-    fn give_for(&mut self, ask: &j::LinkAsk, peer: u8, resource: Resource, amount: i128) {
+    fn give_for(
+        &mut self,
+        ask: &j::LinkAsk,
+        peer: u8,
+        resource: Resource,
+        amount: i128,
+        spare_max: i128,
+    ) {
         let spare = if ask.wants_spare == boolean(true) {
             (self.free_amount(resource) - amount).max(0) / 2
         } else {
             0
         };
-        self.give_up_to(peer, resource, amount + spare);
+        self.give_up_to(peer, resource, amount + spare.min(spare_max));
     }
 
-    fn begin_to_serve(&mut self, resource: Resource, ask: j::LinkAsk) {
+    fn begin_to_serve(&mut self, resource: Resource, ask: j::LinkAsk, spare_max: i128) {
+        if self.rules.bounds_fetches() {
+            let fetches = &mut self.partitions.fetches;
+            fetches.spares_max.insert((ask.origin, ask.number.get()), spare_max);
+            fetches.relayed.remove(&(resource, ask.origin));
+        }
         let turn = self.partitions.asks.turns.entry(resource).or_default();
         turn.asks.push_back(ask);
         if turn.asks.len() == 1 {
@@ -117,7 +159,7 @@ impl Engine {
                 sharing_peers(self).find(|peer| *peer >= first_giver && *peer != ask.origin);
             match giver {
                 Some(giver) if shortage > 0 && self.is_link_up(giver) => {
-                    self.queue_entry(giver, ask);
+                    self.send_ask(giver, ask, self.spare_max_of(ask));
                     turn.giver = giver;
                     self.partitions.asks.turns.insert(resource, turn);
                     return;
@@ -128,6 +170,7 @@ impl Engine {
                 }
                 _ => {
                     self.respond_to_origin(resource, ask);
+                    self.partitions.fetches.spares_max.remove(&(ask.origin, ask.number.get()));
                     let is_own = ask.origin == FIRST;
                     turn.asks.pop_front();
                     turn.repeats = 0;
@@ -146,6 +189,12 @@ impl Engine {
         }
     }
 
+    /// An ask of rules 17 has no bound.
+    fn spare_max_of(&self, ask: &j::LinkAsk) -> i128 {
+        let known = self.partitions.fetches.spares_max.get(&(ask.origin, ask.number.get()));
+        known.copied().unwrap_or(AMOUNT_MAX)
+    }
+
     fn respond_to_origin(&mut self, resource: Resource, ask: &j::LinkAsk) {
         if self.partitions.link(ask.origin).is_none() {
             return self.end_ask(resource, ask);
@@ -153,7 +202,7 @@ impl Engine {
         // The orders of a partition that is down no longer wait, and would only strand the
         // resource.
         if self.is_link_up(ask.origin) {
-            self.give_for(ask, ask.origin, resource, mantissa(ask.wanted));
+            self.give_for(ask, ask.origin, resource, mantissa(ask.wanted), self.spare_max_of(ask));
         }
         let is_in_debt = match resource {
             Resource::Funds(key) => self.partitions.funds.is_in_debt(key.account),

@@ -22,6 +22,7 @@ use crate::state::partitions::asks::Supply;
 use crate::state::partitions::debits::{
     Awaited, DEBIT_WAIT_NS, Debit, ExecutedDebit, Wakening, debits_wait,
 };
+use crate::state::partitions::fetches::{Claims, Outcome};
 use crate::state::partitions::funds::{BalanceKey, booked, sharing_peers};
 use crate::state::partitions::resources::Resource;
 use sbe_schemas::header::Message;
@@ -75,6 +76,7 @@ impl Engine {
             seq: self.seq,
             due: self.now + DEBIT_WAIT_NS,
             approval: (granted_to == request.seq).then_some(granted),
+            claims: Claims::new(),
             awaits: Awaited::Census(self.begin_census(lack.map_or(debited, |lack| lack.key))),
         };
         self.partitions.debits.waiting.insert(ticket, debit);
@@ -101,7 +103,8 @@ impl Engine {
         match self.next_for(debit, why) {
             Next::Run => self.run_debit(ticket, sink),
             Next::End(result) => {
-                self.resume_debit(ticket);
+                let debit = self.resume_debit(ticket);
+                self.end_claims(debit.claims, Outcome::Rejected);
                 self.send_admin_result(result, 0, sink);
             }
             Next::Count(key) => {
@@ -109,9 +112,12 @@ impl Engine {
                 self.let_debit_await(ticket, Awaited::Census(number));
             }
             Next::Fetch(Lack { key, amount, .. }) => {
-                self.let_debit_await(ticket, Awaited::Funds(key));
+                let partitions = &mut *self.partitions;
+                let debit = partitions.debits.waiting.get_mut(&ticket).expect("it has its turn");
+                debit.awaits = Awaited::Funds(key);
+                partitions.fetches.claim(&mut debit.claims, Resource::Funds(key));
                 if !self.partitions.asks.open.contains_key(&Resource::Funds(key)) {
-                    self.ask_for(Resource::Funds(key), amount, false);
+                    self.ask_for(Resource::Funds(key), amount, 0);
                 }
             }
             Next::Wait(awaited) => self.let_debit_await(ticket, awaited),
@@ -169,7 +175,7 @@ impl Engine {
     }
 
     fn run_debit(&mut self, ticket: u32, sink: &mut Output<'_>) {
-        let Debit { command, approval, debited, .. } = self.resume_debit(ticket);
+        let Debit { command, approval, debited, claims, .. } = self.resume_debit(ticket);
         let request = self.admin.requests.open[&ticket].seq;
         if let Some(id) = approval {
             self.admin.controls.approvals.granted = (request, id);
@@ -188,6 +194,8 @@ impl Engine {
         let changes =
             changed.map(|(key, before)| (key, read(self, key).total - before.total)).collect();
         let result = self.admin.requests.by_seq[&request].result;
+        let is_booked = result == AdminResult::Done;
+        self.end_claims(claims, if is_booked { Outcome::Booked } else { Outcome::Rejected });
         let debits = &mut self.partitions.debits;
         debits.vacant_seq = None;
         debits.executed = Some(ExecutedDebit { seq: self.seq, command, result, changes });

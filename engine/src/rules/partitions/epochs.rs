@@ -50,6 +50,7 @@ impl Engine {
         self.partitions.links.iter_mut().for_each(Link::reset);
         self.abandon_remote_parts();
         self.partitions.asks.open.clear();
+        self.partitions.fetches.own.retain(|_, fetch| fetch.claims != 0);
         self.partitions.volumes.sent.values_mut().for_each(|volume| *volume = LOST);
         for session in (0..self.partitions.routed.len() as u32).map(SessionIndex) {
             let has_ended = self.sessions[session].bound.is_none();

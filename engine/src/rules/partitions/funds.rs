@@ -34,6 +34,10 @@ pub(super) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
             .is_ok_and(|(entry, ..)| (0..=AMOUNT_MAX).contains(&mantissa(entry.volume)))
         || j::LinkAsk::decode(command).is_ok_and(|(ask, ..)| fits(ask.wanted) && fits(ask.shortage))
         || j::LinkCensus::decode(command).is_ok_and(|(census, ..)| fits(census.sum))
+        || j::LinkFetch::decode(command).is_ok_and(|(fetch, ..)| {
+            [fetch.wanted, fetch.shortage, fetch.spare_max].into_iter().all(fits)
+        })
+        || j::LinkRefund::decode(command).is_ok()
         || j::LinkEpoch::decode(command).is_ok()
         || j::LinkPosition::decode(command).is_ok_and(|(position, ..)| fits(position.quantity))
         || j::LinkHandover::decode(command).is_ok()
@@ -122,6 +126,9 @@ impl Engine {
 
         let amount = mantissa(funds.amount);
         self.book_move(resource, amount);
+        if amount > 0 && self.rules.bounds_fetches() {
+            self.note_gift(sender, resource, amount);
+        }
         if let Resource::Funds(key) = resource
             && self.partitions.number == FIRST
         {

@@ -78,7 +78,8 @@
 //! | `handovers.rs`, `rerouting.rs` | Moves an instrument; changes a session's route |
 //! | `rules/orders/needs.rs` | The resources that a request needs |
 //! | `shortages.rs`, `asks.rs` | Whether a request waits; fetching a resource |
-//! | `rules/slices/waiting.rs`, `waiting_cancels.rs` | The waiting room, and mass cancels in it |
+//! | `refunds.rs`, `rises.rs` | The size of a spare, and returns; market buys in a call |
+//! | `rules/slices/waiting*.rs` | The waiting room, and the cancels and reductions that pass it |
 //! | `shares.rs`, `volumes.rs`, `balance_rows.rs` | Limit shares; fee volumes; routed balances |
 //! | service: `partitions/references.rs`, `recalls.rs` | References; the debits that do not wait |
 //! | service: `partitions/reads.rs`, `sums.rs` | Reads of all partitions |
@@ -101,8 +102,10 @@ mod gather;
 pub mod handovers;
 mod merge;
 mod part_outcome;
+mod refunds;
 pub(crate) mod reports;
 pub mod rerouting;
+mod rises;
 pub mod routing;
 mod sessions;
 mod shares;
@@ -117,6 +120,7 @@ use crate::state::indices::SessionIndex;
 use crate::state::market::trades::ID_BITS;
 use crate::state::partitions::debits::Wakening;
 use crate::state::partitions::link::{Defined, Position, sender_of};
+use crate::state::partitions::resources::AMOUNT_MAX;
 use crate::state::partitions::{EPOCH_MAX, FIRST, PARTITIONS_MAX, QUEUE_MIB_MAX};
 use reports::Relayed;
 use sbe_schemas::Amount;
@@ -218,8 +222,10 @@ impl Engine {
             j::ReferenceClaim::TEMPLATE_ID => _ = self.on_reference_claim(command.get()),
             j::LinkAsk::TEMPLATE_ID => {
                 self.partitions.debits.vacant_seq = Some(self.seq);
-                self.on_link_ask(sender, command.get());
+                self.on_link_ask(sender, command.get(), AMOUNT_MAX);
             }
+            j::LinkFetch::TEMPLATE_ID => self.on_link_fetch(sender, command.get()),
+            j::LinkRefund::TEMPLATE_ID => self.on_link_refund(sender, command.get()),
             j::LinkCensus::TEMPLATE_ID if self.rules.lets_debits_wait() => {
                 self.partitions.debits.vacant_seq = Some(self.seq);
                 self.on_link_census(command.get());

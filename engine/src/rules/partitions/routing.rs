@@ -150,6 +150,7 @@ impl Engine {
         obstacle: Obstacle,
         sink: &mut Output<'_>,
     ) {
+        self.note_rejection();
         // The original of a resend cannot have passed a lasting obstacle.
         let is_lasting = matches!(
             obstacle,

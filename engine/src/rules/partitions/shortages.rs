@@ -22,7 +22,7 @@ use crate::state::risk::exposure::Exposure;
 /// A mass quote can need many assets, and other orders can take what has arrived.
 const ASKS_MAX: u8 = 128;
 
-enum Verdict {
+pub(super) enum Verdict {
     /// The ordinary checks decide.
     Check,
     Fetch(Resource, i128),
@@ -101,7 +101,11 @@ impl Engine {
         false
     }
 
-    fn judge(&mut self, waiter: Waiter, add_needs: impl FnOnce(&Self, &mut Vec<Need>)) -> Verdict {
+    pub(super) fn judge(
+        &mut self,
+        waiter: Waiter,
+        add_needs: impl FnOnce(&Self, &mut Vec<Need>),
+    ) -> Verdict {
         let mut needs = std::mem::take(&mut self.partitions.waiting.needs);
         needs.clear();
         add_needs(self, &mut needs);
@@ -139,16 +143,20 @@ impl Engine {
     }
 
     /// A waiter that finds an ask on its way awaits that one first.
-    fn fetch_for(&mut self, waiter: Waiter, resource: Resource, amount: i128) {
+    pub(super) fn fetch_for(&mut self, waiter: Waiter, resource: Resource, amount: i128) {
         let next_number = self.partitions.asks.last_number + 1;
         let has_own_ask = !self.partitions.asks.open.contains_key(&resource);
-        let attempts = &mut self.partitions.waiting.wait_mut(waiter, self.now).attempts;
+        let partitions = &mut *self.partitions;
+        let attempts = &mut partitions.waiting.wait_mut(waiter, self.now).attempts;
+        if self.rules.bounds_fetches() {
+            partitions.fetches.claim(&mut attempts.claims, resource);
+        }
         attempts.first_ask = attempts.first_ask.or(Some(next_number));
         attempts.asks += u8::from(has_own_ask);
         self.partitions.waiting.await_resource(waiter, resource);
         self.schedule_partition_timers();
         if has_own_ask {
-            self.ask_for(resource, amount, true);
+            self.ask_for(resource, amount, self.spare_max_for(resource, amount));
         }
     }
 
@@ -174,6 +182,7 @@ impl Engine {
             }
             self.wake_waiter(waiter);
         }
+        self.settle_fetch(resource);
     }
 
     pub(crate) fn wake_waiter(&mut self, waiter: Waiter) {

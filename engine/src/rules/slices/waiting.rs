@@ -17,6 +17,7 @@ use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::quotes::QuoteMarks;
+use crate::state::partitions::fetches::Outcome;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
 use crate::state::request_context::Awaits;
 use crate::state::request_kind::{Class, Numbering, RequestKind};
@@ -204,6 +205,10 @@ impl Engine {
         self.charge_steps(1);
         let after = match waiter {
             Waiter::Client(session, customer) => self.run_first_waiting(session, customer, sink),
+            Waiter::Rise(order) => {
+                self.continue_rise(OrderId(order));
+                AfterTurn::Gone
+            }
             Waiter::Exit(order) => {
                 self.tasks_mut().follow_ups.exits.push_back(OrderId(order));
                 AfterTurn::Gone
@@ -282,6 +287,10 @@ impl Engine {
                 return AfterTurn::Gone;
             }
         }
+        let attempts = &mut self.partitions.waiting.wait_mut(waiter, since).attempts;
+        let outcome = if is_rejected { Outcome::Rejected } else { attempts.outcome };
+        let claims = std::mem::take(&mut attempts.claims);
+        self.end_claims(claims, outcome);
         let has_more = self.partitions.waiting.pop(waiter, self.now);
         self.sessions[session].has_waiting =
             self.partitions.waiting.requests_of(session).next().is_some();

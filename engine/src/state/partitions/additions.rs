@@ -6,6 +6,7 @@ use crate::state::engine::Engine;
 impl Engine {
     pub(crate) fn save_partition_additions(&self, w: &mut Writer<'_>) {
         w.flag(self.recovery.halts_direct_sessions);
+        self.save_fetches(w);
         self.save_debits(w);
         self.save_waiting_additions(w);
     }
@@ -15,6 +16,7 @@ impl Engine {
         r: &mut Reader<'_>,
     ) -> Result<(), SnapshotError> {
         self.recovery.halts_direct_sessions = r.flag()?;
+        self.load_fetches(r)?;
         self.load_debits(r)?;
         self.load_waiting_additions(r)?;
         self.partitions.find_due();

@@ -3,6 +3,7 @@
 //! Since rules 18. Next: `rules/partitions/debits.rs` and `census.rs`.
 
 use super::asks::Supply;
+use super::fetches::{Claims, save_claims};
 use super::funds::{BalanceKey, sharing_peers};
 use super::incarnation::rules_of_link;
 use crate::log::command::{COMMAND_BYTES_MAX, COMMAND_HEAD_BYTES};
@@ -42,6 +43,7 @@ pub(crate) struct Debit {
     pub(crate) due: u64,
     /// The pending command that its request has approved.
     pub(crate) approval: Option<u64>,
+    pub(crate) claims: Claims,
     pub(crate) awaits: Awaited,
 }
 
@@ -141,13 +143,16 @@ impl Engine {
         let debits = &self.partitions.debits;
         w.u64(debits.last_census);
         w.count(debits.waiting.len());
-        for (ticket, Debit { command, debited, seq, due, approval, awaits }) in &debits.waiting {
+        for (ticket, Debit { command, debited, seq, due, approval, claims, awaits }) in
+            &debits.waiting
+        {
             w.u32(*ticket);
             w.blob(command);
             debited.save(w);
             w.u64(*seq);
             w.u64(*due);
             w.option(*approval);
+            save_claims(w, claims);
             match awaits {
                 Awaited::Nothing => w.u8(0),
                 Awaited::Census(number) => {
@@ -180,6 +185,7 @@ impl Engine {
                 seq: r.u64()?,
                 due: r.u64()?,
                 approval: r.option()?,
+                claims: self.load_claims(r)?,
                 awaits: match r.u8()? {
                     0 => Awaited::Nothing,
                     1 => Awaited::Census(r.u64()?),

@@ -9,6 +9,7 @@ mod additions;
 pub(crate) mod asks;
 pub(crate) mod balance_rows;
 pub mod debits;
+pub(crate) mod fetches;
 pub mod funds;
 pub(crate) mod gather;
 pub mod handovers;
@@ -70,6 +71,7 @@ pub(crate) struct Partitions {
     pub(crate) unpacker: Option<Box<Unpacker>>,
     pub(crate) funds: funds::SharedFunds,
     pub(crate) asks: asks::Asks,
+    pub(crate) fetches: fetches::Fetches,
     pub(crate) debits: debits::Debits,
     pub(crate) waiting: waiting::WaitingRoom,
     pub(crate) volumes: volumes::SharedVolumes,
@@ -103,6 +105,7 @@ impl Partitions {
             net_received: BTreeMap::new(),
             funds: funds::SharedFunds::default(),
             asks: asks::Asks::default(),
+            fetches: fetches::Fetches::default(),
             debits: debits::Debits::default(),
             waiting: waiting::WaitingRoom::default(),
             volumes: volumes::SharedVolumes::default(),

@@ -219,7 +219,7 @@ impl Risk {
 
     /// Checks the limit on the notional of one order, and returns that notional.
     #[inline]
-    pub(super) fn check_order_notional(&self, exposure: &Exposure) -> Result<i128, RiskReject> {
+    pub(crate) fn check_order_notional(&self, exposure: &Exposure) -> Result<i128, RiskReject> {
         let terms = &self.instruments[At(exposure.instrument)];
         let notional = terms.notional_of(exposure);
         if notional > terms.notional_max || notional > self.notional_ceiling {

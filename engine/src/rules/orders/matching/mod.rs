@@ -442,6 +442,7 @@ impl Engine {
                 );
             }
             self.set_limit_price(slot, limit);
+            self.fetch_for_rise(slot);
             self.orders.get_mut(slot).enters_late = true;
         } else if !may_rest(order) {
             return self.end_order(slot, OrdStatus::Canceled, CancelCause::PriceBand, None, sink);

@@ -4,6 +4,7 @@
 
 mod save;
 
+use super::fetches::{Claims, Outcome};
 use super::resources::Resource;
 use crate::state::backlog::Origin;
 use crate::state::engine::Engine;
@@ -25,6 +26,8 @@ pub(crate) enum Waiter {
     Exit(u64),
     /// The requests of a session, or of one of its customers.
     Client(SessionIndex, Option<u32>),
+    /// A market buy in a call whose limit is below its edge, by its OrderID.
+    Rise(u64),
 }
 
 impl Waiter {
@@ -36,7 +39,7 @@ impl Waiter {
 /// A waiter awaits a resource, or is ready to go on.
 #[derive(Default)]
 pub(crate) struct Wait {
-    /// In log order. An exit has none.
+    /// In log order. Only a client has any.
     pub(crate) requests: VecDeque<WaitingRequest>,
     /// Of the first request.
     pub(crate) attempts: Attempts,
@@ -53,6 +56,9 @@ pub(crate) struct Attempts {
     pub(crate) first_ask: Option<u64>,
     /// The resources of which no more can be had.
     pub(crate) exhausted: BTreeMap<Resource, Shortage>,
+    pub(crate) claims: Claims,
+    /// Of its last execution. It does not outlive a command.
+    pub(crate) outcome: Outcome,
 }
 
 /// Why no more of a resource can be had.
@@ -169,14 +175,12 @@ impl WaitingRoom {
         true
     }
 
-    /// Follows each attempt of an exit. If its funds arrived at once, the exit is already first in
-    /// `ready`, and stays.
-    pub(crate) fn forget_unless_waiting(&mut self, exit: Waiter) {
-        if self.waits.get(&exit).is_some_and(|wait| wait.awaited.is_none())
-            && self.ready.front() != Some(&exit)
-        {
-            self.waits.remove(&exit);
-        }
+    /// Follows each attempt of an exit or a rise, and returns its wait if that is over. If its funds
+    /// arrived at once, it is already first in `ready`, and stays.
+    pub(crate) fn remove_unless_waiting(&mut self, waiter: Waiter) -> Option<Wait> {
+        let is_over =
+            self.waits.get(&waiter)?.awaited.is_none() && self.ready.front() != Some(&waiter);
+        if is_over { self.waits.remove(&waiter) } else { None }
     }
 
     pub(crate) fn requests_of(

@@ -7,8 +7,12 @@ use crate::state::backlog::Origin;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::quotes::{QuoteMarks, SideSet};
+use crate::state::partitions::fetches::save_claims;
 use crate::state::partitions::resources::Resource;
 use crate::state::request_kind::Numbering;
+
+/// Stands in the place of a session's number.
+const RISE: u32 = u32::MAX;
 
 type Loaded<T> = Result<T, SnapshotError>;
 
@@ -18,7 +22,7 @@ impl Engine {
         w.count(room.waits.len());
         for (waiter, wait) in &room.waits {
             save_waiter(w, *waiter);
-            let Attempts { since, asks, first_ask, exhausted } = &wait.attempts;
+            let Attempts { since, asks, first_ask, exhausted, .. } = &wait.attempts;
             w.u64(*since);
             w.u8(*asks);
             w.option(*first_ask);
@@ -54,7 +58,7 @@ impl Engine {
             }
             let count = r.u32()?;
             r.check(
-                (count == 0) == matches!(waiter, Waiter::Exit(_)),
+                (count != 0) == matches!(waiter, Waiter::Client(..)),
                 "a wrong number of waiting requests",
             )?;
             for _ in 0..count {
@@ -76,6 +80,7 @@ impl Engine {
     /// What the waiters have gained with rules 18.
     pub(crate) fn save_waiting_additions(&self, w: &mut Writer<'_>) {
         for wait in self.partitions.waiting.waits.values() {
+            save_claims(w, &wait.attempts.claims);
             for request in &wait.requests {
                 let QuoteMarks { withdrawn, cancelled, superseded } = request.quote;
                 [withdrawn, cancelled, superseded].into_iter().for_each(|sides| w.u32(sides.0));
@@ -85,6 +90,7 @@ impl Engine {
 
     pub(crate) fn load_waiting_additions(&mut self, r: &mut Reader<'_>) -> Loaded<()> {
         for waiter in Vec::from_iter(self.partitions.waiting.waits.keys().copied()) {
+            self.partitions.waiting.wait_mut(waiter, 0).attempts.claims = self.load_claims(r)?;
             for request in self.partitions.waiting.queue_mut(waiter) {
                 request.quote = QuoteMarks {
                     withdrawn: SideSet(r.u32()?),
@@ -97,7 +103,11 @@ impl Engine {
     }
 
     fn load_waiter(&self, r: &mut Reader<'_>) -> Loaded<Waiter> {
-        let Some(session) = SessionIndex::from_number(r.u32()?) else {
+        let number = r.u32()?;
+        if number == RISE {
+            return r.u64().map(Waiter::Rise);
+        }
+        let Some(session) = SessionIndex::from_number(number) else {
             return r.u64().map(Waiter::Exit);
         };
         r.index(session.0, self.sessions.len())?;
@@ -131,6 +141,10 @@ fn save_waiter(w: &mut Writer<'_>, waiter: Waiter) {
     match waiter {
         Waiter::Exit(order) => {
             w.u32(0);
+            w.u64(order);
+        }
+        Waiter::Rise(order) => {
+            w.u32(RISE);
             w.u64(order);
         }
         Waiter::Client(session, customer) => {

@@ -4,13 +4,14 @@ mod administration;
 mod comparison;
 mod debits;
 mod ledger;
+mod placement;
 mod restores;
 
 use engine_rig::commands::order;
 use engine_rig::reports::Output;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::Side;
+use sbe_schemas::types::{Decimal8Null, OrdType, Side, TimeInForce};
 use serde_json::Value;
 use simulator::partitions::Venue;
 
@@ -27,7 +28,7 @@ fn run_all(venue: &mut Venue, commands: &[&str]) {
     }
 }
 
-/// Sends an order such as `buy 5 ONE @ 100` through partition 1. Returns its last report.
+/// Sends an order such as `buy 5 ONE @ 100` or `buy 5 ONE @ close`. Returns its last report.
 fn enter(venue: &mut Venue, session: u32, terms: &str) -> Output {
     let [side, qty, symbol, "@", price] = terms.split(' ').collect::<Vec<_>>()[..] else {
         panic!("{terms}");
@@ -41,7 +42,16 @@ fn enter(venue: &mut Venue, session: u32, terms: &str) -> Output {
     }
     let head = venue.rig.next(0, session).unwrap();
     let id = venue.rig.now.to_string();
-    venue.rig.send(0, &j::NewOrder { instrument, ..order(head, &id, side, qty, price) });
+    let new = match price {
+        "close" => j::NewOrder {
+            ord_type: OrdType::Market.into(),
+            time_in_force: TimeInForce::AtTheClose.into(),
+            price: Decimal8Null::NULL,
+            ..order(head, &id, side, qty, "0")
+        },
+        _ => order(head, &id, side, qty, price),
+    };
+    venue.rig.send(0, &j::NewOrder { instrument, ..new });
     venue.rig.run(100);
     let mut reports = Output::all(&venue.rig.events(0)).into_iter();
     reports.rfind(|report| [report.get("clOrdId"), report.get("refId")].contains(&&*id)).unwrap()
