@@ -309,4 +309,8 @@ conditions! {
     bounds_fetches: 18,
     /// A market buy for an auction fetches up to its value at its edge.
     fetches_up_to_edge: 18,
+    /// Every partition knows the halt of an instrument, so neither a move nor a restore lifts it.
+    shares_halts: 18,
+    /// A moved instrument keeps its recap and its trades, and a resend for it does not enter as new.
+    moves_history: 18,
 }

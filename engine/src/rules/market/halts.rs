@@ -43,7 +43,7 @@ impl Engine {
             return;
         }
         if reason == PhaseReason::Operator {
-            self.phase_facts_mut(instrument).is_halted = to == Phase::Halted;
+            self.set_halt(instrument, to == Phase::Halted);
         }
         if instrument.is_none() && !is_halt(to, reason) {
             // A volatility auction ends by itself.
@@ -64,7 +64,7 @@ impl Engine {
                 self.forced_phase(instrument).unwrap_or(to)
             }
             Some(to) => {
-                self.phase_facts_mut(Some(instrument)).scheduled = Some(to);
+                self.admin.trading.instruments[instrument.place()].scheduled = Some(to);
                 self.derived_phase(instrument)
             }
             None => self.updated_phase(instrument),
@@ -100,7 +100,7 @@ impl Engine {
             facts.scheduled = unless_halted(phase);
         }
         if command.lifts_halt == Boolean::True.into() {
-            self.phase_facts_mut(instrument).is_halted = false;
+            self.set_halt(instrument, false);
         }
         if let Some(index) = instrument {
             self.audit_phase(index, self.updated_phase(index));
@@ -159,11 +159,11 @@ impl Engine {
         self.admin.trading.instruments = all;
     }
 
-    fn phase_facts_mut(&mut self, instrument: Option<InstrumentIndex>) -> &mut PhaseFacts {
-        let trading = &mut self.admin.trading;
+    /// Sets or lifts the operator's halt of an instrument, or else of the market.
+    fn set_halt(&mut self, instrument: Option<InstrumentIndex>, is_halted: bool) {
         match instrument {
-            Some(at) => &mut trading.instruments[at.place()],
-            None => &mut trading.market,
+            Some(instrument) => self.share_halt(instrument, is_halted, None),
+            None => self.admin.trading.market.is_halted = is_halted,
         }
     }
 }

@@ -38,6 +38,8 @@ pub(super) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
             [fetch.wanted, fetch.shortage, fetch.spare_max].into_iter().all(fits)
         })
         || j::LinkRefund::decode(command).is_ok()
+        || j::LinkHalt::decode(command).is_ok()
+        || j::LinkRecap::decode(command).is_ok()
         || j::LinkEpoch::decode(command).is_ok()
         || j::LinkPosition::decode(command).is_ok_and(|(position, ..)| fits(position.quantity))
         || j::LinkHandover::decode(command).is_ok()

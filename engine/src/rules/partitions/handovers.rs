@@ -13,6 +13,7 @@ use super::funds::{mantissa, wide};
 use super::sessions::boolean;
 use crate::log::output::Output;
 use crate::rules::description::description;
+use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::partitions::FIRST;
@@ -22,6 +23,9 @@ use crate::state::units::{Lots, Ticks};
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{AdminResult, Boolean, Decimal8Null, Phase, PhaseReason};
 use sbe_schemas::{Amount, journal as j};
+
+/// For a day after an instrument's arrival, an unknown resend for it is rejected.
+const RESEND_DOUBT_NS: u64 = 24 * 3600 * 1_000_000_000;
 
 /// The corrections that the positions in an instrument (number minus 1) wait for, by index of the
 /// account. The list is empty unless one of them does not fit the lot.
@@ -74,6 +78,22 @@ impl Engine {
         Ok(())
     }
 
+    /// Whether the original of a resend may have run in the partition from which its instrument has
+    /// come.
+    pub(crate) fn may_precede_move(&self, command: Inbound<'_>) -> bool {
+        let custodies = &self.partitions.handovers.custodies;
+        let is_recent = |custody: &Custody| {
+            !custody.is_held
+                || custody.arrival != 0
+                    && self.now.saturating_sub(custody.arrival) < RESEND_DOUBT_NS
+        };
+        let is_new_here = |instrument| {
+            !self.is_in_other_partition(instrument)
+                && custodies.get(&instrument).is_some_and(is_recent)
+        };
+        self.rules.moves_history() && self.named_instruments(command).any(is_new_here)
+    }
+
     fn custody_of(&mut self, instrument: InstrumentIndex) -> &mut Custody {
         let is_held = holds(self, instrument.place());
         let custodies = &mut self.partitions.handovers.custodies;
@@ -106,6 +126,9 @@ impl Engine {
             to_partition: self.partitions.homes[instrument.place()],
             ..Message::ZERO
         };
+        if self.rules.moves_history() {
+            self.send_recap(instrument, end.to_partition);
+        }
         let own = Part { positions: self.take_own_part(instrument, &end), end };
         let custody = self.custody_of(instrument);
         custody.number = end.number.get();
@@ -180,8 +203,12 @@ impl Engine {
         self.send_towards(to_partition, &j::LinkHandover { to_partition, is_relayed, ..part.end });
     }
 
+    pub(super) fn next_hop_to(&self, partition: u8) -> u8 {
+        if self.partitions.number == FIRST { partition } else { FIRST }
+    }
+
     fn send_towards(&mut self, partition: u8, entry: &impl Message) {
-        let peer = if self.partitions.number == FIRST { partition } else { FIRST };
+        let peer = self.next_hop_to(partition);
         // A restored partition 1 may not know the receiver. The sender repeats in the next epoch.
         if self.partitions.link(peer).is_some() {
             self.queue_entry(peer, entry);
@@ -276,6 +303,9 @@ impl Engine {
         let Some(offer) = custody.offer.take() else { return };
         custody.number = offer.number.get();
         custody.is_held = true;
+        if self.rules.moves_history() {
+            self.custody_of(instrument).arrival = self.now;
+        }
         self.take_over_prices(instrument, &offer, sink);
         if !self.is_in_other_partition(instrument) {
             self.request_phase(None, None, PhaseReason::Start, sink);

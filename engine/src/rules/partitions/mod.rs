@@ -76,6 +76,7 @@
 //! | `debits.rs`, `census.rs` | An operator's debit that waits; the proof for its rejection |
 //! | `epochs.rs` | Reconciles the moves after a restore |
 //! | `handovers.rs`, `rerouting.rs` | Moves an instrument; changes a session's route |
+//! | `halts.rs`, `recaps.rs` | What an instrument keeps when it moves |
 //! | `rules/orders/needs.rs` | The resources that a request needs |
 //! | `shortages.rs`, `asks.rs` | Whether a request waits; fetching a resource |
 //! | `refunds.rs`, `rises.rs` | The size of a spare, and returns; market buys in a call |
@@ -99,9 +100,11 @@ pub mod epochs;
 mod former_symbols;
 pub mod funds;
 mod gather;
+mod halts;
 pub mod handovers;
 mod merge;
 mod part_outcome;
+mod recaps;
 mod refunds;
 pub(crate) mod reports;
 pub mod rerouting;
@@ -234,6 +237,8 @@ impl Engine {
             j::LinkDebt::TEMPLATE_ID => self.on_link_debt(command.get()),
             j::LinkPosition::TEMPLATE_ID => self.on_link_position(command.get()),
             j::LinkHandover::TEMPLATE_ID => self.on_link_handover(command.get(), sink),
+            j::LinkHalt::TEMPLATE_ID => self.on_link_halt(sender, command.get(), sink),
+            j::LinkRecap::TEMPLATE_ID => self.on_link_recap(command.get()),
             j::LinkEpoch::TEMPLATE_ID => self.on_link_epoch(sender, command.get(), sink),
             _ => self.on_entry_of_session(command, sink),
         }
@@ -272,6 +277,7 @@ impl Engine {
                 self.share_all_limits();
                 self.schedule_volumes(0, u32::MAX);
                 self.claim_all_references();
+                self.restate_halts(peer.peer);
                 self.on_first_link_of_epoch(peer, sink);
             }
         }

@@ -9,6 +9,7 @@ use crate::state::book::slot::SLOT_BITS;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::partitions::gather::PartitionSet;
+use crate::state::partitions::handovers::has_moved;
 use crate::state::partitions::incarnation::rules_of_link;
 use crate::state::partitions::link::{Link, head_mut};
 use crate::state::partitions::{FIRST, PARTITIONS_MAX};
@@ -203,7 +204,15 @@ impl Engine {
                 let part = command.get::<j::AccountRequest>().part.known();
                 let is_once = matches!(part, Some(AccountPart::Positions | AccountPart::Trades))
                     && details.kind == FixForm::Plain.into();
-                details.instrument.get() == 0 || !is_once
+                let Some(instrument) = InstrumentIndex::from_number(details.instrument.get())
+                else {
+                    return true;
+                };
+                // Trades stay in the partition that has made them.
+                let is_scattered = part == Some(AccountPart::Trades)
+                    && self.rules.moves_history()
+                    && has_moved(self, instrument.place());
+                !is_once || is_scattered
             }
         }
     }

@@ -9,6 +9,7 @@ impl Engine {
         self.save_fetches(w);
         self.save_debits(w);
         self.save_waiting_additions(w);
+        self.partitions.handovers.custodies.values().for_each(|custody| w.u64(custody.arrival));
     }
 
     pub(crate) fn load_partition_additions(
@@ -19,6 +20,9 @@ impl Engine {
         self.load_fetches(r)?;
         self.load_debits(r)?;
         self.load_waiting_additions(r)?;
+        for custody in self.partitions.handovers.custodies.values_mut() {
+            custody.arrival = r.u64()?;
+        }
         self.partitions.find_due();
         Ok(())
     }

@@ -35,6 +35,8 @@ pub(crate) struct Custody {
     pub(crate) offer: Option<j::LinkHandover>,
     /// The parts have an account that this partition does not know yet, or do not fit the lot.
     pub(crate) has_unapplied_parts: bool,
+    /// When this partition last began to hold it; 0: not under rules 18.
+    pub(crate) arrival: u64,
 }
 
 /// Mantissas of quantities, by the index of their account.
@@ -73,6 +75,13 @@ pub fn has_moved(engine: &Engine, instrument: usize) -> bool {
     engine.partitions.handovers.custodies.contains_key(&InstrumentIndex(instrument as u32))
 }
 
+/// When an instrument (number minus 1) last came from another partition; 0: unknown.
+#[doc(hidden)]
+pub fn arrival_of(engine: &Engine, instrument: usize) -> u64 {
+    let custody = engine.partitions.handovers.custodies.get(&InstrumentIndex(instrument as u32));
+    custody.map_or(0, |custody| custody.arrival)
+}
+
 /// Whether this partition has the positions and prices of an instrument (number minus 1).
 pub fn holds(engine: &Engine, instrument: usize) -> bool {
     let instrument = InstrumentIndex(instrument as u32);
@@ -108,7 +117,16 @@ impl Engine {
 
 impl Custody {
     fn save(&self, w: &mut Writer<'_>) {
-        let Self { number, is_held, parts, included, arriving, offer, has_unapplied_parts } = self;
+        let Self {
+            number,
+            is_held,
+            parts,
+            included,
+            arriving,
+            offer,
+            has_unapplied_parts,
+            arrival: _,
+        } = self;
         w.u32(*number);
         w.flag(*is_held);
         w.flag(*has_unapplied_parts);

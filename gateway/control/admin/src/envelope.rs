@@ -43,6 +43,29 @@ pub enum Operation {
     Venue(Box<Self>),
 }
 
+/// An operation that partition 1 passes on to another partition. It travels as a line, which an
+/// earlier host rejects.
+#[doc(hidden)]
+#[derive(Clone, Deserialize, Serialize)]
+pub struct Relay {
+    pub partition: u8,
+    pub operation: Operation,
+}
+
+impl Relay {
+    const PREFIX: &str = "relay ";
+
+    /// `None`: the line is something else.
+    pub fn parse(line: &str) -> Option<Self> {
+        serde_json::from_str(line.strip_prefix(Self::PREFIX)?).ok()
+    }
+
+    /// What to send to partition 1.
+    pub fn wrap(&self) -> Operation {
+        Operation::Words(format!("{}{}", Self::PREFIX, serde_json::json!(self)))
+    }
+}
+
 /// Selects a page of an export. All its pages have the state of one moment.
 #[derive(Clone, Deserialize, Serialize)]
 pub struct ExportPage {
@@ -77,16 +100,22 @@ impl Request {
 
     /// Whether it can change the exchange.
     pub fn is_command(&self) -> bool {
-        !self.dry_run
-            && match &self.operation {
-                Operation::Command(_) => true,
-                Operation::Words(line) => !crate::words::is_unlogged(line),
-                _ => false,
-            }
+        !self.dry_run && self.operation.is_command()
     }
 }
 
 impl Operation {
+    fn is_command(&self) -> bool {
+        match self {
+            Self::Command(_) => true,
+            Self::Words(line) => match Relay::parse(line) {
+                Some(relay) => relay.operation.is_command(),
+                None => !crate::words::is_unlogged(line),
+            },
+            _ => false,
+        }
+    }
+
     /// What a host of an earlier version gets in its place; `None`: it knows this form.
     fn for_earlier_hosts(&self) -> Option<Self> {
         Some(match self {

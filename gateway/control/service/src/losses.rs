@@ -5,7 +5,7 @@ use config::planning::store::name_of;
 use engine::Engine;
 use engine::rules::partitions::handovers::unfit_positions;
 use engine::state::partitions::funds::BalanceKey;
-use engine::state::partitions::handovers::moved_instruments;
+use engine::state::partitions::handovers::{holds, moved_instruments};
 use engine::state::partitions::partition_of;
 use engine::state::partitions::reconciliation::{
     corrections, last_trade_before_epoch, link_losses,
@@ -44,6 +44,7 @@ pub(crate) fn describe(engine: &Engine) -> Vec<String> {
     };
     lines.extend(bounded(corrections(engine).iter().map(correction), "corrections"));
     lines.extend(bounded(debts(engine), "debts; see `show balances`"));
+    lines.extend(bounded(halts(engine), "halted instruments"));
     if engine.open_orders() != 0 {
         let count = engine.open_orders();
         lines.push(format!(
@@ -80,6 +81,16 @@ pub(crate) fn describe_adoption(adoption: &Adoption) -> Vec<String> {
     lines
 }
 
+/// A restored log can bring back a halt that was lifted.
+fn halts(engine: &Engine) -> impl Iterator<Item = String> {
+    let is_halted =
+        |at: &usize| holds(engine, *at) && engine.admin().phase_facts(Some(*at)).is_halted;
+    (0..engine.instruments().len()).filter(is_halted).map(|at| {
+        let symbol = name_of(&engine.instruments()[at].symbol);
+        format!("{symbol} stays halted; `resume {symbol}` lifts that")
+    })
+}
+
 fn debts(engine: &Engine) -> impl Iterator<Item = String> {
     let risk = engine.risk();
     let funded =
@@ -98,7 +109,7 @@ fn names(engine: &Engine, key: BalanceKey) -> (String, String) {
     (format!("{}/{}", name.firm, name_of(&name.account)), name_of(&name.asset_name))
 }
 
-fn bounded(mut lines: impl Iterator<Item = String>, subject: &str) -> Vec<String> {
+pub(crate) fn bounded(mut lines: impl Iterator<Item = String>, subject: &str) -> Vec<String> {
     let mut first = Vec::from_iter(lines.by_ref().take(LINES_MAX));
     let rest = lines.count();
     if rest != 0 {

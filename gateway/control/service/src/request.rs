@@ -6,7 +6,7 @@ use crate::operator::cluster::ClusterCommand;
 use crate::partitions::messages::{Poll, SurveyRequest};
 use crate::reply::Reply;
 use admin::command::Command;
-use admin::envelope::{Operation, Request};
+use admin::envelope::{Operation, Relay, Request};
 use admin::request::Paging;
 use admin::request_size::check_size;
 use admin::state_table::StateTable;
@@ -62,6 +62,7 @@ pub(crate) enum Line {
     Reload(Kind),
     Show(StateTable, Paging),
     Command(Command),
+    Relay(Relay),
     /// The leader rejects it, unless it has a newer version.
     Invalid(String),
 }
@@ -189,6 +190,9 @@ impl Parsed {
 
 impl Line {
     fn parse(text: &str) -> Self {
+        if let Some(relay) = Relay::parse(text) {
+            return Self::Relay(relay);
+        }
         let arguments: Vec<&str> = text.split_whitespace().collect();
         match &arguments[..] {
             ["status"] => Self::Status,

@@ -8,7 +8,7 @@ use crate::reply::{Body, Relayed, Reply};
 use crate::request::{Inbound, Line, Message, Parsed, Routed, Source};
 use crate::{Core, Handled, Host, Leading};
 use admin::client::{self, Failure};
-use admin::envelope::Operation;
+use admin::envelope::{Operation, Request};
 use admin::secrets::token_hash;
 use admin::tables::Role;
 use admin::{Caller, Kind, Outcome, Query, Response};
@@ -209,6 +209,10 @@ impl Core {
         let (author, role) = self.authenticate(&parsed.request.caller, &routed.host)?;
         if let Operation::Venue(read) = &parsed.request.operation {
             return self.read_venue(read, parsed.line.as_ref()).await;
+        }
+        if let Some(Line::Relay(relay)) = &parsed.line {
+            let request = Request { operation: relay.operation.clone(), ..parsed.request.clone() };
+            return self.relay(relay.partition, request, author).await;
         }
         let body = self.execute_for(routed, author, role).await?;
         Ok(self.with_scope(parsed, body))

@@ -206,6 +206,7 @@ impl App {
         let limits = Arc::new(Limits::of_minute());
         let orders = Arc::new(Limits::of_ten_seconds());
         let partitions = Arc::new(OnceLock::new());
+        let stays = market::moves::Stays::default();
         let draining = tokio::sync::watch::Sender::default();
         let open = |(number, source): &(u8, Source)| {
             let trading = keys.as_ref().map(|(file, secrets_key)| {
@@ -215,7 +216,8 @@ impl App {
             let accounts =
                 trading.as_ref().map(|it| Accounts::with_keyring(&it.keys, clients.retention));
             let siblings = sources.iter().map(|(other, _)| *other).filter(|other| other != number);
-            let exchange = Exchange::new(accounts.unwrap_or_default()).beside(siblings.collect());
+            let exchange = Exchange::new(accounts.unwrap_or_default())
+                .beside(siblings.collect(), stays.clone());
             let app = Self {
                 number: *number,
                 partitions: Arc::clone(&partitions),

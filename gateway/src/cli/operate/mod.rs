@@ -8,7 +8,7 @@ mod print;
 pub(super) mod vocabulary;
 
 use crate::cli::end_with_reader;
-use admin::envelope::{Operation, Request};
+use admin::envelope::{Operation, Relay, Request};
 use admin::{Caller, Response};
 use config::partitions::{PARTITIONS_MAX, directory_of};
 use input::Input;
@@ -27,8 +27,7 @@ pub struct OperateArgs {
     /// Data directory of any running host of the venue.
     #[arg(long, value_name = "DIR", default_value = "portcullis-data")]
     pub(crate) data: PathBuf,
-    /// Send the command to this partition only, if it has its default directory below DIR.
-    /// `all` reads the whole venue.
+    /// Send the command to this partition only. `all` reads the whole venue.
     #[arg(long, value_name = "NUMBER|all", default_value = "1")]
     pub(crate) partition: Partitions,
     /// Print the response as JSON.
@@ -49,6 +48,8 @@ pub struct OperateArgs {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Partitions {
     One(u16),
+    /// One whose directory is elsewhere. Partition 1 passes the request on.
+    Remote(u8),
     All,
 }
 
@@ -66,7 +67,24 @@ impl std::str::FromStr for Partitions {
 
 impl Partitions {
     fn apply_to(self, operation: Operation) -> Operation {
-        if self == Self::All { Operation::Venue(operation.into()) } else { operation }
+        match self {
+            Self::One(_) => operation,
+            Self::Remote(partition) => Relay { partition, operation }.wrap(),
+            Self::All => Operation::Venue(operation.into()),
+        }
+    }
+}
+
+impl OperateArgs {
+    /// The same with the directory whose socket gets the request.
+    fn routed(&self) -> Self {
+        let Partitions::One(number) = self.partition else { return self.clone() };
+        let data = directory_of(&self.data, number);
+        if number == 1 || data.is_dir() {
+            Self { data, ..self.clone() }
+        } else {
+            Self { partition: Partitions::Remote(number as u8), ..self.clone() }
+        }
     }
 }
 
@@ -75,11 +93,7 @@ impl Partitions {
 /// # Errors
 /// The response cannot be printed.
 pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
-    let number = match args.partition {
-        Partitions::One(number) => number,
-        Partitions::All => 1,
-    };
-    let args = &OperateArgs { data: directory_of(&args.data, number), ..args.clone() };
+    let args = &args.routed();
     let arguments: Vec<&str> = match &args.words[..] {
         [line] => line.split_whitespace().collect(),
         arguments => arguments.iter().map(String::as_str).collect(),
@@ -99,6 +113,10 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         !changes_files || args.partition != Partitions::All,
         "--partition all is for reads; leave it out"
     );
+    anyhow::ensure!(
+        !changes_files || !matches!(args.partition, Partitions::Remote(_)),
+        "partition 1 owns the reference data; leave out --partition"
+    );
     if let ["import", arguments @ ..] = &arguments[..] {
         end_with_reader();
         return Ok(import::run(args, arguments));
@@ -116,7 +134,11 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
     };
     let request = Request {
         dry_run: args.dry_run,
-        ..Request::new(args.request_id.clone(), caller(), args.partition.apply_to(operation))
+        ..Request::new(
+            args.request_id.clone(),
+            caller(),
+            args.partition.apply_to(operation.clone()),
+        )
     };
     let response = admin::client::send_local(&args.data, &request);
     end_with_reader();
@@ -126,7 +148,7 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
     if args.json {
         println!("{response}")
     } else {
-        print::response(&request.operation, &response)?
+        print::response(&operation, &response)?
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -12,9 +12,6 @@ use serde_json::Value;
 
 /// Prints a successful response.
 pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Result<()> {
-    if let Operation::Venue(read) = operation {
-        return self::response(read, response);
-    }
     warnings(response);
     if let Operation::Query(query) = operation {
         print_data(query, &response["data"])?;

@@ -18,6 +18,14 @@ fn trade(buyer: &mut FixClient, seller: &mut FixClient, name: &str) -> u64 {
     buyer.expect("35=8 150=F").number("527")
 }
 
+/// The last trade and the statistics of the day in ACME.
+fn figures(viewer: &mut FixClient) -> Vec<String> {
+    viewer.send("V", "262=f|263=0|264=0|267=6|269=2|269=4|269=7|269=8|269=9|269=B|146=1|55=ACME|");
+    let snapshot = viewer.read_message().unwrap();
+    let entries = snapshot.fields().filter(|(tag, _)| ["269", "270", "271"].contains(tag));
+    entries.map(|(tag, value)| format!("{tag}={value}")).collect()
+}
+
 fn positions(venue: &Venue) -> Vec<String> {
     let table = venue.operate_ok("show positions");
     let rows = table["rows"].as_array().unwrap().iter();
@@ -69,6 +77,12 @@ fn an_instrument_moves_there_and_back_with_its_positions_and_its_market_data() {
     for (round, home) in (1..).zip([1, 2, 1]) {
         let [new, old] = if home == 1 { [&one, &two] } else { [&two, &one] };
         let command = format!("set instrument ACME partition={home}");
+        // The statistics follow the books by some milliseconds.
+        let mut before = Vec::new();
+        wait_until("the volume has all trades", || {
+            before = figures(&mut viewer);
+            before.ends_with(&["269=B".into(), format!("271={round}")])
+        });
         assert_rejected(&one, &command, "only while it is closed");
         one.operate_ok("close instrument ACME");
         assert_rejected(&one, &format!("{command} lot=2"), "cannot move and change");
@@ -79,6 +93,15 @@ fn an_instrument_moves_there_and_back_with_its_positions_and_its_market_data() {
         assert_rejected(&one, &format!("bust {last_trade}"), "");
 
         one.operate_ok("activate instrument ACME");
+        wait_until("the figures are the same", || figures(&mut viewer) == before);
+        if round == 1 {
+            buyer.send("D", &format!("97=Y|{}", bid("first", "ACME")));
+            buyer.expect_skipping("35=8 150=8 11=first 103=6");
+        }
+        seller.send("AD", &format!("568=q{round}|569=0|55=ACME|"));
+        for _ in 0..round {
+            seller.expect_skipping(&format!("35=AE 568=q{round}"));
+        }
         last_trade = trade(&mut buyer, &mut seller, &format!("t{round}"));
         assert_eq!(last_trade >> 49, home - 1);
         one.operate_ok("phase ACME continuous");

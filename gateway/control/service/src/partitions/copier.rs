@@ -6,7 +6,7 @@ use super::FIRST;
 use super::actions::SharedAction;
 use super::backlog::{Backlog, digests};
 use super::messages::{Delivery, Forwarded, Held, Job, Poll, Polled, Sender, Standing};
-use super::restrictions::lifts_newer_restriction;
+use super::restrictions::{lifts_newer_restriction, record_action};
 use super::source::{IS_RIVAL, POLL_TIME};
 use crate::authors::author;
 use crate::commands::Header;
@@ -391,7 +391,9 @@ impl Core {
             let role = Role::Administrator;
             let forwarded = Forwarded { id, dry_run: false, command, author, role };
             let parsed = Parsed::new(forwarded.request(), 0);
-            let step = is_stored.then(|| action.step());
+            let copied = action.clone();
+            let step = self.on_engine(move |_, engine| record_action(&copied, engine)).await?;
+            let step = is_stored.then_some(step);
             let response = self.command(&parsed, forwarded.author, role, step).await?;
             if !response.repeated && response.logged_result() != Some(AdminResult::RequestIdReused)
             {

@@ -2,6 +2,7 @@
 
 use super::FIRST;
 use super::actions::{Reach, SharedAction, reach_of};
+use super::differences::moves_instrument;
 use super::funds::{Prepared, moves_money};
 use super::messages::{Forwarded, Job};
 use super::restrictions::record_restriction;
@@ -98,6 +99,9 @@ impl Core {
             response.warnings.extend(unmatched);
             return Ok(self.with_running_partitions(response, &forwarded()).await);
         }
+        if own == FIRST && response.ok && moves_instrument(&response) {
+            response.warnings.extend(self.describe_differences().await);
+        }
         let approves_control =
             matches!(command, Command::Approve(_)) && !response.changes.is_empty();
         if let Some(action) = action.as_ref()
@@ -142,6 +146,7 @@ impl Core {
                 outcomes.push(PartitionOutcome::new(partition, reason));
             }
         }
+        response.warnings.extend(self.describe_differences().await);
         let body = Body::Response(response);
         if forwarded.dry_run { body } else { body.with_outcomes(outcomes) }
     }

@@ -14,6 +14,7 @@
 pub(crate) mod actions;
 pub(crate) mod backlog;
 pub(crate) mod copier;
+mod differences;
 mod fan_out;
 mod funds;
 pub(crate) mod messages;
@@ -21,6 +22,7 @@ mod old_transfers;
 pub(crate) mod reads;
 mod recalls;
 mod references;
+mod relay;
 pub(crate) mod restores;
 mod restrictions;
 pub(crate) mod source;

@@ -4,6 +4,7 @@
 //! exist in all are added up (`sums.rs`). Balances and exports fail without a partition.
 
 use super::FIRST;
+use super::differences::restrictions_of;
 use super::messages::Job;
 use super::old_transfers::net_received_by_asset;
 use super::sums::{RowKey, is_summed, rows_by_key};
@@ -21,6 +22,7 @@ use admin::state_table::{StateTable, TableName};
 use admin::tables::Role;
 use admin::{Fields, Outcome, Query, Response};
 use config::planning::export::Export;
+use engine::log::Rules;
 use sbe_schemas::types::AdminResult;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -42,6 +44,17 @@ pub(super) enum Read {
     /// A page of all booked balances of one moment.
     Balances(Paging),
     NetReceived,
+    Restrictions,
+    Export(ExportPage),
+}
+
+impl Read {
+    pub(super) fn is_known_under(&self, rules: Rules) -> bool {
+        match self {
+            Self::Restrictions | Self::Export(_) => rules.shares_halts(),
+            _ => rules.shares_funds(),
+        }
+    }
 }
 
 /// A page of a table or of a list.
@@ -105,6 +118,10 @@ impl Core {
 
     /// Adds a warning to a read that covers one of several partitions.
     pub(crate) fn with_scope(&self, parsed: &Parsed, body: Body) -> Body {
+        self.with_scope_of(self.partitions().map_or(FIRST, |(own, _)| own), parsed, body)
+    }
+
+    pub(super) fn with_scope_of(&self, partition: u8, parsed: &Parsed, body: Body) -> Body {
         let is_partial = match (&parsed.request.operation, &parsed.line) {
             (Operation::Show(of, _), _) | (_, Some(Line::Show(of, _))) => {
                 of.name != TableName::Links
@@ -119,9 +136,10 @@ impl Core {
             _ => false,
         };
         match self.partitions() {
-            Some((own, count)) if is_partial && body.is_ok() => {
+            Some((_, count)) if is_partial && body.is_ok() => {
                 let fix = "for the venue, use --partition all or ?partition=all";
-                let warnings = vec![format!("this covers only partition {own} of {count}; {fix}")];
+                let warnings =
+                    vec![format!("this covers only partition {partition} of {count}; {fix}")];
                 Body::Partial(body.into(), Gaps { missing: Vec::new(), warnings })
             }
             _ => body,
@@ -301,6 +319,10 @@ impl Core {
             Read::Funds(inquiry) => self.inquire_here(inquiry).await.map(Response::data),
             Read::NetReceived => {
                 self.read(|engine| Response::data(net_received_by_asset(engine))).await
+            }
+            Read::Restrictions => self.read(|engine| Response::data(restrictions_of(engine))).await,
+            Read::Export(page) => {
+                self.export_page(&page, self.begin_export(page.has_balances)).await
             }
             Read::Balances(paging) => {
                 let begin = async {

@@ -1,5 +1,5 @@
-//! Keeps a block or halt that was given in a further partition from being lifted by an older
-//! command of partition 1, which arrives late because the link was down.
+//! Keeps a block or halt in a further partition from being lifted by an older command of partition
+//! 1, which arrives late because the link was down, or again after a restore.
 //!
 //! The catalog has the time of the last such restriction of each subject. The clocks of the two
 //! hosts decide which is older.
@@ -29,11 +29,26 @@ pub(super) fn record_restriction(command: &Command, utc_ns: u64) -> Option<Chang
     Some(step)
 }
 
+/// The step that stores an action of partition 1, and the time of the restriction that it sets.
+pub(super) fn record_action(action: &SharedAction, engine: &Engine) -> Change {
+    let mut step = action.step();
+    if let (Some(Effect::Sets(key)), Some(time_ns)) = (effect_of(&action.command), action.time_ns)
+        && restricted_at(&key, engine) < time_ns
+    {
+        step.put(&key, &document(&time_ns));
+    }
+    step
+}
+
 pub(super) fn lifts_newer_restriction(action: &SharedAction, engine: &Engine) -> bool {
     let Some(Effect::Lifts(key)) = effect_of(&action.command) else { return false };
-    let Some(entry) = engine.admin().catalog.get(&key) else { return false };
-    let restricted_ns: u64 = serde_json::from_slice(entry.value()).expect("a leader wrote it");
-    action.time_ns.is_some_and(|time_ns| time_ns < restricted_ns)
+    action.time_ns.is_some_and(|time_ns| time_ns < restricted_at(&key, engine))
+}
+
+/// 0: never.
+fn restricted_at(key: &[u8], engine: &Engine) -> u64 {
+    let entry = engine.admin().catalog.get(key);
+    entry.map_or(0, |entry| serde_json::from_slice(entry.value()).expect("a leader wrote it"))
 }
 
 fn effect_of(command: &Command) -> Option<Effect> {

@@ -223,7 +223,7 @@ impl Core {
         let rules = self.on_engine(move |_, engine| rules_of_peer(engine, partition)).await?;
         let is_known = match &job {
             Job::Execute(forwarded) => is_known_under(&forwarded.command, rules),
-            Job::Read(_) => rules.shares_funds(),
+            Job::Read(read) => read.is_known_under(rules),
             Job::Try(_) => true,
         };
         if !is_known {

@@ -4,9 +4,13 @@
 //! comes from the history. Next: `remote.rs`, the other end.
 
 use super::Packets;
+use super::day_parts::DayParts;
 use super::gaps::{Follower, Gaps};
-use super::remote::{Connection, FIGURES, INCREMENTAL, NOTHING, SILENCE_MAX, SNAPSHOT, Wanted};
-use super::statistics::{Figures, Statistics, Update};
+use super::remote::{
+    Connection, DAY_PARTS, FIGURES, INCREMENTAL, NOTHING, READS_DAY_PARTS, SILENCE_MAX, SNAPSHOT,
+    Wanted,
+};
+use super::statistics::{Statistics, Update};
 use crate::reference::{MarketWatch, Reference};
 use marketdata::Line;
 use marketdata::packet::Packet;
@@ -38,7 +42,8 @@ pub struct Forwarder {
 struct Uplink {
     sender: Sender,
     position: Option<((u16, u32), u64)>,
-    figures: Option<HashMap<u32, Figures>>,
+    figures: Option<DayParts>,
+    reads_day_parts: bool,
     failure: io::Result<()>,
 }
 
@@ -74,7 +79,13 @@ impl Forwarder {
         mut now: impl FnMut() -> u64,
     ) -> io::Result<()> {
         sender.give_up_after(with_slack(10 * SILENCE_MAX))?;
-        let mut out = Uplink { sender, position: None, figures: None, failure: Ok(()) };
+        let mut out = Uplink {
+            sender,
+            position: None,
+            figures: None,
+            reads_day_parts: false,
+            failure: Ok(()),
+        };
         let mut wanted = Wanted::default();
         let mut sent_at = now();
         let mut done = 0;
@@ -85,6 +96,7 @@ impl Forwarder {
                     receiver.receive(if wanted.packets { SLEEP } else { HEARTBEAT })?
                 {
                     wanted = Wanted::from_bits(bits);
+                    out.reads_day_parts = bits & READS_DAY_PARTS != 0;
                     if !wanted.packets {
                         out.position = None;
                     }
@@ -142,19 +154,28 @@ impl Uplink {
     }
 
     /// Sends the figures that have changed. The first message is sent even if it is empty.
-    fn put_figures(&mut self, current: HashMap<u32, Figures>) {
+    fn put_figures(&mut self, current: DayParts) {
         let sent = self.figures.take();
         let numbers = current.keys().chain(sent.iter().flat_map(HashMap::keys));
         let changed = numbers.filter(|number| {
             sent.as_ref().and_then(|sent| sent.get(number)) != current.get(number)
         });
-        let changed = HashMap::<u32, Figures>::from_iter(
+        let changed = DayParts::from_iter(
             changed.map(|number| (*number, current.get(number).copied().unwrap_or_default())),
         );
         if sent.is_none() || !changed.is_empty() {
-            self.put(FIGURES, &serde_json::to_vec(&changed).unwrap_or_default());
+            self.put_day_parts(&changed);
         }
         self.figures = Some(current);
+    }
+
+    fn put_day_parts(&mut self, parts: &DayParts) {
+        if self.reads_day_parts {
+            return self.put(DAY_PARTS, &serde_json::to_vec(parts).unwrap_or_default());
+        }
+        let figures: HashMap<_, _> =
+            parts.iter().map(|(number, part)| (number, part.figures)).collect();
+        self.put(FIGURES, &serde_json::to_vec(&figures).unwrap_or_default());
     }
 }
 

@@ -17,6 +17,7 @@
 
 pub mod books;
 mod clients;
+mod day_parts;
 pub mod forward;
 mod gaps;
 pub mod messages;
@@ -31,7 +32,7 @@ use crate::auth::AuthClient;
 use crate::limits::ConnectionLimits;
 use crate::message_log::{Port, Tap, is_reject};
 use crate::reference::{MarketWatch, Reference};
-use books::{Books, OWN};
+use books::Books;
 use clients::Client;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, next_of};
@@ -323,8 +324,8 @@ impl FixFeed {
         let (read, update) = self.statistics.turn(now, is_wanted);
         match update {
             Update::Unchanged => {}
-            Update::Withdrawn => self.books.set_figures(OWN, None),
-            Update::Current(traded) => self.books.set_figures(OWN, Some(&traded)),
+            Update::Withdrawn => self.books.withdraw_figures(),
+            Update::Current(traded) => self.books.update_figures(traded, now),
         }
         read
     }

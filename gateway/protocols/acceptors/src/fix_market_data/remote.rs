@@ -4,7 +4,7 @@
 //! Next: `forward.rs`, the other end.
 
 use super::books::Books;
-use super::statistics::Figures;
+use super::day_parts::{DayPart, DayParts, Figures};
 use marketdata::Line;
 use std::collections::{BTreeMap, HashMap};
 use std::io;
@@ -22,6 +22,10 @@ pub(super) const NOTHING: u8 = 0;
 pub(super) const INCREMENTAL: u8 = 1;
 pub(super) const SNAPSHOT: u8 = 2;
 pub(super) const FIGURES: u8 = 3;
+pub(super) const DAY_PARTS: u8 = 4;
+
+/// In a request: partition 1 reads [`DAY_PARTS`] in place of [`FIGURES`].
+pub(super) const READS_DAY_PARTS: u8 = 1 << 3;
 
 /// A connection ends after this much silence.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(1);
@@ -60,7 +64,7 @@ struct Shared {
 enum RemoteEvent {
     Connected,
     Packet(Line, Vec<u8>),
-    Figures(HashMap<u32, Figures>),
+    Figures(DayParts),
     Ended,
 }
 
@@ -94,14 +98,21 @@ fn read(
     while !shared.is_replaced.load(Ordering::Relaxed) {
         let wanted = shared.wanted.load(Ordering::Relaxed);
         if std::mem::replace(&mut request, wanted) != wanted {
-            sender.put(&[&[wanted]]).and_then(|()| sender.flush())?;
+            sender.put(&[&[wanted | READS_DAY_PARTS]]).and_then(|()| sender.flush())?;
         }
         match receiver.receive(POLL_INTERVAL)?.and_then(<[u8]>::split_first) {
             Some((&INCREMENTAL, packet)) => report(RemoteEvent::Packet(Line::A, packet.into()))?,
             Some((&SNAPSHOT, packet)) => {
                 report(RemoteEvent::Packet(Line::Snapshot, packet.into()))?
             }
-            Some((&FIGURES, json)) => report(RemoteEvent::Figures(serde_json::from_slice(json)?))?,
+            Some((&FIGURES, json)) => {
+                let all: HashMap<u32, Figures> = serde_json::from_slice(json)?;
+                let to_part = |(number, figures)| (number, DayPart::of_figures(figures));
+                report(RemoteEvent::Figures(all.into_iter().map(to_part).collect()))?
+            }
+            Some((&DAY_PARTS, json)) => {
+                report(RemoteEvent::Figures(serde_json::from_slice(json)?))?
+            }
             Some(_) => {}
             None if silence > with_slack(SILENCE_MAX) => {
                 return Err(io::ErrorKind::TimedOut.into());
@@ -118,8 +129,8 @@ fn read(
 
 struct Remote {
     shared: Arc<Shared>,
-    /// The statistics of the day; `None`: they are not wanted, or have not arrived.
-    figures: Option<HashMap<u32, Figures>>,
+    /// The books have statistics of the day from this connection.
+    has_figures: bool,
 }
 
 /// The gateway's end.
@@ -152,8 +163,8 @@ impl Remotes {
             if wanted.packets {
                 books.join_partition(*partition, now);
             }
-            if !wanted.figures && remote.figures.take().is_some() {
-                books.set_figures(*partition, None);
+            if !wanted.figures && std::mem::take(&mut remote.has_figures) {
+                books.await_figures(*partition);
             }
             let snapshots = wanted.packets && books.needs_snapshots_of(*partition);
             remote.shared.wanted.store(Wanted { snapshots, ..wanted }.bits(), Ordering::Relaxed);
@@ -170,24 +181,20 @@ impl Remotes {
         match (news, current) {
             (RemoteEvent::Connected, _) => {
                 if let Some(old) =
-                    self.connected.insert(partition, Remote { shared, figures: None })
+                    self.connected.insert(partition, Remote { shared, has_figures: false })
                 {
                     old.shared.is_replaced.store(true, Ordering::Relaxed);
                 }
                 books.lose_partition(partition);
-                books.set_figures(partition, None);
+                books.await_figures(partition);
             }
             (_, None) => {}
-            (RemoteEvent::Packet(line, packet), Some(remote)) => {
-                let known = books.len();
+            (RemoteEvent::Packet(line, packet), Some(_)) => {
                 books.on_packet_of(partition, line, &packet, now);
-                if books.len() != known {
-                    books.set_figures(partition, remote.figures.as_ref());
-                }
             }
             (RemoteEvent::Figures(changed), Some(remote)) => {
-                remote.figures.get_or_insert_default().extend(changed);
-                books.set_figures(partition, remote.figures.as_ref());
+                remote.has_figures = true;
+                books.add_day_parts(partition, changed);
             }
             (RemoteEvent::Ended, _) => {
                 self.connected.remove(&partition);

@@ -3,8 +3,9 @@
 //! They are read from the feed history, so they cover the whole day after a restart or a failover.
 //! The history is read only while a client wants them, and lags the books by a few milliseconds.
 
+use super::day_parts::{DayPart, DayParts};
 use codecs::trading_day::TradingDay;
-use marketdata::views::daily::{Daily, Traded};
+use marketdata::views::daily::Traded;
 use marketdata::views::statistics::TradingStatistics;
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data::TradeBust;
@@ -12,11 +13,6 @@ use std::collections::HashMap;
 use std::path::Path;
 use storage::derived::feed_history::{HistoryError, HistoryReader, Limit};
 use sys::RealDisk;
-
-/// MDEntryType (269) of each of the [`Figures`].
-pub(super) const ENTRY_TYPES: [u8; 5] = *b"4789B";
-/// Open, high, low, average price, volume; `None`: there is none.
-pub(super) type Figures = [Option<i128>; 5];
 
 const PIECE: Limit = Limit { messages: 4096, bytes: usize::MAX };
 /// Pause at the end of the history.
@@ -27,14 +23,19 @@ pub(super) enum Update {
     /// The figures are no longer read.
     Withdrawn,
     /// The figures of the instruments that have traded.
-    Current(HashMap<u32, Figures>),
+    Current(DayParts),
+}
+
+struct Day {
+    statistics: TradingStatistics,
+    first_trade_ns: u64,
 }
 
 #[derive(Default)]
 pub(super) struct Statistics {
     pub(super) trading_day: TradingDay,
     reader: Option<HistoryReader>,
-    days: HashMap<u32, TradingStatistics>,
+    days: HashMap<u32, Day>,
     day_end: u64,
     /// Sequence of the next message; `None`: a part of the day cannot be read.
     next: Option<u64>,
@@ -70,7 +71,9 @@ impl Statistics {
             return (read as usize, Update::Unchanged);
         }
         self.due = now + POLL_NS;
-        let all = self.days.iter().map(|(number, day)| (*number, figures(day.daily())));
+        let all = self.days.iter().map(|(number, day)| {
+            (*number, DayPart::new(day.statistics.daily(), day.first_trade_ns))
+        });
         (read as usize, Update::Current(all.collect()))
     }
 
@@ -87,7 +90,8 @@ impl Statistics {
             if let Some(trade) = Traded::in_message(stored.message)
                 && stored.time >= began
             {
-                self.days.entry(trade.instrument).or_default().on_trade(
+                let begin = || Day { statistics: Default::default(), first_trade_ns: stored.time };
+                self.days.entry(trade.instrument).or_insert_with(begin).statistics.on_trade(
                     &trade,
                     stored.time,
                     |time| self.trading_day.end_after(time),
@@ -96,7 +100,7 @@ impl Statistics {
                 && bust.trade_time.get() >= began
                 && let Some(day) = self.days.get_mut(&bust.instrument.get())
             {
-                day.on_bust(bust);
+                day.statistics.on_bust(bust);
             }
         })?;
         *next += read;
@@ -122,9 +126,4 @@ fn shortly_before(reader: &mut HistoryReader, time: u64) -> Result<u64, HistoryE
         }
     }
     Ok(found)
-}
-
-fn figures(day: &Daily) -> Figures {
-    let price = |price| day.some(price).get().map(i128::from);
-    [price(day.open), price(day.high), price(day.low), day.vwap().map(i128::from), Some(day.volume)]
 }

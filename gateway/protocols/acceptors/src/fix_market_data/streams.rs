@@ -12,8 +12,8 @@
 use crate::fix_market_data::books::{
     AuctionOutcome, BookChange, Change, ChangeKind, Hold, Level, Listed, PublishedTrade,
 };
+use crate::fix_market_data::day_parts::{ENTRY_TYPES, Figures};
 use crate::fix_market_data::messages::Entry;
-use crate::fix_market_data::statistics::{ENTRY_TYPES, Figures};
 use marketdata::Book;
 use sbe_schemas::Amount;
 use sbe_schemas::types::{Decimal8, Side};

@@ -442,26 +442,30 @@ impl Candles {
             .or(newer.first().map(|minute| minute.open))
             .or(self.start.map(|(_, price)| price))
             .or(series.candles.front().map(|(minute, _)| minute.open))?;
-        let unknown_until =
-            self.start.filter(|_| !self.is_seeded).map_or(from, |(gap, _)| gap.time);
-        let mut sum = Candle::quiet(from.max(unknown_until), close);
+        let mut sum = Candle::quiet(from.max(self.known_from()), close);
         let minutes = newer.iter().chain(series.candles.range(at..).map(|(minute, _)| minute));
         minutes.for_each(|minute| sum.add(minute));
         Some((sum, close))
     }
 
+    /// Trades before this time are unknown.
+    pub(super) fn known_from(&self) -> i64 {
+        self.start.filter(|_| !self.is_seeded).map_or(i64::MIN, |(gap, _)| gap.time)
+    }
+
+    /// The minutes with trades since `from`, after at least the last earlier one.
+    pub(super) fn minutes_around(&self, from: i64) -> impl Iterator<Item = Candle> {
+        let series = &self.series[ONE_MINUTE.index()];
+        let earlier = self.earlier.as_ref().map_or(&[][..], |earlier| &earlier.minutes);
+        let skipped = earlier.partition_point(|minute| minute.begin < from).saturating_sub(1);
+        let later = series.candles.range(series.position(from).saturating_sub(1)..);
+        earlier[skipped..].iter().chain(later.map(|(minute, _)| minute)).copied()
+    }
+
     /// The last trade before the snapshot. Without records, only its price is known.
     pub(super) fn last_before_start(&self) -> Option<Trade> {
         let (gap, price) = self.start?;
-        let unknown = Trade {
-            id: 0,
-            seq: gap.seq,
-            time: 0,
-            price,
-            qty: 0,
-            is_buyer_maker: false,
-            taker: None,
-        };
+        let unknown = Trade::of_price(price, gap.seq);
         Some(self.earlier.as_ref().map_or(unknown, |earlier| earlier.last))
     }
 }

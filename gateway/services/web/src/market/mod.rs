@@ -2,6 +2,7 @@
 
 pub mod candles;
 pub mod levels;
+pub(crate) mod moves;
 pub(crate) mod names;
 mod news;
 pub mod trades;
@@ -21,6 +22,7 @@ use engine::state::partitions::foreign_home;
 use engine::{Engine, Event};
 use levels::Levels;
 use marketdata::{Book, BookMessage};
+use moves::Stays;
 use names::Names;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
@@ -49,8 +51,8 @@ pub struct Market {
 }
 
 impl Market {
-    /// The last trade, which may be from before the start of the process.
-    pub(crate) fn last_trade(&self) -> Option<Trade> {
+    /// The last trade in this partition, which may be from before the start of the process.
+    fn last_trade(&self) -> Option<Trade> {
         self.trades.last().copied().or_else(|| self.candles.last_before_start())
     }
 }
@@ -77,6 +79,7 @@ pub struct Exchange {
     catalog_version: u64,
     /// The other partitions that this instance follows.
     siblings: Vec<u8>,
+    stays: Stays,
 }
 
 impl Exchange {
@@ -85,8 +88,8 @@ impl Exchange {
         Self { accounts, ..Self::default() }
     }
 
-    pub(crate) fn beside(self, siblings: Vec<u8>) -> Self {
-        Self { siblings, ..self }
+    pub(crate) fn beside(self, siblings: Vec<u8>, stays: Stays) -> Self {
+        Self { siblings, stays, ..self }
     }
 
     /// The other partition of this instance that has an instrument.
@@ -115,6 +118,7 @@ impl Exchange {
                 self.catalog_version = engine.admin().catalog.version();
                 self.engine = Some(*engine);
                 self.read_books();
+                self.share_all_stays();
                 self.follow_keys([]);
                 News::default()
             }
@@ -172,6 +176,7 @@ impl Exchange {
                         let at = (moved.instrument.get() as usize).wrapping_sub(1);
                         news.departed.extend(foreign_home(engine, at).map(|_| at));
                     }
+                    self.share_stay_after(command);
                     if j::InstrumentRename::decode(command).is_ok()
                         || j::InstrumentArchive::decode(command).is_ok()
                         || j::AssetRename::decode(command).is_ok()
@@ -247,6 +252,7 @@ impl Exchange {
             market.candles.seed(earlier.remove(&at));
             market.candles.has_unread_bust &= self.unseeded.is_some();
         }
+        self.share_all_stays();
     }
 
     /// See [`Accounts::unseeded`].

@@ -61,6 +61,11 @@ impl Aggregate {
 }
 
 impl Trade {
+    /// A trade up to this log sequence, of which only the price is known.
+    pub(super) fn of_price(price: i64, seq: u64) -> Self {
+        Self { id: 0, seq, time: 0, price, qty: 0, is_buyer_maker: false, taker: None }
+    }
+
     fn is_aggregated_with(&self, other: &Self) -> bool {
         let key = |trade: &Self| (trade.seq, trade.taker, trade.price, trade.is_buyer_maker);
         key(self) == key(other)

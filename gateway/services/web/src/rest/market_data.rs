@@ -195,7 +195,7 @@ impl AveragePrice {
     pub(crate) fn of(exchange: &Exchange, at: usize) -> Self {
         let recent = Statistics::window(exchange, at, AVERAGE_MINUTES * MINUTE);
         let price = if recent.sum.volume > 0 { recent.average() } else { recent.sum.close.into() };
-        let last = exchange.markets()[at].last_trade().map_or(0, |trade| trade.time);
+        let last = exchange.last_trade(at).map_or(0, |trade| trade.time);
         Self { mins: AVERAGE_MINUTES, price: price.into(), close_time: Time(last) }
     }
 }

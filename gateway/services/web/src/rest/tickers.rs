@@ -121,7 +121,7 @@ pub struct Statistics {
 impl Statistics {
     /// Since `from`, which is the beginning of a minute.
     pub fn since(exchange: &Exchange, at: usize, from: i64) -> Self {
-        let of = exchange.markets()[at].candles.since(from);
+        let of = exchange.traded_since(at, from);
         let (sum, before) = of.unwrap_or((Candle::quiet(from, 0), 0));
         Self { sum, before, from: sum.begin, to: market_now_ms() }
     }
@@ -265,7 +265,7 @@ pub(super) async fn day(app: &App, request: TickerRequest) -> Result<OneOrMany<T
         let statistics = Statistics::window(exchange, at, DAY).known_by(home);
         let day = (!request.is_mini()).then(|| DayDetails {
             prev_close_price: statistics.before.into(),
-            last_qty: exchange.markets()[at].last_trade().map_or(0, |trade| trade.qty).into(),
+            last_qty: exchange.last_trade(at).map_or(0, |trade| trade.qty).into(),
             best: BestPrices::of(exchange, at),
         });
         Ticker { day, ..statistics.ticker(name, request.is_mini()) }
@@ -296,7 +296,7 @@ pub(super) async fn price(
 ) -> Result<OneOrMany<PriceTicker>, ApiError> {
     await_busts(app, &selection).await?;
     each(app, &selection, |_, exchange, at, symbol| {
-        let price = exchange.markets()[at].last_trade().map_or(0, |trade| trade.price);
+        let price = exchange.last_trade(at).map_or(0, |trade| trade.price);
         PriceTicker { symbol, price: price.into() }
     })
 }

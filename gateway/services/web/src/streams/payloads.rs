@@ -8,6 +8,7 @@ use crate::market::candles::{Candle, HOUR, Interval};
 use crate::market::trades::{Aggregate, Trade};
 use crate::rest::market_data::{AggregateTrade, AveragePrice, Depth, pair};
 use crate::rest::tickers::{BestPrices, Statistics};
+use engine::state::partitions::foreign_home;
 use sbe_schemas::types::Side;
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -254,13 +255,15 @@ impl Event {
                 ticker(exchange, at, stream).map(Box::new).map(Self::Ticker)
             }
             Stream::Ticker(None) | Stream::MiniTicker(None) | Stream::Window(None, _) => {
-                let all =
-                    (0..exchange.markets().len()).filter_map(|at| ticker(exchange, at, stream));
+                let engine = exchange.engine()?;
+                let own =
+                    (0..exchange.markets().len()).filter(|at| foreign_home(engine, *at).is_none());
+                let all = own.filter_map(|at| ticker(exchange, at, stream));
                 Some(Self::Tickers(all.collect()))
             }
             Stream::AveragePrice(at) => {
                 let market = &exchange.markets()[at];
-                market.last_trade().filter(|_| !market.candles.is_outdated())?;
+                exchange.last_trade(at).filter(|_| !market.candles.is_outdated())?;
                 let AveragePrice { price, close_time, .. } = AveragePrice::of(exchange, at);
                 let head = Head::new("avgPrice", &market.name);
                 Some(Self::Average(AverageEvent {
@@ -278,7 +281,7 @@ impl Event {
 
 fn ticker(exchange: &Exchange, at: usize, stream: Stream) -> Option<TickerEvent> {
     let market = &exchange.markets()[at];
-    let last = market.last_trade()?;
+    let last = exchange.last_trade(at)?;
     if market.candles.is_outdated() {
         return None;
     }

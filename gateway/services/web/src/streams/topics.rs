@@ -100,7 +100,7 @@ fn candles(
 ) -> Vec<Event> {
     let market = &exchange.markets()[at];
     let mut events = Vec::new();
-    let between = |from, to| market.candles.query(interval, Some(from), to, CLOSED_MAX);
+    let between = |from, to| exchange.live_candles(at, interval, from..=to, CLOSED_MAX);
     let event = |candle: &Candle, is_closed| {
         Event::Kline(KlineEvent::of(&market.name, candle, interval, is_closed))
     };

@@ -297,6 +297,24 @@ fn ccxt_trades_in_both_partitions_through_a_failover_of_each() {
     assert!(bot.0.wait().unwrap().success());
 }
 
+/// The day, and every public response and stream about ETHUSD, without the times that run on.
+fn public_figures(web: &Web) -> Vec<Value> {
+    let day = || web.get("time")["serverTime"].as_i64().unwrap() / 86_400_000;
+    let first_day = day();
+    let paths = "ticker/price? ticker/24hr? ticker/tradingDay? ticker?windowSize=7d& avgPrice? \
+                 trades? historicalTrades? aggTrades? klines?interval=1d& uiKlines?interval=1w&";
+    let streams = ["ticker", "miniTicker", "ticker_1h", "avgPrice", "kline_1d"]
+        .map(|name| connect(web, &format!("ws/ethusd@{name}")));
+    let mut all =
+        Vec::from_iter(paths.split(' ').map(|path| web.get(&format!("{path}symbol=ETHUSD"))));
+    all.extend(streams.map(|mut stream| next(&mut stream).unwrap()));
+    for fields in all.iter_mut().filter_map(Value::as_object_mut) {
+        fields.retain(|name, _| !["openTime", "closeTime", "E", "O", "C"].contains(&name.as_str()));
+    }
+    all.insert(0, json!([first_day, day()]));
+    all
+}
+
 #[test]
 fn the_history_of_a_moved_instrument_is_in_one_piece() {
     let (venues, web) = start();
@@ -304,6 +322,7 @@ fn the_history_of_a_moved_instrument_is_in_one_piece() {
     let mut order_ids = Vec::new();
     for (home, price) in [(2, 3000), (1, 3002), (2, 3001)] {
         if !order_ids.is_empty() {
+            let before = public_figures(&web);
             venues[0].operate_ok("close instrument ETH-USD");
             venues[0].operate_ok(&format!("set instrument ETH-USD partition={home}"));
             venues[0].operate_ok("activate instrument ETH-USD");
@@ -311,6 +330,11 @@ fn the_history_of_a_moved_instrument_is_in_one_piece() {
                 let symbol = web.get("exchangeInfo?symbol=ETHUSD")["symbols"][0].take();
                 symbol["partition"] == home && symbol["status"] == "TRADING"
             });
+            let after = public_figures(&web);
+            // A new day begins new candles and a new ticker.
+            if before[0] == after[0] {
+                assert_eq!(before, after);
+            }
             // A subscriber is disconnected, so that it reconnects to a stream that has data.
             assert!(next(&mut market).is_none());
             market = connect(&web, "ws/ethusd@trade");
@@ -321,6 +345,9 @@ fn the_history_of_a_moved_instrument_is_in_one_piece() {
     }
 
     let prices = ["3000.00000000", "3002.00000000", "3001.00000000"];
+    let ticker = web.get("ticker/24hr?symbol=ETHUSD");
+    assert_eq!(["openPrice", "highPrice", "lastPrice"].map(|name| &ticker[name]), prices);
+    assert_eq!(ticker["count"], 3);
     let own = |path, terms: &str| {
         done(&web, &signed("GET", "CLIENT1", path, &format!("symbol=ETHUSD{terms}")))
     };

@@ -9,7 +9,7 @@ mod services;
 pub use file::{DIRECT, SYMBOLS, USD};
 
 use crate::administration::node::Caller;
-use admin::envelope::{Operation, Request};
+use admin::envelope::{Operation, Relay, Request};
 use engine::log::RULES_VERSION;
 use engine::log::simulated::Faults;
 use serde_json::{Value, json};
@@ -84,6 +84,8 @@ impl Venue {
         let mut operation = admin::words::parse_operation(words).expect(line);
         if partition == "all" {
             operation = Operation::Venue(operation.into());
+        } else if let Some(number) = partition.strip_suffix("-via-1") {
+            operation = Relay { partition: number.parse().expect(line), operation }.wrap();
         }
         let caller = admin::Caller::Local(user.into());
         let request = Request { dry_run, ..Request::new(Some(id), caller, operation) };

@@ -14,6 +14,7 @@ use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status, VenueOptions};
 use admin::{Key, Kind};
 use engine::Rules;
 use engine::state::admin::approvals::APPROVAL_HOURS_DEFAULT;
+use engine::state::partitions::foreign_home;
 use engine::state::recovery::OUTAGE_MS_DEFAULT;
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
@@ -310,7 +311,12 @@ impl Planner<'_> {
         } else {
             self.push(&phase_update(at, Phase::Halted, false))?;
         }
-        self.effects.push(format!("sets the phase to {}", phase_name(phase)));
+        // An instrument of another partition is always closed here.
+        match foreign_home(self.engine, at).filter(|_| status_of(&edit.after) != Status::Closed) {
+            None => self.effects.push(format!("sets the phase to {}", phase_name(phase))),
+            Some(_) if self.is_trial => {}
+            Some(home) => self.effects.push(format!("changes its phase in partition {home}")),
+        }
         Ok(())
     }
 

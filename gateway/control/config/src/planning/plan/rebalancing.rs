@@ -129,6 +129,11 @@ impl Planner<'_> {
         }
         if !self.is_trial {
             self.effects.push(format!("moves it to partition {partition}, with its positions"));
+            if !self.rules.min(oldest_rules_of_copies(self.engine)).shares_halts() {
+                self.effects.push("does not move its halt, until the upgrade is finished".into());
+            } else if self.engine.admin().phase_facts(Some(at)).is_halted {
+                self.effects.push("keeps it halted".into());
+            }
         }
         Ok(must_close)
     }

@@ -10,12 +10,13 @@
 
 mod changes;
 mod feed_events;
+mod figures;
 mod instrument;
 
 pub use changes::{AuctionOutcome, BookChange, Change, ChangeKind, Level, PublishedTrade};
 
+use super::day_parts::{DayParts, Figures};
 use super::gaps::Follower;
-use super::statistics::Figures;
 use crate::compat::level_copy::LevelCopy;
 use feed_events::Updater;
 use marketdata::{AuctionReader, Line, Subscriber, SubscriberLimits};
@@ -24,7 +25,7 @@ use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Phase, PhaseReason};
 use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use sys::timeouts::with_slack_ns;
 
 /// Changes kept per instrument. A client that is further behind gets a snapshot instead, unless it
@@ -100,6 +101,8 @@ pub struct Books {
     /// By partition: [`OWN`], and the others that are connected.
     sources: BTreeMap<u8, Source>,
     listed: BTreeMap<u32, Listed>,
+    /// By partition. Those of one that is down stay, for the instruments that have left it.
+    day_parts: BTreeMap<u8, DayParts>,
     /// Stands for the books of a partition that is not connected.
     no_orders: marketdata::Book,
     /// Rises with every change of any book.
@@ -142,6 +145,7 @@ impl Books {
             limits,
             sources,
             listed: BTreeMap::new(),
+            day_parts: BTreeMap::new(),
             no_orders: Default::default(),
             version: 0,
             copies_levels: true,
@@ -207,7 +211,8 @@ impl Books {
             listed.status = Status { phase: None, reason: None, count: listed.status.count + 1 };
         }
         // Unknown figures would hold back the empty snapshot.
-        self.set_figures(partition, Some(&HashMap::new()));
+        let lost = self.listed.values_mut().filter(|listed| listed.source == partition);
+        lost.for_each(|listed| listed.figures = Some(Figures::default()));
         self.version += 1;
     }
 
@@ -263,15 +268,6 @@ impl Books {
             }
         }
         self.listed.values_mut().for_each(Listed::trim_changes);
-    }
-
-    /// Sets the statistics of a partition's instruments. `traded` has those with trades; `None`:
-    /// the statistics are not read.
-    pub(super) fn set_figures(&mut self, partition: u8, traded: Option<&HashMap<u32, Figures>>) {
-        for (number, listed) in self.listed.iter_mut().filter(|(_, it)| it.source == partition) {
-            let figures = traded.map(|all| all.get(number).copied().unwrap_or_default());
-            self.version += u64::from(std::mem::replace(&mut listed.figures, figures) != figures);
-        }
     }
 
     /// Rises with every packet.

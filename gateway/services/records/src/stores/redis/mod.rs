@@ -5,6 +5,7 @@
 //! writes all keys. A bust causes the same, because the day's high, low and close cannot be taken
 //! back otherwise.
 
+mod moved;
 mod server;
 
 #[doc(hidden)]
@@ -14,7 +15,7 @@ pub use crate::compat::redis::connect;
 use crate::config::{StoreTable, secret};
 use crate::facts::table::{Record, Table, decimal};
 use crate::facts::tables::{BUSTS, Bust, CANDLES, FILLS, Fill};
-use crate::facts::{Changes, Row, Value, Wants, text_of};
+use crate::facts::{Changes, Value, Wants, text_of};
 use crate::log::lock;
 use crate::position::Position;
 use crate::stores::lost::Lost;
@@ -24,6 +25,7 @@ use engine::Engine;
 use engine::state::book::Kind;
 use engine::state::market::instrument::Instrument;
 use engine::state::partitions::{foreign_home, partition_of};
+use moved::{Day, is_moved};
 use sbe_schemas::types::Side;
 use serde_json::json;
 use server::Server;
@@ -45,7 +47,7 @@ pub struct Redis {
     /// That of partition 1, under which a further partition repeats its books and tickers.
     venue_prefix: Option<String>,
     /// The latest daily candle of each instrument that was looked at.
-    days: HashMap<u32, Option<Row>>,
+    days: HashMap<u32, Option<Day>>,
     /// Trades that are left out of them. The set outlives the connection.
     busted: Arc<Mutex<BTreeSet<u64>>>,
     /// A busted trade may be in a candle.
@@ -115,12 +117,14 @@ impl Redis {
                 continue;
             }
             let candle = fill.candle(DAY_SECONDS).into_row();
+            let new = Day { candle, first_ns: fill.time_ns, last_ns: fill.time_ns };
             match self.day(engine, fill.instrument, from)? {
                 // Another day begins anew.
-                Some(day) if day[..CANDLES.keys()] == candle[..CANDLES.keys()] => {
-                    CANDLES.merge(day, candle)
+                Some(day) if day.has_date_of(&new) => {
+                    CANDLES.merge(&mut day.candle, new.candle);
+                    day.last_ns = new.last_ns;
                 }
-                day => *day = Some(candle),
+                day => *day = Some(new),
             }
         }
         Ok(())
@@ -132,20 +136,29 @@ impl Redis {
         engine: &Engine,
         number: u32,
         from: u64,
-    ) -> Result<&mut Option<Row>, Failure> {
+    ) -> Result<&mut Option<Day>, Failure> {
         if from > 0 && !self.days.contains_key(&number) {
-            let key = self.key(engine, "ticker", number);
-            let ticker = self.server.get(&key)?.and_then(|json| serde_json::from_str(&json).ok());
-            let ticker: serde_json::Value = ticker.unwrap_or_default();
+            let key = if is_moved(engine, number) {
+                self.part_key(engine, None, number)
+            } else {
+                self.key(engine, "ticker", number)
+            };
+            let ticker = self.read(&key)?;
             // It was evicted, or a write to a cluster was interrupted.
             let is_missing =
                 ticker.is_null() && engine.instruments()[number as usize - 1].last != 0;
             self.is_stale |= is_missing || ticker["seq"].as_u64() > Some(from);
             // Another instrument may have had this symbol.
-            let is_own = |day: &Row| day[0] == Value::from(number);
-            self.days.insert(number, CANDLES.row(&ticker["day"]).filter(is_own));
+            let is_own = |day: &Day| day.candle[0] == Value::from(number);
+            self.days.insert(number, Day::read(&ticker).filter(is_own));
         }
         Ok(self.days.entry(number).or_default())
+    }
+
+    /// The content of a key; null if it has none.
+    fn read(&mut self, key: &str) -> Result<serde_json::Value, Failure> {
+        let content = self.server.get(key)?.and_then(|json| serde_json::from_str(&json).ok());
+        Ok(content.unwrap_or_default())
     }
 
     /// The keys of an instrument with their content.
@@ -160,7 +173,7 @@ impl Redis {
         let symbol = text_of(&i.symbol);
         let seq = engine.seq();
         let time = engine.now();
-        let day = self.day(engine, number, from)?.as_ref().map(|day| CANDLES.object(day));
+        let day = self.joined_day(engine, number, from)?;
         let ticker = json!({
             "symbol": symbol, "seq": seq, "time_ns": time, "phase": i.phase.schema_name(),
             "bid": bids.first(), "ask": asks.first(),
@@ -234,7 +247,11 @@ impl Store for Redis {
             false => part.changes.instruments.clone(),
         };
         let mut keys = Vec::new();
+        let mut parts = Vec::new();
         for number in numbers {
+            if is_moved(engine, number) {
+                parts.push(self.own_part(engine, number, from)?);
+            }
             if foreign_home(engine, number as usize - 1).is_none() {
                 keys.extend(self.keys(engine, number, from)?);
             } else if self.venue_prefix.is_some() {
@@ -245,6 +262,7 @@ impl Store for Redis {
         }
         self.refill_if_stale()?;
         self.delete_renamed(engine)?;
+        parts.iter().try_for_each(|(key, content)| self.server.set(key, content))?;
         self.server.write(&keys, from, position.seq, &serde_json::to_string(position)?)
     }
 
@@ -264,7 +282,7 @@ impl Store for Redis {
             {
                 are_present &= self.server.exists(&key)?;
             }
-            if !are_present {
+            if !are_present || self.lacks_part(engine, number)? {
                 let keys = self.keys(engine, number, engine.seq())?;
                 self.refill_if_stale()?;
                 keys.iter().try_for_each(|key| self.server.publish(key))?;

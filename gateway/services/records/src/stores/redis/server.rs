@@ -88,6 +88,11 @@ impl Server {
         Ok(self.publish.key(key).arg(value).invoke(&mut *self.connection)?)
     }
 
+    /// Writes a key that has no channel.
+    pub(super) fn set(&mut self, key: &str, value: &str) -> Result<(), Failure> {
+        Ok(redis::cmd("SET").arg(key).arg(value).query(&mut *self.connection)?)
+    }
+
     /// Publishes the keys, and moves the position if it is `from`.
     pub(super) fn write(
         &mut self,

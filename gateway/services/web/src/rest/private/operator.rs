@@ -109,7 +109,7 @@ fn instrument(exchange: &Exchange, engine: &Engine, at: usize) -> InstrumentStat
     InstrumentStatus {
         symbol: unpadded(&instrument.symbol),
         phase: format!("{:?}", instrument.phase),
-        last_price: exchange.markets()[at].last_trade().map(|trade| trade.price.into()),
+        last_price: exchange.last_trade(at).map(|trade| trade.price.into()),
         shown_orders: engine.resting(at).count(),
     }
 }

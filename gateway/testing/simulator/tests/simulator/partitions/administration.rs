@@ -139,3 +139,33 @@ fn an_older_command_of_the_venue_does_not_lift_a_newer_restriction_of_a_partitio
         assert!(is_accepted(&mut venue, 1, "TWO"));
     }
 }
+
+#[test]
+fn the_first_partition_passes_on_what_is_meant_for_another() {
+    let mut venue = Venue::start(2, 1);
+    venue.operate_ok("position adjust TWO 1/CLIENT1 5");
+    for read in ["show positions", "show firms limit=2", "get firm 1", "audit"] {
+        let [direct, relayed] =
+            ["2", "2-via-1"].map(|way| venue.operate_ok(&format!("--partition {way} {read}")));
+        for field in ["rows", "next", "data", "warnings"] {
+            assert_eq!(direct[field], relayed[field], "{read}");
+        }
+    }
+    venue.operate_ok("--partition 2-via-1 block firm 1");
+    assert_eq!(["ONE", "TWO"].map(|symbol| is_accepted(&mut venue, 1, symbol)), [true, false]);
+    assert_rejected(&mut venue, "--partition 2-via-1 log-level debug", "needs the socket");
+    assert_rejected(&mut venue, "--partition 3-via-1 show firms", "no partition 3");
+    cut(&mut venue, 1);
+    assert_rejected(&mut venue, "--partition 2-via-1 show firms", "partition 2 is down");
+}
+
+#[test]
+fn an_activation_names_the_phase_in_the_partition_of_the_instrument() {
+    let mut venue = Venue::start(3, 1);
+    venue.operate_ok("close instrument THREE");
+    let response = venue.operate_ok("activate instrument THREE").to_string();
+    assert!(
+        response.contains("phase to Continuous") && !response.contains("to Closed"),
+        "{response}"
+    );
+}

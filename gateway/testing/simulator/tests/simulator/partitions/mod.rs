@@ -6,6 +6,7 @@ mod debits;
 mod ledger;
 mod placement;
 mod restores;
+mod restrictions;
 
 use engine_rig::commands::order;
 use engine_rig::reports::Output;

@@ -5,7 +5,7 @@ use engine::state::recovery::{Causes, causes_of};
 use simulator::partitions::Venue;
 
 /// Returns the list of what was lost.
-fn reconcile(venue: &mut Venue) -> String {
+pub(super) fn reconcile(venue: &mut Venue) -> String {
     venue.operate_ok("set venue link_epoch=2");
     venue.wait_until("all have reconciled", |venue| {
         venue.rig.settle();
