@@ -106,6 +106,13 @@ impl Engine {
                 let debit = self.resume_debit(ticket);
                 self.end_claims(debit.claims, Outcome::Rejected);
                 self.send_admin_result(result, 0, sink);
+                let seq = self.seq;
+                let debits = &mut self.partitions.debits;
+                if debits.vacant_seq.take_if(|vacant| *vacant == seq).is_some() {
+                    let command = debit.command;
+                    debits.executed =
+                        Some(ExecutedDebit { seq, command, result, changes: Vec::new() });
+                }
             }
             Next::Count(key) => {
                 let number = self.begin_census(key);

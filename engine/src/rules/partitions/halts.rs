@@ -48,9 +48,10 @@ impl Engine {
         }
     }
 
-    /// Sends all halts to a peer that is new, upgraded or restored.
-    pub(super) fn restate_halts(&mut self, peer: u8) {
-        for instrument in (0..self.instruments.len() as u32).map(InstrumentIndex) {
+    /// Sends a peer the halts from this index on: all after an upgrade or a restore, and otherwise
+    /// those of instruments that it did not know.
+    pub(super) fn restate_halts(&mut self, peer: u8, first: u32) {
+        for instrument in (first..self.instruments.len() as u32).map(InstrumentIndex) {
             if self.has_own_halt(instrument) {
                 self.send_halt(peer, instrument);
             }
@@ -65,7 +66,7 @@ impl Engine {
             }
         }
         for link_index in 0..self.partitions.links.len() {
-            self.restate_halts(self.partitions.links[link_index].peer);
+            self.restate_halts(self.partitions.links[link_index].peer, 0);
         }
     }
 

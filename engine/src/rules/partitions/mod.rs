@@ -277,7 +277,7 @@ impl Engine {
                 self.share_all_limits();
                 self.schedule_volumes(0, u32::MAX);
                 self.claim_all_references();
-                self.restate_halts(peer.peer);
+                self.restate_halts(peer.peer, 0);
                 self.on_first_link_of_epoch(peer, sink);
             }
         }
@@ -303,9 +303,10 @@ impl Engine {
         link.delayed = state.delayed.get();
         let defined =
             Defined { sessions: state.sessions.get(), instruments: state.instruments.get() };
-        let has_grown = std::mem::replace(&mut link.defined, defined) != defined;
+        let defined_before = std::mem::replace(&mut link.defined, defined);
         self.set_link_up(link_index, state.is_up == Boolean::True.into());
-        if has_grown {
+        if defined != defined_before {
+            self.restate_halts(state.peer, defined_before.instruments);
             self.send_session_notices(link_index);
         }
         self.update_fast_path();

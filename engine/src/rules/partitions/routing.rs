@@ -306,7 +306,10 @@ impl Engine {
             self.signal_gather(session, Signal::Count(rows), sink);
         } else if is_delayed && command.kind.enters_orders() {
             self.reject_unexecuted(session, command, DELAYED, sink);
-        } else if command.head.flags.has(CommandFlags::IN_RECOVERY) && !self.recovery.is_active() {
+        } else if command.head.flags.has(CommandFlags::IN_RECOVERY)
+            && (!self.recovery.is_active() || self.backlog.is_active)
+            && !self.only_reduces(session, &command)
+        {
             self.reject_unexecuted(session, command, PARTITION_DOWN, sink);
         } else if !self.reject_if_not_local(session, command, sink)
             && !self.postpone_if_needed(session, command, Numbering::New, sink)

@@ -254,7 +254,8 @@ impl Engine {
         let command = Inbound::stored(copy);
         self.preview_request(origin.requester, command.head);
 
-        let is_cancelled = is_cancelled || precedes_cancel && self.may_trade_at_once(command.get());
+        let is_cancelled =
+            is_cancelled || precedes_cancel && self.may_outrun_follower(waiter, command.get());
 
         // 2. It must not meet unfinished work.
         let is_late = numbering == Numbering::New

@@ -12,11 +12,11 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::Entry;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
-use crate::state::request_kind::Numbering;
+use crate::state::request_kind::{Numbering, RequestKind};
 use crate::state::units::{Lots, TickPrice};
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::Side;
+use sbe_schemas::types::{OrdType, Phase, Side, TimeInForce};
 use std::collections::BTreeSet;
 use zerocopy::IntoBytes;
 
@@ -49,11 +49,7 @@ impl Engine {
             return false;
         };
         let renamed = Inbound::stored(&renamed);
-        let Some(slot) = self.amended_order(session, &renamed) else { return false };
-        let checked = self.check_replace_request(session, slot, &renamed);
-        if !checked.is_ok_and(|replacement| self.is_reduction(slot, &replacement)) {
-            return false;
-        }
+        let Some(slot) = self.reduced_order(session, &renamed) else { return false };
         let superseded = self.waiting_replaces_of(session, slot);
         let order = self.books.id(slot);
         let name = *self.ids.of_open(slot);
@@ -79,7 +75,8 @@ impl Engine {
         };
         let Some(position) = requests.iter().position(is_its_order) else { return };
         let follower = j::CancelOrder::decode(&requests[position + 1].command);
-        if requests[position].precedes_cancel && follower.is_ok() {
+        let is_cancelled = requests[position].precedes_cancel && follower.is_ok();
+        if is_cancelled || !self.is_well_formed(session, &replace, command) {
             return;
         }
         let mut superseded = self.chain_of_replaces(session, |request, earlier| {
@@ -93,6 +90,48 @@ impl Engine {
         requests[position].precedes_cancel = true;
         let newest = requests.pop_back().expect("the replace waits");
         requests.insert(position + 1, WaitingRequest { command: renamed.into(), ..newest });
+    }
+
+    /// Whether a replace passes the checks that need no order.
+    fn is_well_formed(
+        &self,
+        session: SessionIndex,
+        replace: &j::ReplaceOrder,
+        command: &Inbound<'_>,
+    ) -> bool {
+        let Ok(instrument) = self.known_instrument(replace.instrument.get()) else { return false };
+        let definition = &self.instruments[instrument];
+        let earlier_use = self.find_cl_ord_id(self.cl_ord_id_key(session, &replace.cl_ord_id));
+        replace.price.get().is_some_and(|price| definition.order_ticks(price).is_ok())
+            && definition.lots(replace.order_qty.get()).is_some()
+            && !self.is_duplicate_cl_ord_id(session, earlier_use, command)
+    }
+
+    /// Whether a client's first waiting request, an order, could trade before the cancel or reduction
+    /// behind it.
+    pub(super) fn may_outrun_follower(&self, waiter: Waiter, new: &j::NewOrder) -> bool {
+        let follower = self.partitions.waiting.waits[&waiter].requests.get(1);
+        let is_reduced = follower.is_some_and(|it| j::ReplaceOrder::decode(&it.command).is_ok());
+        let instrument = self.known_instrument(new.instrument.get());
+        let is_matched_on_entry = new.ord_type == OrdType::Limit.into()
+            && new.time_in_force != TimeInForce::AtTheClose.into()
+            && instrument.is_ok_and(|at| self.instruments[at].phase == Phase::Continuous);
+        (is_matched_on_entry || !is_reduced || !self.rules.reduces_on_arrival())
+            && self.may_trade_at_once(new)
+    }
+
+    /// Whether a request is a replace or a quote that only reduces open orders.
+    pub(crate) fn only_reduces(&mut self, session: SessionIndex, command: &Inbound<'_>) -> bool {
+        if command.kind != RequestKind::Replace {
+            return self.only_reduces_quotes(session, command);
+        }
+        self.reduced_order(session, command).is_some()
+    }
+
+    fn reduced_order(&self, session: SessionIndex, replace: &Inbound<'_>) -> Option<Slot> {
+        let slot = self.amended_order(session, replace)?;
+        let replacement = self.check_replace_request(session, slot, replace).ok()?;
+        self.is_reduction(slot, &replacement).then_some(slot)
     }
 
     /// A copy of a replace that names its order as it was called before the first `count` waiting

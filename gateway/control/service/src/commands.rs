@@ -10,7 +10,7 @@ use crate::credentials::Protector;
 use crate::preview::preview;
 use crate::queries::audit_entry;
 use crate::request::{LIGHT_BYTES_MAX, Parsed};
-use crate::{Core, Handled, positions};
+use crate::{Catalog, Core, ENGINE_TIMEOUT, Handled, positions};
 use admin::audit::Note;
 use admin::command::Command;
 use admin::envelope::Request;
@@ -31,6 +31,7 @@ use sbe_schemas::types::AdminResult;
 use serde::Serialize;
 use serde_json::json;
 use std::sync::Arc;
+use std::time::Duration;
 
 pub(crate) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; this command and --request-id need the new one on all hosts";
 
@@ -340,12 +341,25 @@ impl Core {
     pub(crate) async fn with_details(&self, response: Response) -> Handled<Response> {
         let is_own = response.logged_result() != Some(AdminResult::RequestIdReused);
         let seq = response.sequence.filter(|_| is_own);
-        let stored = self.on_engine(move |_, engine| {
+        let has_ended = response.logged_result() != Some(AdminResult::InProgress);
+        let read = move |_: &mut Catalog, engine: &Engine| {
             let request = engine.admin().requests.at(seq?)?;
             Some((request.clone(), state_of(engine, request)))
-        });
-        let behind = |_| Response::unknown("the venue is still catching up with its log");
-        let Some((stored, approval)) = stored.await.map_err(behind)? else { return Ok(response) };
+        };
+        let behind = || Response::unknown("the venue is still catching up with its log");
+        let deadline = self.io.deadline(ENGINE_TIMEOUT);
+        // A debit that has waited ends in a later command than its request.
+        let (stored, approval) = loop {
+            match self.on_engine(read).await.map_err(|_| behind())? {
+                None => return Ok(response),
+                Some((stored, _)) if has_ended && stored.result == AdminResult::InProgress => {}
+                Some(found) => break found,
+            }
+            if self.io.now() > deadline {
+                return Err(behind().into());
+            }
+            self.io.pause(Duration::from_millis(1)).await;
+        };
         let is_heavy = stored.notes.len() > LIGHT_NOTES_MAX
             || stored.notes.iter().any(|note| Note::json_bytes(note) > LIGHT_BYTES_MAX);
         let entry = self.io.work_if(is_heavy, move || audit_entry(&stored)).await;

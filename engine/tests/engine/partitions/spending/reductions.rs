@@ -146,3 +146,13 @@ fn a_cancel_for_one_instrument_leaves_the_rest_of_a_waiting_quote() {
         assert_eq!(rig.venue.open_orders(0, 1), cancelled as usize);
     }
 }
+
+#[test]
+fn an_invalid_replace_does_not_undo_the_reduction_of_a_waiting_order() {
+    let mut rig = with_silent_second();
+    buy(&mut rig, "w", "9", "10");
+    amend(&mut rig, ["lower", "w", "9", "8"]);
+    amend(&mut rig, ["off-tick", "lower", "9", "7.00000001"]);
+    rig.venue.settle();
+    rig.expect(1, &["clOrdId=w", "ExecutionReportReplaced clOrdId=lower", "clOrdId=off-tick"]);
+}

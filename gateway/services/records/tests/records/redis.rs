@@ -114,6 +114,31 @@ fn a_ticker_is_that_of_its_instruments_partition() {
         });
     }
     assert_eq!(get(&mut connection, "portcullis:p2:ticker:BTC-USD"), Value::Null);
+
+    // Its day stays whole when it moves there and back.
+    let mut clients = ["CLIENT1", "CLIENT2"].map(|name| venues[0].log_on(name));
+    let mut first_day = Value::Null;
+    for (trades, price, home) in [(1, "10", 1), (2, "12", 2), (3, "11", 1)] {
+        for (client, side) in clients.iter_mut().zip([1, 2]) {
+            client
+                .send("D", &format!("11={trades}|55=ACME|54={side}|60=NOW|38=1|40=2|44={price}|"));
+        }
+        let mut ticker = || get(&mut connection, "portcullis:ticker:ACME");
+        wait_until("the ticker has the trade", || ticker()["day"]["close"] == price);
+        let day = ticker()["day"].take();
+        if trades == 1 {
+            first_day = day.clone();
+        }
+        if day["begins_ns"] == first_day["begins_ns"] {
+            assert_eq!([&day["open"], &day["trades"]], [&json!("10"), &json!(trades)]);
+        }
+        venues[0].operate_ok("close instrument ACME");
+        wait_until("it is closed", || ticker()["phase"] == "Closed");
+        venues[0].operate_ok(&format!("set instrument ACME partition={home}"));
+        venues[0].operate_ok("activate instrument ACME");
+        wait_until("it is open", || ticker()["phase"] == "Continuous");
+        wait_until("the day is the same", || ticker()["day"] == day);
+    }
 }
 
 fn wait_for_trades(messages: &mut ::redis::PubSub<'_>, wanted: i64) -> Value {

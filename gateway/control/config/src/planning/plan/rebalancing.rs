@@ -13,7 +13,7 @@ use engine::rules::partitions::handovers::unfit_positions;
 use engine::rules::partitions::rerouting::is_session_busy;
 use engine::state::indices::SessionIndex;
 use engine::state::partitions::handovers::holds;
-use engine::state::partitions::incarnation::oldest_rules_of_copies;
+use engine::state::partitions::incarnation::{oldest_rules_of_copies, rules_of_peer};
 use engine::state::partitions::{foreign_home, links, partition_of};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -42,6 +42,13 @@ impl Planner<'_> {
             self.error(key, "cannot move and change at once", "set partition and no other field")
         } else if self.engine.risk().has_open_orders(at as u32) {
             self.error(key, "has open orders", &format!("run `cancel {symbol}` first"))
+        } else if self.engine.admin().phase_facts(Some(at)).is_halted && !self.shares_halts() {
+            let fix = format!("finish the upgrade first, or run `resume {symbol}`");
+            self.error(
+                key,
+                "is halted, and a partition of an earlier version would lose that",
+                &fix,
+            )
         } else if !unfit_positions(self.engine, at).is_empty() {
             let fix = "set a smaller lot first; `reopen --dry-run` lists them";
             self.error(key, "has positions that do not fit its lot", fix)
@@ -79,6 +86,11 @@ impl Planner<'_> {
         } else {
             Ok(())
         }
+    }
+
+    fn shares_halts(&self) -> bool {
+        let of_peers = oldest_rules_of_copies(self.engine).min(rules_of_peer(self.engine, 1));
+        self.rules.min(of_peers).shares_halts()
     }
 
     fn is_forced(&self) -> bool {
@@ -129,7 +141,7 @@ impl Planner<'_> {
         }
         if !self.is_trial {
             self.effects.push(format!("moves it to partition {partition}, with its positions"));
-            if !self.rules.min(oldest_rules_of_copies(self.engine)).shares_halts() {
+            if !self.shares_halts() {
                 self.effects.push("does not move its halt, until the upgrade is finished".into());
             } else if self.engine.admin().phase_facts(Some(at)).is_halted {
                 self.effects.push("keeps it halted".into());

@@ -32,7 +32,7 @@ impl Day {
     }
 
     fn object(&self) -> Value {
-        json!(CANDLES.object(&self.candle))
+        CANDLES.object(&self.candle)
     }
 }
 

@@ -78,12 +78,13 @@ fn play(rules: &[u16], seed: u64) -> Seen {
     let mut script = Script::new(seed);
     let mut booked = Vec::<String>::new();
     let mut results = Vec::new();
+    let mut first_entries = FIRST_ENTRIES.into_iter();
     for step in 0..80 {
         let dice = &mut script.dice;
         let partition = 1 + dice.below(3) as usize % rules.len();
         let earlier = booked.get(dice.below(booked.len() as u64) as usize);
         let line = match (dice.below(10), earlier) {
-            _ if step < FIRST_ENTRIES.len() => FIRST_ENTRIES[step].into(),
+            _ if first_entries.len() != 0 => first_entries.next().unwrap().into(),
             (0, Some(entry)) => format!("reverse {entry}"),
             (1, Some(entry)) => format!("ledger {entry}"),
             (2, Some(entry)) => format!("ledger {}", entry.replace("0 ", "1 ")),
