@@ -10,7 +10,7 @@ use crate::credentials::Protector;
 use crate::preview::preview;
 use crate::queries::audit_entry;
 use crate::request::{LIGHT_BYTES_MAX, Parsed};
-use crate::{Catalog, Core, ENGINE_TIMEOUT, Handled, positions};
+use crate::{Core, ENGINE_TIMEOUT, Handled, positions};
 use admin::audit::Note;
 use admin::command::Command;
 use admin::envelope::Request;
