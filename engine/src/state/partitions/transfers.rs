@@ -42,11 +42,17 @@ pub fn return_booking<'a>(engine: &'a Engine, peer: u8, reference: &[u8]) -> Opt
 
 /// The credits that their peer has not confirmed, each with that peer and its number in the link.
 pub fn in_transit(engine: &Engine) -> impl Iterator<Item = (u8, u64, &j::LinkCredit)> {
+    queued_entries(engine)
+}
+
+/// The same for any type of entry.
+#[doc(hidden)]
+pub fn queued_entries<M: Message + 'static>(
+    engine: &Engine,
+) -> impl Iterator<Item = (u8, u64, &M)> {
     engine.partitions.links.iter().flat_map(|link| {
         let entries = (link.acked.count + 1..).zip(Commands::new(link.entries()));
-        entries.filter_map(|(number, entry)| {
-            Some((link.peer, number, j::LinkCredit::decode(entry).ok()?.0))
-        })
+        entries.filter_map(|(number, entry)| Some((link.peer, number, M::decode(entry).ok()?.0)))
     })
 }
 

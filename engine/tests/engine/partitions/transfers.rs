@@ -7,7 +7,7 @@ use engine::log::admin_request::{Change, encode};
 use engine::log::command::head;
 use engine::log::simulated::Faults;
 use engine::state::partitions::funds::net_deposits;
-use engine::state::partitions::transfers::{credit_booking, in_transit};
+use engine::state::partitions::transfers::{credit_booking, in_transit, queued_entries};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::types::{AdminResult, Boolean, CommandHead};
 use sbe_schemas::{Amount, journal as j};
@@ -102,12 +102,17 @@ pub(super) fn balances(venue: &Venue, at: usize, asset: &str) -> i128 {
 /// What the queues have, without the entries that their peer has applied.
 fn queued(venue: &Venue, asset: &str) -> i128 {
     let of_partition = |at: usize| {
-        in_transit(venue.engine(at)).filter(move |(peer, number, credit)| {
+        let credits = in_transit(venue.engine(at))
+            .map(|(peer, number, credit)| (peer, number, credit.asset_name, credit.amount));
+        // A transfer fetches what its partition lacks.
+        let fetched = queued_entries::<j::LinkFunds>(venue.engine(at))
+            .map(|(peer, number, funds)| (peer, number, funds.balance.asset_name, funds.amount));
+        credits.chain(fetched).filter(move |(peer, number, name, _)| {
             let link = venue.links(usize::from(*peer) - 1)[at.saturating_sub(1)];
-            *number > link.received && credit.asset_name == text(asset)
+            *number > link.received && *name == text(asset)
         })
     };
-    (0..3).flat_map(of_partition).map(|(.., credit)| Amount::from(credit.amount).mantissa()).sum()
+    (0..3).flat_map(of_partition).map(|(.., amount)| Amount::from(amount).mantissa()).sum()
 }
 
 /// Returns what is in transit.

@@ -160,12 +160,12 @@ fn the_first_partition_passes_on_what_is_meant_for_another() {
 }
 
 #[test]
-fn an_activation_names_the_phase_in_the_partition_of_the_instrument() {
+fn an_activation_names_the_partition_of_the_instrument() {
     let mut venue = Venue::start(3, 1);
     venue.operate_ok("close instrument THREE");
     let response = venue.operate_ok("activate instrument THREE").to_string();
     assert!(
-        response.contains("phase to Continuous") && !response.contains("to Closed"),
+        response.contains("phase in partition 3") && !response.contains("to Closed"),
         "{response}"
     );
 }
