@@ -8,6 +8,7 @@ from .bench import Bench, Cores, Result
 from .processes import Command, fail
 
 SESSIONS = 16
+REALISTIC_SESSIONS = 200
 # A rate is sustained if responses arrive at this share of it, none is lost, and the shadow engine keeps up.
 SUSTAINED_SHARE = 0.98
 SATURATION_DEFINITION = (

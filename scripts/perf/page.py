@@ -19,6 +19,14 @@ def has(page: Path, name: str) -> bool:
     return page.exists() and f"<!-- generated: {name} -->" in read(page)
 
 
+def has_table(page: Path, name: str) -> bool:
+    if not has(page, name):
+        return False
+    text = read(page)
+    start, end = locate(page, text, name)
+    return "\n|" in text[start:end]
+
+
 def replace(page: Path, name: str, content: str) -> None:
     """Reads the page again, so that edits made during the measurement are kept."""
     text = read(page)

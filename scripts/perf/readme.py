@@ -10,7 +10,7 @@ from .processes import fail
 
 BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
-SOURCES = {"sustained-rate", "fix-open-loop", "fix-servers", "engines", "failover"}
+SOURCES = {"realistic-rate", "sustained-rate", "fix-open-loop", "fix-servers", "engines", "failover"}
 # The other FIX servers by their names in the page's tables, with their titles in the headline.
 OTHERS = {
     "Artio with its log": "Artio with its log",
@@ -18,6 +18,13 @@ OTHERS = {
     "floor": "a responder that does no work",
 }
 VENUE = fix_servers.SERVERS["portcullis"].name
+# The blocks with a sustained rate, and their flows. The headline has the first that is measured.
+RATE_BLOCKS = {
+    "realistic-rate": "200 sessions, 1000 instruments, a subscriber, trades and snapshots",
+    "sustained-rate": "trades and snapshots",
+}
+RATE = "sustained requests/s"
+MAIN_CASE = "FIX, process"
 
 
 def write(readme: Path, source: Path) -> None:
@@ -44,10 +51,26 @@ def others(figures: dict[str, str]) -> str:
     return "; ".join(f"{title}: {figures[name]}" for name, title in OTHERS.items() if name in figures)
 
 
+def rate_block(source: Path) -> str:
+    for block in RATE_BLOCKS:
+        if page.has_table(source, block) and MAIN_CASE in column(source, block, RATE):
+            return block
+    fail(f"{source} has no sustained rate for {MAIN_CASE}", "measure it with --only realistic-rate")
+
+
 def sustained_row(source: Path) -> list[str]:
-    rates = column(source, "sustained-rate", "sustained requests/s")
-    title = "**Sustained FIX requests/s** of one partition, for 30 s with trades and snapshots"
-    return [title, f"**{rates['FIX, process']}**; {rates['FIX, disk']} if durable against power loss", ""]
+    def p99(case: dict[str, str]) -> str:
+        cell = case.get("end-to-end p99 µs")
+        return f" at a p99 of {tables.tenths(float(cell.replace(' ', '')) / 1000)} ms" if cell else ""
+
+    block = rate_block(source)
+    cases = {row["case"]: row for row in page.rows(source, block)}
+    main = cases[MAIN_CASE]
+    rates = f"**{median(main[RATE])}**{p99(main)}"
+    if disk := cases.get("FIX, disk"):
+        rates += f"; {median(disk[RATE])}{p99(disk)} if durable against power loss"
+    title = f"**Sustained FIX requests/s** of one partition, for {main['run, s']} s with {RATE_BLOCKS[block]}"
+    return [title, rates, ""]
 
 
 def latency_row(source: Path) -> list[str]:
@@ -84,8 +107,10 @@ def failover_row(source: Path) -> list[str]:
 
 def headline(source: Path) -> str:
     rows = [row(source) for row in (sustained_row, latency_row, throughput_row, engine_row, failover_row)]
+    has_range = "(" in column(source, rate_block(source), RATE)[MAIN_CASE]
+    exception = "" if has_range else ", except for the sustained rate, which is one search"
     note = tables.paragraph(
-        "Figures are medians, except for the sustained rate, which is one search.",
+        f"Figures are medians{exception}.",
         "In the FIX rows portcullis logs durably against `kill -9`, checks risk, matches and publishes;",
         "the other servers only acknowledge.",
         "Wire latency leaves out the client's own delays; each server busy-polls on a core, and nothing trades.",

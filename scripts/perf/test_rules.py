@@ -11,7 +11,7 @@ from collections.abc import Callable
 from contextlib import nullcontext, redirect_stderr, redirect_stdout
 from dataclasses import replace
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 from . import (
     cluster,
@@ -31,11 +31,12 @@ from . import (
 )
 from .bench import ROOT, WARM_UP_S, Bench, Cores, Result
 from .commands import docs, quick
+from .hosts import sweep, testbed
 from .open_loop import OpenLoop, Point
 from .processes import fail
 from .rate_search import report
 from .rate_search.lag import Sample
-from .rate_search.search import Bracket, Plan, search
+from .rate_search.search import Bracket, Plan, repeat_search, search
 from .rate_search.verdict import SHADOW_BEHIND, Trial
 
 CORES = Cores(client=1, server=0)
@@ -317,6 +318,29 @@ class SustainedVerdict(unittest.TestCase):
             self.assertIn("not achieved", missed.failure)
             self.assertEqual(missed.bottleneck(cores=2), expected)
 
+    def test_a_slow_shadow_engine_differs_from_one_that_waited(self) -> None:
+        for cpu_ns, wait_ns, suffix in ((9500, 5000, ""), (4000, 500, ""), (4000, 6000, " waiting for a core")):
+            behind = trial(lag_s=lambda at_s: at_s / 10)
+            behind.result["venue_cpu_ns_per_request_by_thread"]["shadow engine"] = cpu_ns
+            behind.result["venue_wait_ns_per_request_by_thread"] = {"shadow engine": wait_ns}
+            self.assertEqual(behind.bottleneck(cores=2), f"shadow engine{suffix}")
+
+    def test_a_slow_generator_differs_from_a_thread_that_waited(self) -> None:
+        for cpu_ns, wait_ns, hot_wait_ns, expected in (
+            (10_500, 0, 9000, "generator"),
+            (3000, 7500, 0, "generator waiting for a core"),
+            (3000, 0, 9000, "hot thread waiting for a core"),
+        ):
+            missed = self.changed(
+                answered_per_s=90_000,
+                tick_us=1000,
+                client_busy_ns_per_request=cpu_ns + wait_ns,
+                client_cpu_ns_per_request=cpu_ns,
+                client_wait_ns_per_request=wait_ns,
+                venue_wait_ns_per_request_by_thread={"portcullis": hot_wait_ns},
+            )
+            self.assertEqual(missed.bottleneck(cores=2), expected)
+
 
 class SustainedSearch(Planted):
     def search(self, capacity: int, first_rate: int = 200_000, snapshot_s: float = 7) -> Bracket:
@@ -329,7 +353,7 @@ class SustainedSearch(Planted):
         return search(Plan(), first_rate, run_trial)
 
     def publish(self, bracket: Bracket) -> str:
-        with patch.object(report, "measure", return_value={("FIX", "disk"): bracket}):
+        with patch.object(report, "measure", return_value={("FIX", "disk"): [bracket]}):
             return report.generate(BENCH, Plan())
 
     def test_the_capacity_is_bracketed_in_few_runs_from_either_side(self) -> None:
@@ -339,12 +363,34 @@ class SustainedSearch(Planted):
             self.assertLessEqual(self.runs, runs_max)
 
     def test_the_tables_have_the_limit_and_the_computed_rate(self) -> None:
-        bracket = self.search(222_000)
-        self.assertIn("| FIX, disk | 219 000 | 30 | 4 | 229 000 | shadow engine |", self.publish(bracket))
-        text = report.render(BENCH, Plan(), {("FIX", "disk"): bracket})
+        text = self.publish(self.search(222_000))
         self.assertIn("| FIX, disk | 219 000 | 12 | 57 | 30 | 4 | 229 000 | shadow engine |", text)
         self.assertIn("| `snapshots` | 0.10 |", text)
         self.assertRegex(text, r"Computed: .* 400 000 \(`shadow engine`\)")
+
+    def test_a_search_that_agrees_with_the_first_takes_two_runs(self) -> None:
+        first = self.search(222_000, snapshot_s=45)
+        run = Mock(side_effect=lambda rate, s: trial(rate, s, lambda at_s: at_s / 10 * (rate > 222_000), 45))
+        self.assertEqual([found.rate for found in repeat_search(Plan(), 200_000, run)], [first.rate] * 3)
+        self.assertEqual(run.call_count, self.runs + 4)
+
+    def test_ticks_are_sent_and_stated(self) -> None:
+        for plan, has_ticks in ((Plan(), True), (Plan(tick_us=0), False)):
+            self.assertEqual("--tick-us" in plan.load_options(1000), has_ticks)
+            self.assertEqual("ticks of 1 ms" in report.notes(BENCH, plan).replace("\n", " "), has_ticks)
+
+    def test_the_headline_is_the_median_run_of_the_realistic_flow_once_it_is_measured(self) -> None:
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
+        file.write_text((ROOT / "docs/performance.md").read_text())
+        page.replace(file, "realistic-rate", "Not measured yet.")
+        self.assertNotIn("1000 instruments", readme.headline(file))
+
+        brackets = [Bracket(trial(rate)) for rate in (90_000, 60_000, 70_000)]
+        brackets[2].held.result["latency"] = times(900, 12_000)
+        page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
+        self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 12 000 |", file.read_text())
+        self.assertRegex(readme.headline(file), r"1000 instruments.*70 000\*\* at a p99 of 12 ms")
+        self.assertNotIn("one search", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held
@@ -359,6 +405,27 @@ class SustainedSearch(Planted):
     def test_only_a_large_book_changes_the_configuration(self) -> None:
         self.assertEqual(Plan().all_settings(), [])
         self.assertEqual(Plan(book=1_000_000).all_settings(), ["limits.orders_max=1300000"])
+
+
+class Hosts(Planted):
+    def hosts(self, flow: str, threads: int = 1) -> testbed.Testbed:
+        host = Mock(cores=[0, 1, 2, 3], address="venue", programs=Path("bin"))
+        return testbed.Testbed(BENCH, host, [host], Cores(2, 3), 16, "process", {}, flow, threads)
+
+    def test_several_threads_get_as_many_cores(self) -> None:
+        hosts = self.hosts("realistic", threads=2)
+        command = " ".join(map(str, hosts.load_command(1000)))
+        self.assertRegex(command, "^taskset -c 2,1 .*--mix realistic .*--market-data venue:9003 --threads 2$")
+        self.assertNotIn("--cores", command)
+        self.assertEqual(hosts.spare_client_cores, [0, 3])
+
+    def test_the_realistic_flow_has_no_floor(self) -> None:
+        self.enterContext(patch.object(sweep, "measure", return_value=venue()))
+        for flow, has_floor in (("order-cancel", True), ("realistic", False)):
+            results = sweep.Results()
+            sweep.sweep(self.hosts(flow), ["mio"], [50_000], results)
+            self.assertEqual(curves.FLOOR in results.orders, has_floor)
+            self.assertIn("mio", curves.table(results.orders))
 
 
 class Ranges(Planted):

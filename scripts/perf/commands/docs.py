@@ -58,8 +58,9 @@ from ..bench import (
 )
 from ..open_loop import OpenLoop
 from ..processes import fail, run, warn
+from ..rate_search import options as rate_options
 from ..rate_search import report as rate_report
-from ..rate_search.search import Plan
+from ..rate_search.search import FLOWS, Plan
 
 README = "readme"
 # With --minutes, a block may take this many times its estimate: with repeated rounds, and at most.
@@ -91,8 +92,8 @@ def loop(bench: Bench, args: Namespace) -> OpenLoop:
     return OpenLoop(cores(bench, args), args.rates, args.set)
 
 
-def sustained_rate(bench: Bench, args: Namespace) -> str:
-    plan = Plan(seconds=args.search_seconds, book=bench.scaled(Plan.book, 1000), cores=args.cores, settings=args.set)
+def sustained_rate(bench: Bench, args: Namespace, flow: str) -> str:
+    plan = replace(rate_options.plan(args, flow), book=bench.scaled(Plan.book, FLOWS[flow].book_min))
     return rate_report.generate(bench, plan)
 
 
@@ -118,7 +119,8 @@ BLOCKS = {
     "records": Block(200, lambda bench, _: records.generate(bench, seconds=4)),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
-    "sustained-rate": Block(720, sustained_rate),
+    "realistic-rate": Block(1500, lambda bench, args: sustained_rate(bench, args, "realistic")),
+    "sustained-rate": Block(1400, lambda bench, args: sustained_rate(bench, args, "market")),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts"}
 UNPUBLISHED = {"disk", "sustained"}
@@ -150,8 +152,7 @@ def parse() -> Namespace:
     add("--set", metavar="KEY=VALUE", action="append", default=[], help="a configuration key of portcullis; repeatable")
     seconds = within(float, 1, 3600)
     add("--sustained-seconds", metavar="S", type=seconds, default=sustained.SECONDS, help="default: %(default)s")
-    text = "of each run of sustained-rate (default: %(default)s)"
-    add("--search-seconds", metavar="S", type=within(float, 1, 600), default=Plan.seconds, help=text)
+    rate_options.add_to(parser, prefix="search-")
     return parser.parse_args()
 
 

@@ -25,6 +25,8 @@ from ..hosts import config, feed, host, report, sweep, testbed
 from ..processes import fail
 
 CURVES = (*sweep.TRANSPORTS, *feed.DELIVERIES)
+# The book of the realistic flow cannot be divided among more.
+THREADS_MAX = 10
 
 
 def parse() -> Namespace:
@@ -42,10 +44,18 @@ def parse() -> Namespace:
     add = parser.add_argument_group("load").add_argument
     add("--only", metavar="NAME,...", type=subset_of(CURVES), default=CURVES, help=f"of {', '.join(CURVES)}")
     add("--rates", metavar="R,...", type=rates, default=curves.RATES, help="requests/s (default: 10000 and up)")
-    add("--sessions", metavar="N", type=within(int, 1, 48), default=open_loop.SESSIONS, help="default: %(default)s")
+    flows = [testbed.FLOOR_FLOW, testbed.REALISTIC_FLOW]
+    add("--flow", choices=flows, default=testbed.FLOOR_FLOW, help="realistic has no floor (default: %(default)s)")
+    text = f"default: {open_loop.SESSIONS}, or {open_loop.REALISTIC_SESSIONS} for the realistic flow"
+    add("--sessions", metavar="N", type=within(int, 1, open_loop.REALISTIC_SESSIONS), help=text)
+    add("--threads", metavar="N", type=within(int, 1, THREADS_MAX), default=1, help="of the generator (default: 1)")
     add("--durability", choices=["process", "disk"], default="process", help="default: process")
     add("--set", metavar="KEY=VALUE", action="append", default=[], help="a configuration key of portcullis; repeatable")
     args = parser.parse_args()
+    is_realistic = args.flow == testbed.REALISTIC_FLOW
+    args.sessions = args.sessions or (open_loop.REALISTIC_SESSIONS if is_realistic else open_loop.SESSIONS)
+    if args.sessions < args.threads * (2 if is_realistic else 1):
+        parser.error("each of the --threads needs a session, or two for the realistic flow")
     if len(args.venue) not in (1, 3):
         parser.error("give --venue once, or three times")
     if len({place.address for place in [args.client, *args.venue]}) <= len(args.venue):
@@ -56,16 +66,23 @@ def parse() -> Namespace:
 
 
 def prepare(bench: Bench, args: Namespace, stack: ExitStack) -> testbed.Testbed:
-    configuration = config.common(bench.portcullis, args.sessions, args.set)
+    is_realistic = args.flow == testbed.REALISTIC_FLOW
+    configuration = config.common(bench.portcullis, args.sessions, args.set, is_realistic=is_realistic)
     client, *venues = (stack.enter_context(host.connect(args.via, place)) for place in [args.client, *args.venue])
     cores = testbed.choose_cores(client, venues, args.cores)
-    hosts = testbed.Testbed(bench, client, venues, cores, args.sessions, args.durability, configuration)
+    if args.threads > len(client.cores):
+        fail(f"{client.name} has {len(client.cores)} cores", "give --threads no more than that")
+    hosts = testbed.Testbed(
+        bench, client, venues, cores, args.sessions, args.durability, configuration, args.flow, args.threads
+    )
     try:
         for each in (client, *venues):
             testbed.install(each, bench.programs, is_installed=args.installed)
         hosts.check()
+        # Tuning needs a core that remains for everything else.
+        hot_cores = [core for core in hosts.generator_cores if core not in hosts.spare_client_cores]
         for each in (client, *venues) if args.tune else ():
-            testbed.tune(each, cores.client if each is client else cores.server)
+            testbed.tune(each, hot_cores if each is client else [cores.server])
     except host.ProgramFailure as failure:
         fail(str(failure), "correct the host, or the option that this names")
     return hosts

@@ -11,6 +11,9 @@ from typing import Any
 from ..processes import fail, run
 
 FIX_PORT, METRICS_PORT, LOG_PORT, REPLAY_PORT = 9001, 9006, 9005, 9104
+MARKET_DATA_PORT = 9003
+REALISTIC_INSTRUMENTS = 1000
+PAGES_PER_INSTRUMENT = 16
 SESSION = "SESSION"
 ACCOUNTS = 8
 # An election would end the measurement.
@@ -21,13 +24,17 @@ OWN_KEYS |= {f"host.{key}" for key in ("data", "durability", "gateway_core", "re
 Table = dict[str, Any]
 
 
-def common(portcullis: Path, sessions: int, settings: Sequence[str]) -> Table:
+def common(portcullis: Path, sessions: int, settings: Sequence[str], *, is_realistic: bool = False) -> Table:
     """`settings`: TABLE.KEY=VALUE, where the value is TOML or else text."""
     config = tomllib.loads(run([portcullis, "serve", "--print-config"]))
     config["fix"] |= {"rate_soft": 100_000_000, "rate_hard": 100_000_000}
     config["feed"]["history_mib"] = 256
     config["host"] |= {"preallocate_log": True, "placement": "fused"}
     config["sbe"]["listen"] = config["fix_market_data"]["listen"] = "127.0.0.1:0"
+    config["fix"]["connections_max"] += sessions
+    config["limits"]["sessions_max"] += sessions
+    if is_realistic:
+        add_instruments(config)
     for index in range(sessions):
         name, firm = f"{SESSION}{index + 1}", index % ACCOUNTS + 1
         hashed = run([portcullis, "hash-password"], stdin=name.lower()).strip()
@@ -44,6 +51,16 @@ def common(portcullis: Path, sessions: int, settings: Sequence[str]) -> Table:
         except tomllib.TOMLDecodeError:
             config[table][key] = text
     return config
+
+
+def add_instruments(config: Table) -> None:
+    """Those that `load --mix realistic --funded` trades."""
+    model = next(instrument for instrument in config["instrument"] if instrument["symbol"] == "ETH-USD")
+    for number in range(1, REALISTIC_INSTRUMENTS + 1):
+        config["instrument"].append(model | {"symbol": f"STOCK{number}", "price_max": "1000"})
+    limits = config["limits"]
+    limits["instruments_max"] += REALISTIC_INSTRUMENTS
+    limits["pages_max"] = limits["instruments_max"] * PAGES_PER_INSTRUMENT
 
 
 def of_members(config: Table, addresses: Sequence[str], changes: Sequence[Table]) -> list[str]:

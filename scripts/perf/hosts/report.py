@@ -11,7 +11,7 @@ from ..open_loop import Point
 from ..processes import run
 from . import feed
 from .sweep import Results
-from .testbed import Testbed
+from .testbed import REALISTIC_FLOW, Testbed
 
 PLOT = "latency-by-rate.svg"
 HEAD = """<!doctype html>
@@ -36,7 +36,7 @@ def write(testbed: Testbed, results: Results, settings_note: str, out: Path, pyt
         if python:
             page.append(f'<img src="{PLOT}" alt="End-to-end latency percentiles against the offered rate">')
             page.append("<p>End-to-end latency. Hollow markers are saturated; a disturbed floor is left out.</p>")
-        page += ["<p>Percentiles and histograms of the median round, beside the floor:</p>"]
+        page += ["<p>Percentiles and histograms of the median round, beside its floor if it has one:</p>"]
         page += ["<ul>", *detail_pages(testbed, results, out), "</ul>"]
     if results.feed:
         page += ["<h2>Feed</h2>", as_html(deliveries), f"<p>{feed.DEFINITION}</p>"]
@@ -66,12 +66,23 @@ def hosts_table(testbed: Testbed) -> str:
 
 
 def method(testbed: Testbed) -> str:
+    if testbed.flow == REALISTIC_FLOW:
+        flow = [
+            "send the realistic flow at Poisson arrival times: orders, replaces, cancels and trades on 1000",
+            "instruments, with the replay service and a FIX market data subscriber. This flow has no floor.",
+        ]
+    else:
+        flow = [
+            "send the same orders and cancels at the same Poisson arrival times to every server. Nothing trades.",
+            "The floor is a FIX responder on the first venue host that does no work",
+            "and does not replicate." if len(testbed.venues) > 1 else "and keeps no log.",
+        ]
     return tables.paragraph(
         f"{testbed.bench.method()} of {testbed.bench.seconds:g} s, with durability {testbed.durability}.",
-        f"{testbed.sessions} FIX sessions send the same orders and cancels at the same Poisson arrival times to every",
-        "server. Nothing trades. The floor is a FIX responder on the first venue host that does no work",
-        "and does not replicate." if len(testbed.venues) > 1 else "and keeps no log.",
-        "Steal time is the sum of that host's and the client's.",
+        f"{testbed.sessions} FIX sessions",
+        *flow,
+        f"The generator has {testbed.threads} threads." if testbed.threads > 1 else "",
+        "Steal time is the sum of the first venue host's and the client's.",
     )
 
 

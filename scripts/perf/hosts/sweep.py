@@ -9,7 +9,7 @@ from ..open_loop import Point, checked
 from ..processes import warn
 from . import feed
 from .host import ProgramFailure
-from .testbed import Refusal, Testbed
+from .testbed import FLOOR_FLOW, Refusal, Testbed
 
 TRANSPORTS = ("uring", "mio", "xdp")
 
@@ -31,10 +31,10 @@ class Results:
 
 
 def sweep(testbed: Testbed, names: Sequence[str], rates: Sequence[int], results: Results) -> None:
-    """`names`: of TRANSPORTS and feed.DELIVERIES. The floor runs at each rate at which a transport does."""
+    """`names`: of TRANSPORTS and feed.DELIVERIES. With its flow, the floor runs whenever a transport does."""
     for rate in rates:
         rounds: dict[str, list[Result]] = {name: [] for name in names if results.is_open(name)}
-        if rounds.keys() & TRANSPORTS and FLOOR not in results.failed:
+        if rounds.keys() & TRANSPORTS and testbed.flow == FLOOR_FLOW and FLOOR not in results.failed:
             rounds[FLOOR] = []
         if rounds:
             warn(f"{rate} requests/s: {', '.join(rounds)}")

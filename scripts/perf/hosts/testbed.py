@@ -13,7 +13,10 @@ from . import config
 from .host import POLL_S, START_TIMEOUT_S, Host, Program, ProgramFailure
 
 # The only flow that the floor can serve to `load --connect`, which audits the trades of the market flow.
-MIX = "order-cancel"
+FLOOR_FLOW = "order-cancel"
+REALISTIC_FLOW = "realistic"
+# The venue verifies a password hash for each session.
+LOGON_S_MAX = 0.2
 HELPERS = (Path(__file__).with_name("clock.py"), Path(__file__).with_name("capture.py"))
 
 
@@ -44,7 +47,11 @@ def choose_cores(client: Host, venues: Sequence[Host], given: Cores | None) -> C
     return cores
 
 
-def tune(host: Host, core: int) -> None:
+def core_list(cores: Sequence[int]) -> str:
+    return ",".join(map(str, cores))
+
+
+def tune(host: Host, cores: Sequence[int]) -> None:
     """Until the connection closes."""
     sudo = [] if host.facts["uid"] == 0 else ["sudo", "-n"]
     links = json.loads(host.run("ip", ["ip", "-json", "address"]))
@@ -52,7 +59,7 @@ def tune(host: Host, core: int) -> None:
     script, undo = host.put("tune-host", (ROOT / "scripts/tune-host").read_bytes()), host.directory / "tuning.json"
     command: Command = [*sudo, "python3", script, "--undo-file", undo]
     host.call("at_exit", ["sh", "-c", '[ ! -e "$0" ] || exec "$@"', undo, *command, "--undo"])
-    output = host.run("tune-host", [*command, "--apply", "--interface", interface, "--cores", str(core)])
+    output = host.run("tune-host", [*command, "--apply", "--interface", interface, "--cores", core_list(cores)])
     host.facts["tuning"] = output.splitlines()[-1].partition(";")[0]
     warn(f"tuned {host.name}: {host.facts['tuning']}")
 
@@ -67,14 +74,24 @@ class Testbed:
     sessions: int
     durability: str
     configuration: config.Table
+    flow: str = FLOOR_FLOW
+    # Of the generator.
+    threads: int = 1
 
     @property
     def leader(self) -> Host:
         return self.venues[0]
 
     @property
+    def generator_cores(self) -> list[int]:
+        """One for each thread: the client's hot core, and then those below it, wrapping around."""
+        first = self.client.cores.index(self.cores.client)
+        return [self.client.cores[first - offset] for offset in range(self.threads)]
+
+    @property
     def spare_client_cores(self) -> list[int]:
-        return [core for core in self.client.cores if core != self.cores.client]
+        """If the generator has all cores, it shares the last of them."""
+        return [core for core in self.client.cores if core not in self.generator_cores] or self.generator_cores[-1:]
 
     def check(self) -> None:
         """So that a wrong setting is not taken for a transport that a host refuses."""
@@ -111,19 +128,27 @@ class Testbed:
             for member in members:
                 member.require_running()
 
-    def load(self, server: Program, rate: int, *, is_floor: bool = False) -> Result:
-        """The same command for every server, except that the floor has no metrics."""
-        address, seconds = self.leader.address, self.bench.seconds
-        options = ["--connect", f"{address}:{config.FIX_PORT}", "--prefix", config.SESSION, "--mix", MIX]
+    def load_command(self, rate: int, *, is_floor: bool = False) -> Command:
+        """The same for every server, except that the floor has no metrics."""
+        address = self.leader.address
+        options = ["--connect", f"{address}:{config.FIX_PORT}", "--prefix", config.SESSION, "--mix", self.flow]
         options += ["--sessions", str(self.sessions), "--arrivals", "poisson", "--rate", str(rate)]
-        # The second core only tells the generator that it has the first to itself.
-        options += ["--cores", f"{self.cores.client},{self.spare_client_cores[0]}"]
-        options += ["--warmup", str(WARM_UP_S), "--seconds", str(seconds), "--json"]
+        options += ["--warmup", str(WARM_UP_S), "--seconds", str(self.bench.seconds), "--json"]
         options += [] if is_floor else ["--metrics", f"{address}:{config.METRICS_PORT}"]
+        if self.flow == REALISTIC_FLOW:
+            options += ["--funded", "--market-data", f"{address}:{config.MARKET_DATA_PORT}"]
         command: Command = [self.client.programs / "portcullis-perf", "load", *options]
+        if self.threads > 1:
+            return ["taskset", "-c", core_list(self.generator_cores), *command, "--threads", str(self.threads)]
+        # The second core only tells the generator that it has the first to itself.
+        return [*command, "--cores", f"{self.cores.client},{self.spare_client_cores[0]}"]
+
+    def load(self, server: Program, rate: int, *, is_floor: bool = False) -> Result:
+        command = self.load_command(rate, is_floor=is_floor)
+        timeout_s = self.bench.seconds + START_TIMEOUT_S + self.sessions * LOGON_S_MAX
         before = server.usage()
         try:
-            result: Result = json.loads(self.client.run("the load", command, seconds + START_TIMEOUT_S))
+            result: Result = json.loads(self.client.run("the load", command, timeout_s))
         except ProgramFailure:
             server.require_running(grace_s=5)  # Its exit would be the cause.
             raise
@@ -137,6 +162,10 @@ class Testbed:
     def _files(self, transport: str, feed: config.Table) -> list[str]:
         keys = {"transport": transport, "durability": self.durability, "gateway_core": self.cores.server}
         changes = [{"host": keys, "feed": feed if host is self.leader else {}} for host in self.venues]
+        if self.flow == REALISTIC_FLOW:
+            for host, own in zip(self.venues, changes, strict=True):
+                own["feed"] = {"replay": f"{host.address}:{config.REPLAY_PORT}", **own["feed"]}
+                own["fix_market_data"] = {"listen": f"{host.address}:{config.MARKET_DATA_PORT}"}
         return config.of_members(self.configuration, [host.address for host in self.venues], changes)
 
     def _await_cluster(self, members: Sequence[Program]) -> None:

@@ -1,5 +1,6 @@
 """The search for the highest rate that a venue sustains. ../sustained.py measures latency at a fixed rate instead.
 
+options.py  its options on the command line
 search.py   which rates are tried, and for how long
 lag.py      the shadow engine's lag in the course of a run
 verdict.py  whether a rate held, and what limited it

@@ -1,9 +1,9 @@
-"""The tables of a search. All figures of a case but its limit are from the run that confirmed its rate."""
+"""The tables of a search. All figures of a case but its limit are from the run that confirmed its median rate."""
 
 from .. import tables
 from ..bench import Bench
 from ..processes import fail
-from .search import RATE_MIN, Bracket, Case, Plan, measure
+from .search import RATE_MIN, Bracket, Case, Plan, measure, median
 from .verdict import Trial
 
 HEADER = [
@@ -21,16 +21,16 @@ LISTED_NS_MIN = 5
 
 
 def generate(bench: Bench, plan: Plan) -> str:
-    """The block of the page, which takes only confirmed rates. Latency near the limit does not repeat."""
-    brackets = measure(bench, plan)
-    require_confirmed(brackets, evidence=f"\n\n{render(bench, plan, brackets)}\n")
-    rows = [HEADER, *([", ".join(case), *rate_cells(bracket, bench.cores)] for case, bracket in brackets.items())]
-    header, *body = ([cell for title, cell in zip(HEADER, row, strict=True) if "µs" not in title] for row in rows)
-    return f"{tables.table(header, body)}\n\n{notes(bench, plan)}"
+    """The block of the page, which takes only confirmed rates."""
+    searches = measure(bench, plan)
+    text = render(bench, plan, searches)
+    require_confirmed(searches, evidence=f"\n\n{text}\n")
+    return text
 
 
-def require_confirmed(brackets: dict[Case, Bracket], evidence: str = "") -> None:
-    for case, bracket in brackets.items():
+def require_confirmed(searches: dict[Case, list[Bracket]], evidence: str = "") -> None:
+    for case, brackets in searches.items():
+        bracket = median(brackets)
         name = ", ".join(case)
         if not bracket.held:
             fail(f"{name}: no rate held, down to {RATE_MIN} requests/s{evidence}", "use an idle machine")
@@ -39,30 +39,35 @@ def require_confirmed(brackets: dict[Case, Bracket], evidence: str = "") -> None
             fail(cause, "run longer, or --set a lower host.snapshot_commands")
 
 
-def render(bench: Bench, plan: Plan, brackets: dict[Case, Bracket]) -> str:
-    rows = ([", ".join(case), *rate_cells(bracket, bench.cores)] for case, bracket in brackets.items())
-    held = {", ".join(case): bracket.held for case, bracket in brackets.items() if bracket.held}
+def render(bench: Bench, plan: Plan, searches: dict[Case, list[Bracket]]) -> str:
+    rows = ([", ".join(case), *rate_cells(brackets, bench.cores)] for case, brackets in searches.items())
+    held = {", ".join(case): trial for case, brackets in searches.items() if (trial := median(brackets).held)}
     return "\n\n".join([tables.table(HEADER, rows), *([thread_table(held)] if held else []), notes(bench, plan)])
 
 
 def notes(bench: Bench, plan: Plan) -> str:
     settings = ", ".join(f"`{setting}`" for setting in plan.all_settings())
+    method = f"the median and range of {plan.searches} searches" if plan.searches > 1 else "one search"
     return tables.paragraph(
-        f"One search for each case, to within {plan.precision_percent:g} %, with {tables.whole(plan.book)} open orders",
-        f"and placement `{plan.placement}` on {bench.cores} cores.",
+        f"The {plan.flow} flow: {method} for each case, to within {plan.precision_percent:g} %,",
+        f"with {tables.whole(plan.book)} open orders and placement `{plan.placement}` on {bench.cores} cores.",
+        f"Requests are sent in ticks of {plan.tick_us / 1000:g} ms, and timed from their tick." if plan.tick_us else "",
         "The generator and the hot thread are pinned." if plan.cores else "No thread is pinned by the benchmark.",
         f"portcullis ran with {settings}." if settings else "",
     )
 
 
-def rate_cells(bracket: Bracket, cores: int) -> list[str]:
+def rate_cells(brackets: list[Bracket], cores: int) -> list[str]:
+    bracket = median(brackets)
     limit = ["", "range of the search"]
     if bracket.failed:
         limit = [tables.whole(bracket.failed.rate), bracket.failed.bottleneck(cores)]
     held = bracket.held
     if not held:
         return ["none", "", "", "", "", *limit]
-    rate = tables.whole(held.rate) + ("" if held.snapshots else " (unconfirmed: no snapshot)")
+    rate = tables.with_range((each.rate for each in brackets), tables.whole)
+    if not held.snapshots:
+        rate += " (unconfirmed: no snapshot)"
     times = [tables.figure(tables.latency_us([held.result], at)) for at in ("p50", "p99")]
     return [rate, *times, f"{held.seconds:g}", str(held.snapshots), *limit]
 
@@ -78,7 +83,7 @@ def thread_table(trials: dict[str, Trial]) -> str:
     rows += [
         row("Other threads", [sum(threads[name] for name in threads.keys() - listed) for threads in cases]),
         row("Whole venue", [sum(threads.values()) for threads in cases]),
-        row("Generator, busy time", [trial.result["client_busy_ns_per_request"] for trial in trials.values()]),
+        row("Generator", [trial.generator_cpu_ns for trial in trials.values()]),
         ["Computed: requests/s of the busiest thread on its own core", *map(computed_rate, cases)],
     ]
     return tables.table(["CPU µs per request", *trials], rows)

@@ -1,4 +1,7 @@
-"""Brackets the sustained rate from a closed-loop estimate, and then bisects. Every trial starts a new venue."""
+"""Brackets the sustained rate from a closed-loop estimate, and then bisects. Every trial starts a new venue.
+
+The search is repeated, starting from the first one's result, and the median counts.
+"""
 
 import math
 from collections.abc import Callable, Sequence
@@ -6,7 +9,7 @@ from dataclasses import dataclass
 
 from .. import tables, throughput
 from ..bench import Bench, Cores
-from ..open_loop import SESSIONS
+from ..open_loop import REALISTIC_SESSIONS, SESSIONS
 from ..processes import Command, fail, warn
 from . import lag
 from .verdict import Trial
@@ -14,11 +17,25 @@ from .verdict import Trial
 # Protocol and durability.
 Case = tuple[str, str]
 
+
+@dataclass(frozen=True)
+class Flow:
+    sessions: int
+    book_min: int
+    # The first rate, as a share of the estimate. That has one empty book, and does not wait for the shadow engine.
+    estimate_share: float
+
+
+# By the name of the generator's mix.
+FLOWS = {
+    "market": Flow(SESSIONS, book_min=1000, estimate_share=0.7),
+    "realistic": Flow(REALISTIC_SESSIONS, book_min=10_000, estimate_share=0.3),
+}
 ESTIMATE_S = 2
-# The closed loop has an empty book, and does not wait for the shadow engine.
-ESTIMATE_SHARE = 0.7
 # The factors between successive rates, until one has held and one has failed. The last is repeated.
 STEPS = (1.2, 1.2, 1.44, 2)
+# A repeated search begins with two steps of this share of the precision, which leaves room for rounding.
+NEAR_STEP_SHARE = 0.8
 RATE_MIN = 1000
 RATE_MAX = 10_000_000
 # A run without a snapshot is doubled, up to this multiple of its duration.
@@ -40,6 +57,16 @@ class Plan:
     # None: from the estimate.
     first_rate: int | None = None
     precision_percent: float = 5
+    flow: str = "market"
+    # Odd, so that the median is the rate of a run.
+    searches: int = 3
+    # 0: every request is sent when it is due.
+    tick_us: int = 1000
+
+    def load_options(self, rate: int) -> Command:
+        options = ["--mix", self.flow, "--funded", "--book", str(self.book)]
+        options += ["--sessions", str(FLOWS[self.flow].sessions), "--arrivals", "poisson", "--rate", str(rate)]
+        return [*options, *(("--tick-us", str(self.tick_us)) if self.tick_us else ())]
 
     def all_settings(self) -> list[str]:
         orders_max = round(ORDERS_HEADROOM * self.book)
@@ -63,35 +90,51 @@ class Bracket:
     held: Trial | None = None
     failed: Trial | None = None
 
+    @property
+    def rate(self) -> int:
+        return self.held.rate if self.held else 0
 
-def measure(bench: Bench, plan: Plan) -> dict[Case, Bracket]:
+
+def median(brackets: Sequence[Bracket]) -> Bracket:
+    return sorted(brackets, key=lambda bracket: bracket.rate)[len(brackets) // 2]
+
+
+def measure(bench: Bench, plan: Plan) -> dict[Case, list[Bracket]]:
     # An unsuitable directory is rejected before the first search.
     venues = {case: plan.venue_options(bench, case) for case in plan.cases}
     return {case: measure_case(bench, plan, ", ".join(case), venue) for case, venue in venues.items()}
 
 
-def measure_case(bench: Bench, plan: Plan, title: str, venue: Command) -> Bracket:
+def measure_case(bench: Bench, plan: Plan, title: str, venue: Command) -> list[Bracket]:
     def run_trial(rate: int, seconds: float) -> Trial:
-        flow = f"--mix market --funded --book {plan.book} --sessions {SESSIONS} --arrivals poisson --rate {rate}"
         with lag.sampling(bench.scratch) as samples:
-            result = bench.load([*venue, *flow.split()], seconds=seconds)
+            result = bench.load([*venue, *plan.load_options(rate)], seconds=seconds)
         if not samples:
             fail("the shadow engine's lag could not be sampled", f"see the messages above, or adapt {lag.__file__}")
         trial = Trial(rate, seconds, result, samples)
         outcome = trial.failure or f"held; snapshots: {trial.snapshots}"
-        warn(f"{title}: {tables.whole(rate)} requests/s for {seconds:g} s: {outcome}")
+        warn(f"{plan.flow} flow, {title}: {tables.whole(rate)} requests/s for {seconds:g} s: {outcome}")
         return trial
 
     if plan.first_rate:
-        return search(plan, plan.first_rate, run_trial)
+        return repeat_search(plan, plan.first_rate, run_trial)
     estimate = bench.load([*venue, *throughput.WORKLOAD.split()], seconds=ESTIMATE_S)
-    return search(plan, round_rate(ESTIMATE_SHARE * estimate["answered_per_s"]), run_trial)
+    return repeat_search(plan, round_rate(FLOWS[plan.flow].estimate_share * estimate["answered_per_s"]), run_trial)
 
 
-def search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial]) -> Bracket:
+def repeat_search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial]) -> list[Bracket]:
+    first = search(plan, rate, run_trial)
+    if not first.held:
+        return [first]
+    return [first, *(search(plan, first.rate, run_trial, first.held) for _ in range(plan.searches - 1))]
+
+
+def search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial], earlier: Trial | None = None) -> Bracket:
+    """`earlier`: the result of another search. This one keeps its duration, and begins with small steps."""
     bracket = Bracket()
-    seconds = plan.seconds
-    steps = iter(STEPS)
+    seconds = earlier.seconds if earlier else plan.seconds
+    near_step = 1 + NEAR_STEP_SHARE * plan.precision_percent / 100
+    steps = iter((near_step, near_step, *STEPS) if earlier else STEPS)
     tried = set()
     while rate not in tried:
         tried.add(rate)

@@ -20,8 +20,20 @@ END_MARGIN_S = 0.1
 QUEUE_GROWTH_NS_MAX = 50_000_000
 # A thread, or all cores together, count as the limit from this utilisation on.
 UTILISATION_LIMIT = 0.85
+# A shadow engine that fell behind lacked a core if it waited for this share of the time.
+WAITING_LIMIT = 1 - UTILISATION_LIMIT
+SHADOW_THREAD = "shadow engine"
 HOT_THREAD_PREFIXES = ("portcullis", "engine", "gateway", "publisher")
 SHADOW_BEHIND = "the shadow engine fell behind"
+
+
+@dataclass(frozen=True)
+class Usage:
+    """The shares of the time in which a thread ran, and in which it waited for a core."""
+
+    role: str
+    running: float
+    waiting: float
 
 
 @dataclass(frozen=True)
@@ -55,19 +67,40 @@ class Trial:
         """Per request."""
         return dict(self.result["venue_cpu_ns_per_request_by_thread"])
 
+    @property
+    def generator_cpu_ns(self) -> int:
+        """Per request. Without ticks the generator may spin while it is idle, so its busy time counts."""
+        key = "client_cpu_ns_per_request" if self.result.get("tick_us") else "client_busy_ns_per_request"
+        return int(self.result[key])
+
     def bottleneck(self, cores: int) -> str:
-        """Of a trial that failed. Unless it is the shadow engine, it is inferred from utilisation."""
+        """Of a trial that failed. A thread is slow if a core of its own would hardly have sufficed."""
+        cpu_ns = self.cpu_ns_by_thread
+        # Older releases report no waiting times.
+        wait_ns = self.result.get("venue_wait_ns_per_request_by_thread", {})
         if self.failure == SHADOW_BEHIND:
-            return "shadow engine"
-        threads = self.cpu_ns_by_thread
-        hot_ns = max(ns for name, ns in threads.items() if name.startswith(HOT_THREAD_PREFIXES))
-        generator_ns = self.result["client_busy_ns_per_request"]
-        limit_ns = UTILISATION_LIMIT * 1e9 / max(self.result["answered_per_s"], 1)
-        if max(hot_ns, generator_ns) >= limit_ns:
-            return "hot thread" if hot_ns >= generator_ns else "generator"
-        if sum(threads.values()) + generator_ns >= cores * limit_ns:
+            usage = self._usage(SHADOW_THREAD, cpu_ns[SHADOW_THREAD], wait_ns.get(SHADOW_THREAD, 0))
+            is_starved = usage.running < UTILISATION_LIMIT and usage.waiting >= WAITING_LIMIT
+            return f"{usage.role} waiting for a core" if is_starved else usage.role
+
+        hot = [name for name in cpu_ns if name.startswith(HOT_THREAD_PREFIXES)]
+        usages = [self._usage("hot thread", cpu_ns[name], wait_ns.get(name, 0)) for name in hot]
+        usages.append(self._usage("generator", self.generator_cpu_ns, self.result.get("client_wait_ns_per_request", 0)))
+        busiest = max(usages, key=lambda usage: usage.running)
+        if busiest.running >= UTILISATION_LIMIT:
+            return busiest.role
+        least_idle = max(usages, key=lambda usage: usage.running + usage.waiting)
+        if least_idle.running + least_idle.waiting >= UTILISATION_LIMIT:
+            return f"{least_idle.role} waiting for a core"
+        if self._share(sum(cpu_ns.values()) + self.generator_cpu_ns) >= cores * UTILISATION_LIMIT:
             return "shared cores"
         return "I/O or stalls"
+
+    def _usage(self, role: str, cpu_ns: int, wait_ns: int) -> Usage:
+        return Usage(role, self._share(cpu_ns), self._share(wait_ns))
+
+    def _share(self, ns_per_request: int) -> float:
+        return float(ns_per_request * self.result["answered_per_s"] / 1e9)
 
     def _has_growing_queue(self) -> bool:
         """Compares the best seconds of the first and the last third, which a single stall does not change."""
