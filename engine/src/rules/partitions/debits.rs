@@ -191,6 +191,7 @@ impl Engine {
         let parties = self.parties_of(&command, debited).into_iter().flatten();
         let before = Vec::from_iter(parties.map(|key| (key, read(self, key))));
 
+        let pending = self.admin.controls.approvals.pending.len();
         let step = Inbound::stored(&command);
         match self.apply_admin_step(step, sink) {
             Some(result) => self.send_admin_result(result, 0, sink),
@@ -201,8 +202,9 @@ impl Engine {
         let changes =
             changed.map(|(key, before)| (key, read(self, key).total - before.total)).collect();
         let result = self.admin.requests.by_seq[&request].result;
-        let is_booked = result == AdminResult::Done;
-        self.end_claims(claims, if is_booked { Outcome::Booked } else { Outcome::Rejected });
+        let awaits_approval = self.admin.controls.approvals.pending.len() > pending;
+        let keeps_funds = result == AdminResult::Done || awaits_approval;
+        self.end_claims(claims, if keeps_funds { Outcome::Booked } else { Outcome::Rejected });
         let debits = &mut self.partitions.debits;
         debits.vacant_seq = None;
         debits.executed = Some(ExecutedDebit { seq: self.seq, command, result, changes });

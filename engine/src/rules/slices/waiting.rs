@@ -251,11 +251,9 @@ impl Engine {
         let mut copy = [0; COMMAND_BYTES_MAX];
         let copy = &mut copy[..request.command.len()];
         copy.copy_from_slice(&request.command);
+        let is_cancelled = is_cancelled || precedes_cancel && !self.restrain_order(waiter, copy);
         let command = Inbound::stored(copy);
         self.preview_request(origin.requester, command.head);
-
-        let is_cancelled =
-            is_cancelled || precedes_cancel && self.may_outrun_follower(waiter, command.get());
 
         // 2. It must not meet unfinished work.
         let is_late = numbering == Numbering::New
@@ -279,6 +277,9 @@ impl Engine {
         // 3. Execute it. It may begin to wait again.
         self.resume_request(origin, &command, sink);
         if is_rejected {
+            if is_cancelled {
+                self.retire_superseded(session, &command);
+            }
             let reason = if is_cancelled { CANCELLED_WHILE_WAITING } else { DELAYED };
             self.reject_for_obstacle(session, command, Obstacle::Rejected(reason), sink);
         } else {

@@ -16,9 +16,8 @@ use crate::state::request_kind::{Numbering, RequestKind};
 use crate::state::units::{Lots, TickPrice};
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{OrdType, Phase, Side, TimeInForce};
+use sbe_schemas::types::Side;
 use std::collections::BTreeSet;
-use zerocopy::IntoBytes;
 
 impl Engine {
     /// Whether a change moves an order's price no closer to a trade, and raises its quantity only if
@@ -107,17 +106,34 @@ impl Engine {
             && !self.is_duplicate_cl_ord_id(session, earlier_use, command)
     }
 
-    /// Whether a client's first waiting request, an order, could trade before the cancel or reduction
-    /// behind it.
-    pub(super) fn may_outrun_follower(&self, waiter: Waiter, new: &j::NewOrder) -> bool {
+    /// Keeps a client's first waiting request, an order, from trading before the cancel or reduction
+    /// behind it. It takes the reduced terms in advance. `false`: it must be rejected.
+    pub(super) fn restrain_order(&self, waiter: Waiter, command: &mut [u8]) -> bool {
+        let new = *Inbound::stored(command).get::<j::NewOrder>();
+        if !self.may_trade_at_once(&new) {
+            return true;
+        }
         let follower = self.partitions.waiting.waits[&waiter].requests.get(1);
-        let is_reduced = follower.is_some_and(|it| j::ReplaceOrder::decode(&it.command).is_ok());
-        let instrument = self.known_instrument(new.instrument.get());
-        let is_matched_on_entry = new.ord_type == OrdType::Limit.into()
-            && new.time_in_force != TimeInForce::AtTheClose.into()
-            && instrument.is_ok_and(|at| self.instruments[at].phase == Phase::Continuous);
-        (is_matched_on_entry || !is_reduced || !self.rules.reduces_on_arrival())
-            && self.may_trade_at_once(new)
+        let follower = follower.filter(|_| self.rules.reduces_on_arrival());
+        let reduction = follower.and_then(|it| j::ReplaceOrder::read(&it.command).ok());
+        let Some(j::ReplaceOrder { price, order_qty, .. }) = reduction else { return false };
+        overwrite_block(command, &j::NewOrder { price, order_qty, ..new });
+        true
+    }
+
+    /// Makes the ClOrdID of a superseded replace a former name of its order, so that a resend cannot
+    /// undo the reduction.
+    pub(super) fn retire_superseded(&mut self, session: SessionIndex, command: &Inbound<'_>) {
+        if command.kind != RequestKind::Replace || !self.rules.reduces_on_arrival() {
+            return;
+        }
+        let Some(slot) = self.amended_order(session, command) else { return };
+        let name = self.cl_ord_id_key(session, &command.get::<j::ReplaceOrder>().cl_ord_id);
+        let earlier_use = self.find_cl_ord_id(name);
+        if earlier_use.is_none_or(|entry| self.ids.is_free_again(entry)) && self.ids.has_room(1) {
+            self.ids.release(earlier_use);
+            self.ids.add_of_cancel(name, slot, &mut self.sessions[session].finished);
+        }
     }
 
     /// Whether a request is a replace or a quote that only reduces open orders.
@@ -159,8 +175,7 @@ impl Engine {
             }
         }
         let mut copy = command.bytes.to_vec();
-        copy[size_of::<MessageHeader>()..][..size_of_val(&replace)]
-            .copy_from_slice(replace.as_bytes());
+        overwrite_block(&mut copy, &replace);
         Some(copy)
     }
 
@@ -216,6 +231,10 @@ impl Engine {
             && self.hub_firm_for(session, request.origin.requester.third_party)
                 == self.hub_firm(session)
     }
+}
+
+fn overwrite_block(command: &mut [u8], block: &impl Message) {
+    command[size_of::<MessageHeader>()..][..size_of_val(block)].copy_from_slice(block.as_bytes());
 }
 
 /// Whether a price stays, or moves away from the other side.

@@ -54,6 +54,7 @@ impl Core {
 
     /// Executes a request here or on the leader.
     async fn serve_client(&self, parsed: &Arc<Parsed>) -> Reply {
+        let parsed = &self.without_relay_to_self(parsed);
         let body = self.route(parsed).await.unwrap_or_else(Body::from);
         let request = &parsed.request;
         let request_id = (parsed.is_command && self.has_requests()).then(|| request.id.clone());

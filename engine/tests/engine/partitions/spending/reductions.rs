@@ -65,9 +65,10 @@ fn a_reduction_overtakes_and_supersedes_the_changes_of_its_order() {
             "refId=higher reason=110",
         ],
     );
+    amend(&mut rig, ["more", "lower", "9", "10"]);
     offer_at_10(&mut rig, 1);
     rig.venue.settle();
-    rig.expect(1, &[]);
+    rig.expect(1, &["reason=DuplicateClOrdId"]);
 }
 
 #[test]
@@ -91,8 +92,7 @@ fn a_waiting_order_does_not_trade_on_terms_that_were_reduced() {
             offer_at_10(&mut rig, 1);
         }
         rig.venue.settle();
-        let rejected = ["refId=w reason=110", "reason=UnknownOrder"];
-        rig.expect(1, &if has_offer { rejected } else { ["clOrdId=w", "ExecutionReportReplaced"] });
+        rig.expect(1, &["ExecutionReportNew clOrdId=w", "ExecutionReportReplaced"]);
     }
 }
 

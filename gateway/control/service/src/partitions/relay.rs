@@ -13,8 +13,20 @@ use admin::request::{PAGE_MAX, Paging};
 use admin::response::Table;
 use admin::state_table::StateTable;
 use admin::tables::Role;
+use std::sync::Arc;
 
 impl Core {
+    /// The caller may have named both a partition and its own directory.
+    pub(crate) fn without_relay_to_self(&self, parsed: &Arc<Parsed>) -> Arc<Parsed> {
+        match (&parsed.line, self.partitions()) {
+            (Some(Line::Relay(relay)), Some((own, _))) if relay.partition == own => {
+                let operation = relay.operation.clone();
+                Parsed::new(Request { operation, ..parsed.request.clone() }, 0)
+            }
+            _ => Arc::clone(parsed),
+        }
+    }
+
     /// `request` has the operation for that partition. Only the socket takes such a line.
     pub(crate) async fn relay(
         &self,
@@ -48,7 +60,7 @@ impl Core {
             _ => {
                 return Err(invalid(format!(
                     "this command needs the socket of partition {partition}, which is down or has \
-                     another directory. Name that with --data, and leave out --partition"
+                     another directory. Name that with --data"
                 )));
             }
         };
