@@ -183,6 +183,7 @@ impl Peer {
                 self.report(request, b'0', b'0')?;
                 if trades(request) { self.report(request, b'F', b'2') } else { Ok(()) }
             }
+            msg_type::ORDER_CANCEL_REPLACE_REQUEST => self.report(request, b'5', b'0'),
             msg_type::ORDER_CANCEL_REQUEST => self.report(request, b'4', b'4'),
             kind => self.write(request, kind, |w, _| {
                 copy(request, w, &[tag::ENCRYPT_METHOD, tag::HEART_BT_INT]);

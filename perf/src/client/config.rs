@@ -17,6 +17,9 @@ use toml::{Table, Value};
 const ACCOUNTS: u32 = 8;
 /// Sessions and connections that the demo configuration adds.
 const DEMO_SESSIONS: u32 = 64;
+const DEMO_INSTRUMENTS: u32 = 64;
+/// Of the mix `realistic`, with room for the reserve.
+const PAGES_PER_INSTRUMENT: u32 = 16;
 
 /// Keys are written `table.key`.
 #[derive(Clone, Debug)]
@@ -106,6 +109,29 @@ impl Config {
         let mut tables = all.filter_map(Value::as_table);
         let found = tables.find(|table| table.get("symbol") == Some(&symbol.into()));
         found.cloned().with_context(|| format!("the demo has no {symbol}"))
+    }
+
+    /// Adds the replay service, and instruments like `model`. The partitions get them in turn.
+    ///
+    /// # Errors
+    /// The demo lacks a key.
+    pub(crate) fn make_realistic(
+        &mut self,
+        symbols: &[String],
+        model: &str,
+        partitions: u32,
+    ) -> anyhow::Result<()> {
+        let mut instrument = self.instrument(model)?;
+        instrument.insert("price_max".into(), "1000".into());
+        for (symbol, partition) in symbols.iter().zip((1..=partitions).cycle()) {
+            instrument.insert("symbol".into(), symbol.as_str().into());
+            instrument.insert("partition".into(), partition.into());
+            self.push("instrument", instrument.clone())?;
+        }
+        let instruments_max = u32::try_from(symbols.len())? + DEMO_INSTRUMENTS;
+        self.replace("limits.instruments_max", instruments_max)?;
+        self.replace("limits.pages_max", instruments_max * PAGES_PER_INSTRUMENT)?;
+        self.add("feed.replay", ANY_PORT)
     }
 
     /// Appends a `[[partition]]` with its own groups, whose log stream and metrics listen here.

@@ -8,27 +8,32 @@
 //! 4 (NewOrderSingle, OrderCancelRequest, ExecutionReport).
 
 use crate::client::drive::{ClientProtocol, Received, Request};
+use crate::client::fix_requests::{CANCEL_SUFFIX, Numbers, ORDER_SUFFIX, RequestWriter};
 use crate::workload::mix::{Act, BID, Mix, OFFER, ONE, STEPS};
 use anyhow::{Context, anyhow, bail, ensure};
 use codecs::fix::SOH;
-use codecs::fix::decimal::{Printed, parse_uint};
+use codecs::fix::decimal::parse_uint;
 use codecs::fix::fields::{Fields, Scanner};
 use codecs::fix::frame::{Frame, next};
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
-use memchr::memchr_iter;
+use memchr::memchr;
+use memchr::memmem::Finder;
+use std::sync::{Arc, LazyLock};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use sys::threads::clock::utc_now_ns;
 
-/// Longest message that is read or written.
+/// Longest message that is written, and that is read.
 const MESSAGE_BYTES_MAX: usize = 1024;
+const INBOUND_BYTES_MAX: usize = 1 << 20;
 /// HeartBtInt (108). The measuring loop is never silent for so long.
 const HEARTBEAT_S: u64 = 30;
-/// Last character of an order's ClOrdID. It differs from a cancel's, so a report with the wrong
-/// ExecType never counts as the response.
-const ORDER: &str = "n";
-/// Last character of a cancel's ClOrdID.
-const CANCEL: &str = "c";
+
+static MSG_SEQ_NUM: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x0134="));
+static EXEC_TYPE: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x01150="));
+static CL_ORD_ID: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x0111="));
+static TRADE_ID: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x01527="));
 
 /// The parties of a session, and the requests to send.
 #[derive(Clone, Debug)]
@@ -40,7 +45,7 @@ pub(crate) struct Identity {
     /// TargetCompID (56).
     pub(crate) venue: String,
     /// Symbols (55) of the instruments that it trades.
-    pub(crate) symbols: Vec<String>,
+    pub(crate) symbols: Arc<[String]>,
     /// The kind of requests. [`Mix::trades`] says what their numbers mean.
     pub(crate) mix: Mix,
 }
@@ -56,8 +61,8 @@ struct Session {
     identity: Identity,
     next_out: u64,
     next_in: u64,
-    /// Start of every ClOrdID (11), different in each run.
-    run: String,
+    requests: RequestWriter,
+    market_data_messages: u64,
     logged_on: bool,
     logged_out: bool,
 }
@@ -66,8 +71,15 @@ impl Client {
     /// A client before its logon. The time `started` makes ClOrdIDs that no earlier run has used.
     pub(crate) fn new(identity: Identity, started: SystemTime) -> Self {
         let run = format!("{:x}-", since_1970(started).as_micros());
-        let session =
-            Session { identity, next_out: 1, next_in: 1, run, logged_on: false, logged_out: false };
+        let session = Session {
+            requests: RequestWriter::new(&identity, run),
+            identity,
+            next_out: 1,
+            next_in: 1,
+            market_data_messages: 0,
+            logged_on: false,
+            logged_out: false,
+        };
         Self { scanner: Scanner::new(), session }
     }
 
@@ -83,7 +95,7 @@ impl Client {
 
     /// Writes a Logon that resets the sequence numbers.
     pub(crate) fn logon(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        self.session.write_message(msg_type::LOGON, out, |w, identity, _| {
+        self.session.write_message(msg_type::LOGON, out, |w, identity| {
             w.uint(tag::ENCRYPT_METHOD, 0);
             w.uint(tag::HEART_BT_INT, HEARTBEAT_S);
             w.bool(tag::RESET_SEQ_NUM_FLAG, true);
@@ -92,7 +104,7 @@ impl Client {
         })
     }
 
-    /// Writes the request with this `number`. A cancel is for the order with the number `previous`.
+    /// Writes the request with this `number`. A replace or cancel is for the order `previous`.
     pub(crate) fn send(
         &mut self,
         act: Act,
@@ -100,35 +112,44 @@ impl Client {
         previous: u64,
         out: &mut Vec<u8>,
     ) -> anyhow::Result<()> {
-        let mut id = [0; 36];
-        let mut original = [0; 36];
-        let (kind, suffix) = match act.cancels {
-            false => (msg_type::NEW_ORDER_SINGLE, ORDER),
-            true => (msg_type::ORDER_CANCEL_REQUEST, CANCEL),
-        };
-        let id = cl_ord_id(&mut id, &self.session.run, number, suffix);
-        let original = cl_ord_id(&mut original, &self.session.run, previous, ORDER);
-        self.session.write_message(kind, out, |w, identity, now| {
-            w.text(tag::CL_ORD_ID, id);
-            if act.cancels {
-                w.text(tag::ORIG_CL_ORD_ID, original);
-            }
-            let symbol = identity.symbols.get(act.instrument).map(String::as_bytes);
-            w.text(tag::SYMBOL, symbol.unwrap_or_default());
-            w.char(tag::SIDE, if act.is_buyer { b'1' } else { b'2' });
-            w.timestamp(tag::TRANSACT_TIME, now, Precision::Millis);
-            w.decimal(tag::ORDER_QTY, act.quantity);
-            if !act.cancels {
-                w.char(tag::ORD_TYPE, b'2');
-                w.decimal(tag::PRICE, act.price);
-                w.char(tag::TIME_IN_FORCE, if act.is_immediate { b'3' } else { b'0' });
-            }
+        let numbers =
+            Numbers { msg_seq_num: self.session.next_out, request: number, order: previous };
+        self.session.next_out += 1;
+        self.session.requests.write(act, numbers, out)
+    }
+
+    /// Sets the time of the next requests.
+    pub(crate) fn read_clock(&mut self) {
+        self.session.requests.set_time(utc_now_ns());
+    }
+
+    /// Writes a MarketDataRequest for incremental updates of the best prices, and for trades.
+    pub(crate) fn subscribe(
+        &mut self,
+        symbols: &[String],
+        out: &mut Vec<u8>,
+    ) -> anyhow::Result<()> {
+        let id = self.session.next_out;
+        self.session.write_message(msg_type::MARKET_DATA_REQUEST, out, |w, _| {
+            w.uint(tag::MD_REQ_ID, id);
+            w.char(tag::SUBSCRIPTION_REQUEST_TYPE, b'1');
+            w.uint(tag::MARKET_DEPTH, 1);
+            w.uint(tag::MD_UPDATE_TYPE, 1);
+            w.uint(tag::NO_MD_ENTRY_TYPES, 3);
+            b"012".iter().for_each(|kind| w.char(tag::MD_ENTRY_TYPE, *kind));
+            w.uint(tag::NO_RELATED_SYM, symbols.len() as u64);
+            symbols.iter().for_each(|symbol| w.text(tag::SYMBOL, symbol.as_bytes()));
         })
+    }
+
+    /// Snapshots and incremental refreshes so far.
+    pub(crate) fn market_data_messages(&self) -> u64 {
+        self.session.market_data_messages
     }
 
     /// Writes a Logout.
     pub(crate) fn logout(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        self.session.write_message(msg_type::LOGOUT, out, |_, _, _| {})
+        self.session.write_message(msg_type::LOGOUT, out, |_, _| {})
     }
 }
 
@@ -139,11 +160,12 @@ impl ClientProtocol for Client {
         let &Request { number, previous, round, step } = request;
         let Identity { symbols, mix, .. } = &self.session.identity;
         let act = mix.act(round, step, symbols.len());
+        self.read_clock();
         self.send(act, number, previous, out)
     }
 
     fn read_message(&mut self, received: &[u8], out: &mut Vec<u8>) -> anyhow::Result<Received> {
-        let (body, bytes) = match next(received, MESSAGE_BYTES_MAX) {
+        let (body, bytes) = match next(received, INBOUND_BYTES_MAX) {
             Frame::Message { body, len } => (body, len),
             Frame::Incomplete { .. } => return Ok(Received::Incomplete),
             other => bail!("what came is no FIX message: {other:?}"),
@@ -151,27 +173,29 @@ impl ClientProtocol for Client {
         if let Some(incoming) = self.session.on_report(body, bytes) {
             return Ok(incoming);
         }
-        self.session.on_other(&self.scanner.scan(body), out)?;
+        if !self.session.on_market_data(body) {
+            self.session.on_other(&self.scanner.scan(body), out)?;
+        }
         Ok(Received::Aside { bytes })
     }
 }
 
 impl Session {
-    /// Appends one message; `fields` writes its body, given the sending time.
+    /// Appends one message; `fields` writes its body.
     fn write_message(
         &mut self,
         kind: &[u8],
         out: &mut Vec<u8>,
-        fields: impl FnOnce(&mut Writer<'_>, &Identity, u64),
+        fields: impl FnOnce(&mut Writer<'_>, &Identity),
     ) -> anyhow::Result<()> {
-        let now = u64::try_from(since_1970(SystemTime::now()).as_nanos()).unwrap_or(u64::MAX);
+        let now = utc_now_ns();
         let mut buffer = [0; MESSAGE_BYTES_MAX];
         let mut w = Writer::begin(&mut buffer, kind);
         w.text(tag::SENDER_COMP_ID, self.identity.session.as_bytes());
         w.text(tag::TARGET_COMP_ID, self.identity.venue.as_bytes());
         w.uint(tag::MSG_SEQ_NUM, self.next_out);
         w.timestamp(tag::SENDING_TIME, now, Precision::Millis);
-        fields(&mut w, &self.identity, now);
+        fields(&mut w, &self.identity);
         let message = w.finish().ok().context("names, symbol or password are too long")?;
         out.extend_from_slice(message);
         self.next_out += 1;
@@ -180,39 +204,23 @@ impl Session {
 
     /// Handles an ExecutionReport that is due and expected. `None`: it is something else, and nothing
     /// has changed.
-    fn on_report(&mut self, body: &[u8], bytes: usize) -> Option<Received> {
-        let fields = body.strip_prefix(b"35=8\x01")?;
-        let mut number = None;
-        let mut exec_type = None;
-        let mut id = None;
-        let mut from = 0;
-        for end in memchr_iter(SOH, fields) {
-            match fields.get(from..end)? {
-                [b'3', b'4', b'=', value @ ..] => number = Some(value),
-                [b'1', b'5', b'0', b'=', value @ ..] => exec_type = Some(value),
-                [b'1', b'1', b'=', value @ ..] => id = Some(value),
-                _ => {}
-            }
-            if id.is_some() && exec_type.is_some() && number.is_some() {
-                break;
-            }
-            from = end + 1;
-        }
-        if parse_uint(number?) != Ok(self.next_in) {
+    fn on_report(&mut self, fields: &[u8], bytes: usize) -> Option<Received> {
+        if !fields.starts_with(b"35=8\x01") || number_in(fields, &MSG_SEQ_NUM)? != self.next_in {
             return None;
         }
-        let exec_type = exec_type?;
+        let exec_type = value_in(fields, &EXEC_TYPE)?;
         let suffix = match exec_type {
-            b"0" => ORDER,
-            b"4" => CANCEL,
-            b"F" if self.identity.mix.trades() => ORDER,
+            b"0" => ORDER_SUFFIX,
+            b"5" if self.identity.mix == Mix::Realistic => ORDER_SUFFIX,
+            b"4" => CANCEL_SUFFIX,
+            b"F" if self.identity.mix.trades() => ORDER_SUFFIX,
             _ => return None,
         };
-        let digits = id?.strip_prefix(self.run.as_bytes())?.strip_suffix(suffix.as_bytes())?;
+        let id = value_in(fields, &CL_ORD_ID)?;
+        let digits = id.strip_prefix(&self.requests.run[..])?.strip_suffix(&[suffix])?;
         let number = parse_uint(digits).ok()?;
-        if exec_type == b"F" && self.identity.mix == Mix::Market {
-            let mut all = fields.split(|byte| *byte == SOH);
-            let trade = parse_uint(all.find_map(|field| field.strip_prefix(b"527="))?).ok()?;
+        if exec_type == b"F" && self.identity.mix.is_market() {
+            let trade = number_in(fields, &TRADE_ID)?;
             self.next_in += 1;
             return Some(Received::Fill { number, trade, bytes });
         }
@@ -225,6 +233,15 @@ impl Session {
         } else {
             Received::Aside { bytes }
         })
+    }
+
+    /// Counts a snapshot or refresh that is due. `false`: it is something else.
+    fn on_market_data(&mut self, body: &[u8]) -> bool {
+        let is_due = matches!(body, [b'3', b'5', b'=', b'W' | b'X', SOH, ..])
+            && number_in(body, &MSG_SEQ_NUM) == Some(self.next_in);
+        self.next_in += u64::from(is_due);
+        self.market_data_messages += u64::from(is_due);
+        is_due
     }
 
     /// Handles a message that responds to no request.
@@ -249,9 +266,7 @@ impl Session {
             msg_type::HEARTBEAT => {}
             msg_type::TEST_REQUEST => {
                 let id = fields.get(tag::TEST_REQ_ID).unwrap_or_default();
-                self.write_message(msg_type::HEARTBEAT, out, |w, _, _| {
-                    w.text(tag::TEST_REQ_ID, id)
-                })?;
+                self.write_message(msg_type::HEARTBEAT, out, |w, _| w.text(tag::TEST_REQ_ID, id))?;
             }
             msg_type::LOGON => self.logged_on = true,
             msg_type::LOGOUT if self.next_out > 2 && fields.get(tag::TEXT).is_none() => {
@@ -293,15 +308,15 @@ impl Session {
     }
 }
 
-/// `run`, the number, and the suffix for its kind: at most 36 bytes for numbers below 10^20.
-fn cl_ord_id<'b>(buffer: &'b mut [u8; 36], run: &str, number: u64, suffix: &str) -> &'b [u8] {
-    let digits = Printed::uint(number);
-    let mut length = 0;
-    for part in [run.as_bytes(), digits.as_bytes(), suffix.as_bytes()] {
-        buffer[length..][..part.len()].copy_from_slice(part); // 14 + 20 + 1 bytes fit.
-        length += part.len();
-    }
-    &buffer[..length]
+/// The value of the first field with this label.
+#[inline]
+fn value_in<'a>(fields: &'a [u8], label: &Finder<'_>) -> Option<&'a [u8]> {
+    let value = &fields[label.find(fields)? + label.needle().len()..];
+    Some(&value[..memchr(SOH, value)?])
+}
+
+fn number_in(fields: &[u8], label: &Finder<'_>) -> Option<u64> {
+    parse_uint(value_in(fields, label)?).ok()
 }
 
 fn since_1970(time: SystemTime) -> Duration {
@@ -334,7 +349,7 @@ mod tests {
             session: "CLIENT1".into(),
             password: "client1".into(),
             venue: "PORTCULLIS".into(),
-            symbols: vec!["ACME".into()],
+            symbols: ["ACME".into()].into(),
             mix: Mix::OrderCancel,
         };
         Client::new(identity, UNIX_EPOCH + Duration::from_micros(0xabc))

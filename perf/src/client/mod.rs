@@ -7,6 +7,7 @@ pub(crate) mod config;
 pub(crate) mod cores;
 pub(crate) mod drive;
 pub(crate) mod fix;
+mod fix_requests;
 pub(crate) mod hosts;
 pub(crate) mod line;
 pub(crate) mod partitions;

@@ -14,6 +14,8 @@ pub(crate) struct Partitions {
     hosts: Hosts,
     /// Of each partition, for the protocol.
     pub(crate) addresses: Vec<SocketAddr>,
+    /// FIX market data of partition 1.
+    pub(crate) market_data: SocketAddr,
     /// `host.ready` of each partition.
     pub(crate) metrics: Vec<SocketAddr>,
 }
@@ -63,7 +65,8 @@ impl Partitions {
         let address =
             |at| printed(&hosts.wait_for(at).context("a partition did not start")?, label, 0);
         let addresses = (0..count).map(address).collect::<anyhow::Result<_>>()?;
-        let venue = Self { hosts, addresses, metrics };
+        let market_data = printed(&hosts.wait_for(0)?, "FIX data", 0)?;
+        let venue = Self { hosts, addresses, market_data, metrics };
         venue.await_links().map(|()| venue)
     }
 

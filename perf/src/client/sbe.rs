@@ -3,12 +3,15 @@
 
 use crate::client::drive::{ClientProtocol, Received, Request};
 use crate::report::stages::Stamps;
-use crate::workload::mix::{Act, Mix, STEPS};
+use crate::workload::mix::{Act, ActKind, Mix, STEPS};
 use anyhow::{Context, anyhow, bail, ensure};
+use codecs::fix::decimal::Printed;
 use sbe_client::{self as client, Key, Memory, Report, Wants, Width};
-use sbe_schemas::header::{Message, fill_text, text};
+use sbe_schemas::header::{Message, text};
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{Decimal8, Decimal8Null, Side, TimeInForce};
+use sbe_schemas::types::{Decimal8, Decimal8Null, OrdType, Side, TimeInForce};
+use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The measuring loop is never silent for so long.
@@ -17,9 +20,12 @@ const KEEPALIVE_MS: u32 = 30_000;
 /// One session from its Negotiate to its Terminate.
 pub(crate) struct Client {
     session: client::Session,
-    symbols: Vec<String>,
-    /// Numbers of its instruments; 0: not known yet.
+    symbols: Arc<[String]>,
+    /// Numbers of its instruments; empty until all are known.
     instruments: Vec<u32>,
+    /// The part of the venue's list that has arrived.
+    listed: HashMap<Vec<u8>, u32>,
+    now: u64,
     mix: Mix,
     /// The first ClOrdID, above those of any earlier run.
     run: u64,
@@ -34,7 +40,7 @@ impl Client {
     pub(crate) fn new(
         name: &str,
         key: &str,
-        symbols: Vec<String>,
+        symbols: Arc<[String]>,
         mix: Mix,
         started: SystemTime,
     ) -> Self {
@@ -42,7 +48,9 @@ impl Client {
         let key = Key::Hmac(key.as_bytes().to_vec());
         Self {
             session: client::Session::new(name, key, Width::Narrow, wants, Memory::default()),
-            instruments: vec![0; symbols.len()],
+            instruments: Vec::new(),
+            listed: HashMap::new(),
+            now: ns(started),
             symbols,
             mix,
             run: ns(started),
@@ -53,7 +61,7 @@ impl Client {
 
     /// The session is established and the instruments are known: orders may be sent.
     pub(crate) fn is_ready(&self) -> bool {
-        self.session.is_established() && !self.instruments.contains(&0)
+        self.session.is_established() && !self.instruments.is_empty()
     }
 
     /// The venue has confirmed its Terminate.
@@ -76,35 +84,75 @@ impl Client {
         self.session.on_time(ns(SystemTime::now()), out);
     }
 
-    /// Writes the request with this `number`. A cancel is for the order with the number `previous`.
+    /// Writes the request with this `number`. A replace or cancel is for the order `previous`.
     pub(crate) fn send(&mut self, act: Act, number: u64, previous: u64, out: &mut Vec<u8>) {
         let instrument = self.instruments.get(act.instrument).copied().unwrap_or_default().into();
         let side = if act.is_buyer { Side::Buy } else { Side::Sell };
-        let now = ns(SystemTime::now());
-        if !act.cancels {
-            let time_in_force =
-                if act.is_immediate { TimeInForce::ImmediateOrCancel } else { TimeInForce::Day };
-            let order = oe::NewOrderShort {
-                cl_ord_id: (self.run + number).into(),
-                price: Decimal8Null::new(Some(act.price)),
-                order_qty: Decimal8::new(act.quantity),
-                instrument,
-                side: side.into(),
-                time_in_force: time_in_force.into(),
-                ..oe::NewOrderShort::ZERO
-            };
-            self.session.send(now, order, out);
-            return;
-        }
-        let mut name = Name::default();
-        let cancel = oe::Cancel {
-            cl_ord_id: name.write(self.run + number, "c"),
-            orig_cl_ord_id: name.write(self.run + previous, ""),
-            instrument,
-            side: side.into(),
-            ..oe::Cancel::ZERO
+        let side = side.into();
+        let price = Decimal8Null::new(Some(act.price));
+        let order_qty = Decimal8::new(act.quantity);
+        let time_in_force = match act.kind {
+            ActKind::Immediate => TimeInForce::ImmediateOrCancel.into(),
+            _ => TimeInForce::Day.into(),
         };
-        self.session.send(now, cancel, out);
+        match act.kind {
+            ActKind::Day | ActKind::Immediate => {
+                let order = oe::NewOrderShort {
+                    cl_ord_id: (self.run + number).into(),
+                    price,
+                    order_qty,
+                    instrument,
+                    side,
+                    time_in_force,
+                    ..oe::NewOrderShort::ZERO
+                };
+                self.session.send(self.now, order, out);
+            }
+            ActKind::Replace => {
+                let replace = oe::CancelReplace {
+                    cl_ord_id: cl_ord_id(self.run + number, None),
+                    orig_cl_ord_id: cl_ord_id(self.run + previous, None),
+                    price,
+                    order_qty,
+                    instrument,
+                    side,
+                    time_in_force,
+                    ord_type: OrdType::Limit.into(),
+                    stop_px: Decimal8Null::NULL,
+                    display_qty: Decimal8Null::NULL,
+                    ..oe::CancelReplace::ZERO
+                };
+                self.session.send(self.now, replace, out);
+            }
+            ActKind::Cancel => {
+                let cancel = oe::Cancel {
+                    cl_ord_id: cl_ord_id(self.run + number, Some(b'c')),
+                    orig_cl_ord_id: cl_ord_id(self.run + previous, None),
+                    instrument,
+                    side,
+                    ..oe::Cancel::ZERO
+                };
+                self.session.send(self.now, cancel, out);
+            }
+        }
+    }
+
+    /// Sets the time of the next requests and reports.
+    pub(crate) fn read_clock(&mut self) {
+        self.now = ns(SystemTime::now());
+    }
+
+    fn on_instrument(&mut self, info: &oe::InstrumentInfo) -> anyhow::Result<()> {
+        self.listed.insert(text(&info.symbol).into(), info.instrument.get());
+        if info.is_last.0 != 0 {
+            let listed = std::mem::take(&mut self.listed);
+            for symbol in self.symbols.iter() {
+                let number = listed.get(symbol.as_bytes());
+                self.instruments
+                    .push(*number.with_context(|| format!("the venue has no {symbol}"))?);
+            }
+        }
+        Ok(())
     }
 
     /// Handles a message of this length that the client library has received.
@@ -131,12 +179,7 @@ impl Client {
 
     fn on_report(&mut self, report: &Report, bytes: usize) -> anyhow::Result<Received> {
         if let Some(info) = report.get::<oe::InstrumentInfo>() {
-            for (symbol, instrument) in self.symbols.iter().zip(&mut self.instruments) {
-                if text(&info.symbol) == symbol.as_bytes() {
-                    *instrument = info.instrument.get();
-                }
-                ensure!(info.is_last.0 == 0 || *instrument != 0, "the venue has no {symbol}");
-            }
+            self.on_instrument(info)?;
             return Ok(Received::Aside { bytes });
         }
         let trades = self.mix.trades();
@@ -149,6 +192,8 @@ impl Client {
                 engine: report.head.time.get(),
             });
             text(&new.cl_ord_id)
+        } else if let Some(replaced) = report.get::<oe::ExecutionReportReplaced>() {
+            text(&replaced.cl_ord_id)
         } else if let Some(canceled) = report.get::<oe::ExecutionReportCanceled>() {
             text(&canceled.cl_ord_id)
                 .strip_suffix(b"c")
@@ -166,7 +211,7 @@ impl Client {
         let number = digits.and_then(|number| number.checked_sub(self.run));
         let number = number.context("a report of a strange ClOrdID")?;
         if let Some(trade) = trade
-            && self.mix == Mix::Market
+            && self.mix.is_market()
         {
             return Ok(Received::Fill { number, trade: trade.trade_id.get(), bytes });
         }
@@ -183,6 +228,7 @@ impl ClientProtocol for Client {
     fn write_request(&mut self, request: &Request, out: &mut Vec<u8>) -> anyhow::Result<()> {
         let &Request { number, previous, round, step } = request;
         let act = self.mix.act(round, step, self.symbols.len());
+        self.read_clock();
         self.send(act, number, previous, out);
         Ok(())
     }
@@ -192,9 +238,11 @@ impl ClientProtocol for Client {
     }
 
     fn read_message(&mut self, received: &[u8], out: &mut Vec<u8>) -> anyhow::Result<Received> {
-        let now = ns(SystemTime::now());
+        if !self.is_ready() {
+            self.read_clock();
+        }
         let incoming =
-            self.session.on_bytes(now, received, out).map_err(|subject| anyhow!(subject))?;
+            self.session.on_bytes(self.now, received, out).map_err(|subject| anyhow!(subject))?;
         Ok(match incoming {
             (0, None) => Received::Incomplete,
             (bytes, None) => Received::Aside { bytes },
@@ -203,18 +251,13 @@ impl ClientProtocol for Client {
     }
 }
 
-/// A buffer for a ClOrdID.
-#[derive(Default)]
-struct Name(Vec<u8>);
-
-impl Name {
-    fn write(&mut self, number: u64, suffix: &str) -> [u8; 36] {
-        use std::io::Write;
-        self.0.clear();
-        let written = write!(self.0, "{number}{suffix}");
-        assert!(written.is_ok(), "memory takes what is written");
-        fill_text(&self.0).expect("20 digits and a letter fit")
-    }
+fn cl_ord_id(number: u64, suffix: Option<u8>) -> [u8; 36] {
+    let printed = Printed::uint(number);
+    let digits = printed.as_bytes();
+    let mut name = [0; 36];
+    name[..digits.len()].copy_from_slice(digits);
+    name[digits.len()] = suffix.unwrap_or(0);
+    name
 }
 
 fn ns(time: SystemTime) -> u64 {

@@ -11,7 +11,6 @@ use crate::client::hosts::{Hosts, Warnings, binary, clustered, free_addresses};
 use crate::client::tls::Certificate;
 use anyhow::Context;
 use clap::Args;
-use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -83,6 +82,8 @@ pub(crate) struct Venue {
     pub(crate) fix: SocketAddr,
     /// Address of its SBE port.
     pub(crate) sbe: SocketAddr,
+    /// Address of its FIX market data.
+    pub(crate) market_data: Option<SocketAddr>,
     /// Ports for FIX and SBE over TLS, if it has them.
     pub(crate) tls: Option<[SocketAddr; 2]>,
     /// Multicast address of line A of its feed.
@@ -179,6 +180,7 @@ impl Venue {
             hosts,
             fix: printed(&output, "FIX 4.4", 0)?,
             sbe: printed(&output, "SBE", 0)?,
+            market_data: printed(&output, "FIX data", 0).ok(),
             tls: tls.map(Into::into),
             feed_a: printed(&output, "feed", 1)?,
             replay: printed(&output, "replay", 0).ok(),
@@ -276,25 +278,6 @@ pub(crate) fn settled_resident_kib(pid: u32) -> anyhow::Result<u64> {
     resident_kib(pid)
 }
 
-/// Processor time of a process by the names of its threads, nanoseconds.
-///
-/// # Errors
-/// The process does not exist on this machine.
-pub(crate) fn cpu_ns(pid: u32) -> anyhow::Result<BTreeMap<String, u64>> {
-    let tasks = std::fs::read_dir(format!("/proc/{pid}/task"))
-        .with_context(|| format!("no process {pid}"))?;
-    let of_task = |task: std::fs::DirEntry| -> Option<(String, u64)> {
-        let read = |name| std::fs::read_to_string(task.path().join(name)).ok();
-        let ns = read("schedstat")?.split_whitespace().next()?.parse().ok()?;
-        Some((read("comm")?.trim().to_owned(), ns))
-    };
-    let mut threads = BTreeMap::new();
-    for (name, ns) in tasks.filter_map(Result::ok).filter_map(of_task) {
-        *threads.entry(name).or_default() += ns;
-    }
-    Ok(threads)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -311,15 +294,9 @@ mod tests {
     }
 
     #[test]
-    fn a_process_has_memory_and_has_used_time() {
+    fn a_process_has_memory() {
         let pid = std::process::id();
         assert!(resident_kib(pid).unwrap() > 100);
-        let mut n = 0_u64;
-        let began = cpu_ns(pid).unwrap();
-        while cpu_ns(pid).unwrap() == began {
-            n += 1;
-        }
-        assert!(n < u64::MAX);
         assert!(resident_kib(u32::MAX).is_err());
     }
 }

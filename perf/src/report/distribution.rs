@@ -29,6 +29,13 @@ impl Distribution {
         self.histogram.saturating_record(u64::try_from(time.as_nanos()).unwrap_or(u64::MAX));
     }
 
+    /// Counts one time, in nanoseconds, several times.
+    pub(crate) fn record_many(&mut self, ns: u64, count: u64) {
+        if count != 0 {
+            self.histogram.saturating_record_n(ns, count);
+        }
+    }
+
     /// Adds all times of another distribution.
     pub(crate) fn add(&mut self, other: &Self) {
         self.histogram.add(&other.histogram).expect("the same bounds");

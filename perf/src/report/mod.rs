@@ -6,3 +6,4 @@ pub(crate) mod latency;
 pub(crate) mod page;
 pub(crate) mod stages;
 pub(crate) mod steal;
+pub(crate) mod thread_times;

@@ -27,6 +27,8 @@ pub(crate) struct Offer {
     pub(crate) rate: u64,
     pub(crate) arrivals: Arrivals,
     pub(crate) seed: u64,
+    /// Requests are due together, at multiples of this time; 0: each at its own.
+    pub(crate) tick_ns: u64,
 }
 
 /// The due times of one session.
@@ -37,6 +39,7 @@ pub(crate) struct Schedule {
     /// Even arrivals: the position of the next request among those of all sessions.
     turn: u64,
     rng: Rng,
+    arrival_ns: u64,
     due_ns: u64,
 }
 
@@ -45,7 +48,7 @@ impl Schedule {
         let turn = session as u64;
         let sessions = sessions as u64;
         let rng = Rng::stream(offer.seed, turn);
-        let mut schedule = Self { offer, sessions, turn, rng, due_ns: 0 };
+        let mut schedule = Self { offer, sessions, turn, rng, arrival_ns: 0, due_ns: 0 };
         schedule.advance();
         schedule
     }
@@ -56,19 +59,24 @@ impl Schedule {
     }
 
     pub(crate) fn advance(&mut self) {
-        let Offer { rate, arrivals, .. } = self.offer;
+        let Offer { rate, arrivals, tick_ns, .. } = self.offer;
         match arrivals {
             Arrivals::Even => {
                 let due_ns = u128::from(self.turn) * u128::from(NS_PER_S) / u128::from(rate);
-                self.due_ns = due_ns as u64;
+                self.arrival_ns = due_ns as u64;
                 self.turn += self.sessions;
             }
             Arrivals::Poisson => {
                 // Above 0, so that its logarithm is finite.
                 let uniform = ((self.rng.next_u64() >> 11) + 1) as f64 / (1_u64 << 53) as f64;
                 let mean_ns = (self.sessions * NS_PER_S) as f64 / rate as f64;
-                self.due_ns += (-uniform.ln() * mean_ns).round() as u64;
+                self.arrival_ns += (0.5 - uniform.ln() * mean_ns) as u64;
             }
+        }
+        if tick_ns == 0 {
+            self.due_ns = self.arrival_ns;
+        } else if self.arrival_ns >= self.due_ns + tick_ns {
+            self.due_ns = self.arrival_ns - self.arrival_ns % tick_ns;
         }
     }
 }
@@ -79,9 +87,14 @@ mod tests {
 
     /// The due times of 16 sessions in the first second, in order.
     fn second(arrivals: Arrivals, seed: u64) -> Vec<u64> {
+        in_ticks(arrivals, seed, 0)
+    }
+
+    fn in_ticks(arrivals: Arrivals, seed: u64, tick_ns: u64) -> Vec<u64> {
         let mut times = Vec::new();
         for session in 0..16 {
-            let mut schedule = Schedule::new(Offer { rate: 50_000, arrivals, seed }, session, 16);
+            let mut schedule =
+                Schedule::new(Offer { rate: 50_000, arrivals, seed, tick_ns }, session, 16);
             while schedule.due_ns() < NS_PER_S {
                 times.push(schedule.due_ns());
                 schedule.advance();
@@ -105,6 +118,12 @@ mod tests {
             let share = longer.count() as f64 / times.len() as f64;
             assert!((share - (-means).exp()).abs() < 0.01, "{share} above {means} means");
         }
+    }
+
+    #[test]
+    fn ticks_gather_the_same_arrivals() {
+        let exact = second(Arrivals::Poisson, 1).into_iter();
+        assert!(exact.map(|ns| ns - ns % 1_000_000).eq(in_ticks(Arrivals::Poisson, 1, 1_000_000)));
     }
 
     #[test]

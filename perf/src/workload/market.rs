@@ -1,4 +1,4 @@
-//! The mix `market`: orders, cancels and trades on a book that stays full.
+//! The mixes `market` and `realistic`: orders, cancels and trades on books that stay full.
 //!
 //! ```text
 //!   deep orders     quotes     150     quotes     deep orders
@@ -10,77 +10,120 @@
 //! an IOC order that fills one quote, which the next maker replaces. All other requests add a deep
 //! order, or cancel a random one. That gives about 50 % orders, 40 % cancels and 10 % trades.
 //!
+//! `realistic` also moves deep orders to other prices: 35 % orders, 30 % replaces, 25 % cancels and
+//! 10 % trades. Instrument *n* has 1 / *n* of the first one's activity, and 200 deep prices a side.
+//!
 //! The venue may read the sessions in any order. No cancel can lose a race against a trade, and
 //! takers count only on acknowledged quotes, so every reject is a failure. `load/audit.rs` checks
 //! the venue's reports.
 
-use super::mix::{Act, MEETING, ONE};
+use super::mix::{Act, ActKind, MEETING, ONE};
 use microbench::random::Rng;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 
 const TICK: i64 = ONE / 100;
 /// Prices on each side.
 const QUOTE_LEVELS: u32 = 20;
 const DEEP_LEVELS: u32 = 2000;
+const REALISTIC_DEEP_LEVELS: u32 = 200;
 /// The quotes of one side are this fraction of the book.
 const ORDERS_PER_QUOTE: u64 = 20;
+/// Each side of each instrument has a quote, and most orders must be deep ones.
+pub(crate) const ORDERS_PER_INSTRUMENT_MIN: u64 = 10;
 const TAKER_REQUESTS_PER_TRADE: u32 = 5;
+/// Of eight requests for deep orders.
+const REPLACES_IN_EIGHT: u32 = 3;
+/// The least active instrument's entries in the table of activity.
+const LEAST_ACTIVITY: usize = 4;
 
-/// A request, and the number of the order that it cancels or else its own.
+/// A request, and the number of the order that it replaces or cancels, or else its own.
 pub(crate) type Choice = (Act, u64);
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Terms {
+    /// The number of orders that stay open.
+    pub(crate) book: u64,
+    pub(crate) instruments: usize,
+    pub(crate) quantity: i64,
+    pub(crate) seed: u64,
+    pub(crate) is_realistic: bool,
+}
+
+/// One side of one instrument.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BookSide {
+    instrument: u16,
+    is_buyer: bool,
+}
+
+#[derive(Clone, Copy)]
+struct Resting {
+    number: u64,
+    side: BookSide,
+    /// Its distance from the middle.
+    ticks: u32,
+}
 
 /// The resting orders of one session.
 struct Trader {
     rng: Rng,
     is_maker: bool,
-    deep: Vec<Choice>,
+    deep: Vec<Resting>,
     deep_target: usize,
-    quotes: BTreeMap<u64, Act>,
+    quotes: BTreeMap<u64, Resting>,
 }
 
-/// The quotes of one side.
+/// The quotes of a [`BookSide`].
 #[derive(Clone, Copy)]
 struct Quotes {
-    /// Still to be sent.
-    owed: u64,
     /// Acknowledged, and not claimed by an IOC order.
     available: u64,
+    /// Takers leave this many.
+    reserve: u64,
 }
 
-/// Chooses the requests of all sessions. Each gets an even `number`; an IOC order adds one to it.
+/// Chooses the requests of its sessions. Each gets an even `number`; an IOC order adds one to it.
 pub(crate) struct Market {
+    terms: Terms,
     traders: Vec<Trader>,
-    quantity: i64,
-    /// Sell side, buy side.
-    sides: [Quotes; 2],
-    /// Quotes that takers leave on each side, and the limit of `trades_in_flight`.
-    reserve: u64,
+    /// Each instrument, as often as it is active.
+    activity: Vec<u16>,
+    /// By instrument: sell side, buy side.
+    quotes: Vec<[Quotes; 2]>,
+    /// The quotes that are still to be sent.
+    owed: VecDeque<BookSide>,
     trades_in_flight: u64,
     /// IOC orders that were left out because the venue was too far behind.
     pub(crate) trades_skipped: u64,
 }
 
 impl Market {
-    /// A market that keeps `book` orders of this `quantity` open.
-    pub(crate) fn new(sessions: usize, book: u64, quantity: i64, seed: u64) -> Self {
-        let quotes = book / ORDERS_PER_QUOTE;
-        let deep = (book - 2 * quotes) as usize;
+    /// `sessions` are counted among those of all threads. The other methods count them from 0.
+    pub(crate) fn new(sessions: Range<usize>, terms: Terms) -> Self {
+        let weights = (1..=terms.instruments).map(|rank| LEAST_ACTIVITY * terms.instruments / rank);
+        let total: usize = weights.clone().sum();
+        let mut activity = Vec::new();
+        let mut quotes = Vec::new();
+        let mut owed = VecDeque::new();
+        for (instrument, weight) in (0..=u16::MAX).zip(weights) {
+            activity.extend(std::iter::repeat_n(instrument, weight));
+            let count = (terms.book / ORDERS_PER_QUOTE * weight as u64).div_ceil(total as u64);
+            quotes.push([Quotes { available: 0, reserve: count / 2 }; 2]);
+            owed.extend((0..2 * count).map(|n| BookSide { instrument, is_buyer: n % 2 == 1 }));
+        }
+
+        let deep = terms.book as usize - owed.len();
         let trader = |session: usize| Trader {
             // The streams from 0 on are those of the arrival times.
-            rng: Rng::stream(seed, !(session as u64)),
+            rng: Rng::stream(terms.seed, !(session as u64)),
             is_maker: session.is_multiple_of(2),
             deep: Vec::new(),
-            deep_target: (deep + session) / sessions,
+            deep_target: (deep + session - sessions.start) / sessions.len(),
             quotes: BTreeMap::new(),
         };
-        Self {
-            traders: (0..sessions).map(trader).collect(),
-            quantity,
-            sides: [Quotes { owed: quotes, available: 0 }; 2],
-            reserve: quotes / 2,
-            trades_in_flight: 0,
-            trades_skipped: 0,
-        }
+        let traders = sessions.clone().map(trader).collect();
+        Self { terms, traders, activity, quotes, owed, trades_in_flight: 0, trades_skipped: 0 }
     }
 
     /// The next order that fills the book. `None`: the session has its share.
@@ -96,23 +139,25 @@ impl Market {
             return choice;
         }
         let Trader { rng, deep, deep_target, .. } = &mut self.traders[session];
+        if self.terms.is_realistic && !deep.is_empty() && rng.below(8) < REPLACES_IN_EIGHT {
+            return self.replace(session, number);
+        }
         if deep.len() <= *deep_target {
             return self.add(session, number);
         }
-        let victim = rng.below(deep.len() as u32) as usize;
-        cancel(deep.swap_remove(victim))
+        let victim = deep.swap_remove(rng.below(deep.len() as u32) as usize);
+        self.terms.choice(ActKind::Cancel, victim)
     }
 
     /// The next cancel that empties the book, once all trades have been reported.
     pub(crate) fn closing(&mut self, session: usize) -> Option<Choice> {
         let Trader { deep, quotes, .. } = &mut self.traders[session];
-        deep.pop().or_else(|| quotes.pop_first().map(|(number, act)| (act, number))).map(cancel)
+        let order = deep.pop().or_else(|| quotes.pop_first().map(|(_, quote)| quote))?;
+        Some(self.terms.choice(ActKind::Cancel, order))
     }
 
-    pub(crate) fn on_order_accepted(&mut self, session: usize, number: u64) {
-        if let Some(quote) = self.traders[session].quotes.get(&number) {
-            self.sides[usize::from(quote.is_buyer)].available += 1;
-        }
+    pub(crate) fn on_quote_accepted(&mut self, side: BookSide) {
+        self.quotes_of(side).available += 1;
     }
 
     pub(crate) fn on_taker_filled(&mut self) {
@@ -124,17 +169,21 @@ impl Market {
         self.traders[session].quotes.remove(&number).is_some()
     }
 
+    fn quotes_of(&mut self, side: BookSide) -> &mut Quotes {
+        &mut self.quotes[usize::from(side.instrument)][usize::from(side.is_buyer)]
+    }
+
+    fn draw_side(&mut self, session: usize) -> BookSide {
+        let drawn = self.traders[session].rng.below(2 * self.activity.len() as u32) as usize;
+        BookSide { instrument: self.activity[drawn / 2], is_buyer: drawn % 2 == 1 }
+    }
+
     fn quote(&mut self, session: usize, number: u64) -> Option<Choice> {
-        let is_buyer = self.sides[1].owed > self.sides[0].owed;
-        let trader = &mut self.traders[session];
-        let side = &mut self.sides[usize::from(is_buyer)];
-        if !trader.is_maker || side.owed == 0 {
-            return None;
-        }
-        side.owed -= 1;
-        let act = order(is_buyer, 1 + trader.rng.below(QUOTE_LEVELS), self.quantity);
-        trader.quotes.insert(number, act);
-        Some((act, number))
+        let trader = Some(&mut self.traders[session]).filter(|trader| trader.is_maker)?;
+        let side = self.owed.pop_front()?;
+        let quote = Resting { number, side, ticks: 1 + trader.rng.below(QUOTE_LEVELS) };
+        trader.quotes.insert(number, quote);
+        Some(self.terms.choice(ActKind::Day, quote))
     }
 
     fn take(&mut self, session: usize, number: u64) -> Option<Choice> {
@@ -142,46 +191,72 @@ impl Market {
         if trader.is_maker || !trader.rng.one_in(TAKER_REQUESTS_PER_TRADE) {
             return None;
         }
-        let is_buyer = trader.rng.one_in(2);
-        let side = &mut self.sides[usize::from(!is_buyer)];
-        if side.available <= self.reserve || self.trades_in_flight >= self.reserve {
+        let side = self.draw_side(session);
+        let is_far_behind = self.trades_in_flight >= self.terms.book / ORDERS_PER_QUOTE / 2;
+        let quotes = self.quotes_of(side);
+        if quotes.available <= quotes.reserve || is_far_behind {
             self.trades_skipped += 1;
             return None;
         }
-        side.available -= 1;
-        side.owed += 1;
+        quotes.available -= 1;
+        self.owed.push_back(side);
         self.trades_in_flight += 1;
-        let worst_quote = order(!is_buyer, QUOTE_LEVELS, self.quantity);
-        Some((Act { is_buyer, is_immediate: true, ..worst_quote }, number + 1))
+        let worst_quote = Resting { number: number + 1, side, ticks: QUOTE_LEVELS };
+        let (act, number) = self.terms.choice(ActKind::Immediate, worst_quote);
+        Some((Act { is_buyer: !side.is_buyer, ..act }, number))
     }
 
     fn add(&mut self, session: usize, number: u64) -> Choice {
+        let side = self.draw_side(session);
         let Trader { rng, deep, .. } = &mut self.traders[session];
-        // The book is thickest near the best prices.
-        let level = rng.below(DEEP_LEVELS).min(rng.below(DEEP_LEVELS));
-        let choice = (order(rng.one_in(2), QUOTE_LEVELS + 1 + level, self.quantity), number);
-        deep.push(choice);
+        let order = Resting { number, side, ticks: self.terms.draw_deep_ticks(rng) };
+        deep.push(order);
+        self.terms.choice(ActKind::Day, order)
+    }
+
+    fn replace(&mut self, session: usize, number: u64) -> Choice {
+        let Trader { rng, deep, .. } = &mut self.traders[session];
+        let chosen = rng.below(deep.len() as u32) as usize;
+        let order = &mut deep[chosen];
+        let ticks = self.terms.draw_deep_ticks(rng);
+        order.ticks = ticks + u32::from(ticks == order.ticks);
+        let choice = self.terms.choice(ActKind::Replace, *order);
+        order.number = number;
         choice
     }
 }
 
-/// A resting order this many ticks from the middle.
-fn order(is_buyer: bool, ticks: u32, quantity: i64) -> Act {
-    let away = i64::from(ticks) * TICK;
-    let price = if is_buyer { MEETING - away } else { MEETING + away };
-    Act { cancels: false, is_immediate: false, is_buyer, price, quantity, instrument: 0 }
+impl Terms {
+    /// The book is thickest near the best prices.
+    fn draw_deep_ticks(&self, rng: &mut Rng) -> u32 {
+        let levels = if self.is_realistic { REALISTIC_DEEP_LEVELS } else { DEEP_LEVELS };
+        QUOTE_LEVELS + 1 + rng.below(levels).min(rng.below(levels))
+    }
+
+    fn choice(&self, kind: ActKind, order: Resting) -> Choice {
+        let BookSide { instrument, is_buyer } = order.side;
+        let away = i64::from(order.ticks) * TICK;
+        let price = if is_buyer { MEETING - away } else { MEETING + away };
+        let instrument = instrument.into();
+        (Act { kind, is_buyer, price, quantity: self.quantity, instrument }, order.number)
+    }
 }
 
-fn cancel((order, number): Choice) -> Choice {
-    (Act { cancels: true, ..order }, number)
+/// The side on which a request enters a quote, if it does.
+pub(crate) fn quoted_side(act: Act) -> Option<BookSide> {
+    let is_near = (act.price - MEETING).abs() <= i64::from(QUOTE_LEVELS) * TICK;
+    let side = BookSide { instrument: act.instrument as u16, is_buyer: act.is_buyer };
+    (act.kind == ActKind::Day && is_near).then_some(side)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::{BTreeSet, VecDeque};
+    use std::collections::BTreeSet;
 
     const BOOK: u64 = 4000;
+    const TERMS: Terms =
+        Terms { book: BOOK, instruments: 1, quantity: ONE, seed: 1, is_realistic: false };
 
     /// A market and a plain order book that reads each session's requests when it likes.
     struct Model {
@@ -198,7 +273,7 @@ mod tests {
     impl Model {
         fn filled(sessions: usize) -> Self {
             let mut model = Self {
-                market: Market::new(sessions, BOOK, ONE, 1),
+                market: Market::new(0..sessions, TERMS),
                 number: 0,
                 unread: vec![VecDeque::new(); sessions],
                 book: Default::default(),
@@ -228,12 +303,13 @@ mod tests {
 
         fn apply(&mut self, session: usize, (act, number): Choice) {
             let entry = ((act.price - MEETING).abs(), number, session);
-            assert_eq!(act.is_immediate, number % 2 == 1);
-            assert_eq!(act.is_immediate, act.is_buyer == (act.price > MEETING), "it crosses");
-            if act.cancels {
+            let is_immediate = act.kind == ActKind::Immediate;
+            assert_eq!(is_immediate, number % 2 == 1);
+            assert_eq!(is_immediate, act.is_buyer == (act.price > MEETING), "it crosses");
+            if act.kind == ActKind::Cancel {
                 assert!(self.book[usize::from(act.is_buyer)].remove(&entry), "cancel rejected");
                 self.cancels += 1;
-            } else if act.is_immediate {
+            } else if is_immediate {
                 let best = self.book[usize::from(!act.is_buyer)].pop_first().unwrap();
                 let (distance, quote, maker) = best;
                 assert!(distance <= entry.0 && maker != session);
@@ -243,7 +319,7 @@ mod tests {
                 self.trades += 1;
             } else {
                 self.book[usize::from(act.is_buyer)].insert(entry);
-                self.market.on_order_accepted(session, number);
+                quoted_side(act).into_iter().for_each(|side| self.market.on_quote_accepted(side));
             }
         }
 
@@ -268,6 +344,29 @@ mod tests {
         assert!(model.traded_prices.len() > 30, "{:?}", model.traded_prices);
         let prices: BTreeSet<_> = model.book[0].iter().map(|order| order.0).collect();
         assert!(prices.len() > 1000, "{}", prices.len());
+    }
+
+    #[test]
+    fn the_realistic_flow_has_its_shares_of_requests_and_instruments() {
+        let terms = Terms { book: 20_000, instruments: 1000, is_realistic: true, ..TERMS };
+        let mut market = Market::new(0..200, terms);
+        let mut kinds = [0_u32; 4];
+        let mut requests = [0_u32; 1000];
+        for number in 0..200_000 {
+            let (act, _) = market.next(number as usize % 200, 2 * number);
+            quoted_side(act).into_iter().for_each(|side| market.on_quote_accepted(side));
+            if act.kind == ActKind::Immediate {
+                market.on_taker_filled();
+            }
+            // By then, the books are full.
+            if number >= 100_000 {
+                kinds[act.kind as usize] += 1;
+                requests[act.instrument] += 1;
+            }
+        }
+        assert_eq!(kinds.map(|count| (count + 500) / 1000), [35, 10, 30, 25]);
+        assert!((8..=12).contains(&(requests[0] / requests[9])), "{:?}", &requests[..10]);
+        assert!(requests.iter().filter(|count| **count == 0).count() < 10);
     }
 
     #[test]

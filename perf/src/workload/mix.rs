@@ -34,15 +34,25 @@ pub(crate) enum Mix {
     Trade,
     /// Orders, cancels and trades between different sessions, on a full book with many prices.
     Market,
+    /// As market, with replaces, 200 sessions, 1000 instruments of uneven activity, the replay service
+    /// and a subscriber of FIX market data.
+    Realistic,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ActKind {
+    /// A day order.
+    Day,
+    /// An IOC order.
+    Immediate,
+    Replace,
+    Cancel,
 }
 
 /// One request, independent of the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Act {
-    /// The request cancels the round's order; otherwise it is an order.
-    pub(crate) cancels: bool,
-    /// An IOC order; otherwise a day order.
-    pub(crate) is_immediate: bool,
+    pub(crate) kind: ActKind,
     pub(crate) is_buyer: bool,
     /// Price and quantity in 10⁻⁸.
     pub(crate) price: i64,
@@ -55,13 +65,13 @@ impl Mix {
     /// The request `step` of `round`, for a session that trades this number of `instruments`.
     ///
     /// # Panics
-    /// For [`Self::Market`], which has no rounds.
+    /// For a market, which has no rounds.
     pub(crate) fn act(self, round: u64, step: usize, instruments: usize) -> Act {
         let level = (round / 2 % LEVELS) as i64 * ONE;
         let (is_buyer, instrument) = match self {
             Self::OrderCancel => (round.is_multiple_of(2), 0),
             Self::Trade => (step == 1, 0),
-            Self::Market => unreachable!("a market has no rounds"),
+            Self::Market | Self::Realistic => unreachable!("a market has no rounds"),
             Self::LimitCancel => {
                 let drawn = Rng(round.wrapping_mul(sys::split_mix::SPLIT_MIX_STEP)).next_u64();
                 (drawn & 1 == 0, (drawn >> 1) as usize % instruments.max(1))
@@ -72,13 +82,18 @@ impl Mix {
             _ if is_buyer => BID + level,
             _ => OFFER + level,
         };
-        let cancels = step == 1 && self != Self::Trade;
-        Act { cancels, is_immediate: false, is_buyer, price, quantity: ONE, instrument }
+        let kind = if step == 1 && self != Self::Trade { ActKind::Cancel } else { ActKind::Day };
+        Act { kind, is_buyer, price, quantity: ONE, instrument }
     }
 
     /// Whether requests with an odd number are orders that trade on arrival.
     pub(crate) fn trades(self) -> bool {
-        matches!(self, Self::Trade | Self::Market)
+        self == Self::Trade || self.is_market()
+    }
+
+    /// Whether `market.rs` chooses its requests.
+    pub(crate) fn is_market(self) -> bool {
+        matches!(self, Self::Market | Self::Realistic)
     }
 
     /// Its name on the command line.
@@ -88,6 +103,7 @@ impl Mix {
             Self::LimitCancel => "limit-cancel",
             Self::Trade => "trade",
             Self::Market => "market",
+            Self::Realistic => "realistic",
         }
     }
 }
@@ -102,8 +118,8 @@ mod tests {
             for round in 0..10_000 {
                 let order = mix.act(round, 0, 3);
                 let cancel = mix.act(round, 1, 3);
-                assert!(!order.cancels && cancel.cancels);
-                assert_eq!(Act { cancels: true, ..order }, cancel);
+                assert_eq!(order.kind, ActKind::Day);
+                assert_eq!(Act { kind: ActKind::Cancel, ..order }, cancel);
                 let away = if order.is_buyer { BID..OFFER } else { OFFER..i64::MAX };
                 assert!(away.contains(&order.price) && order.instrument < 3);
             }
@@ -114,7 +130,8 @@ mod tests {
     fn trades_meet_and_the_seller_is_first() {
         for round in 0..100 {
             let [sell, buy] = [0, 1].map(|step| Mix::Trade.act(round, step, 1));
-            assert!(!sell.is_buyer && buy.is_buyer && !sell.cancels && !buy.cancels);
+            assert!(!sell.is_buyer && buy.is_buyer);
+            assert_eq!([sell.kind, buy.kind], [ActKind::Day; 2]);
             assert_eq!(sell.price, buy.price);
         }
     }

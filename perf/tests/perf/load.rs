@@ -254,3 +254,27 @@ fn the_load_is_divided_among_partitions() {
     );
     assert!(result["busiest_ratio"].as_f64().unwrap() > 0.0);
 }
+
+#[test]
+#[ignore = "full tier: a timed load"]
+fn the_realistic_flow_is_the_same_work_on_one_thread_and_on_three() {
+    let flow = "--mix realistic --sessions 12 --instruments 30 --book 3000 --rate 2000 --seconds 1 --tick-us 2000";
+    let due =
+        ["--threads 1", "--threads 3 --with-floor", "--threads 2 --protocol sbe"].map(|options| {
+            let result = result(&format!("{flow} {options}"));
+            assert_eq!(result["answered"], result["due"]);
+            for count in [
+                &result["replace"]["count"],
+                &result["verified"]["trades"],
+                &result["market_data_messages"],
+            ] {
+                assert!(count.as_u64() > Some(20), "{result}");
+            }
+            number(&result, "due")
+        });
+    assert_eq!(due, [due[0]; 3]);
+    assert_eq!(
+        result(&format!("{flow} --partitions 2"))["partitions"].as_array().unwrap().len(),
+        2
+    );
+}

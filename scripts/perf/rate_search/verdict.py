@@ -20,11 +20,15 @@ END_MARGIN_S = 0.1
 QUEUE_GROWTH_NS_MAX = 50_000_000
 # A thread, or all cores together, count as the limit from this utilisation on.
 UTILISATION_LIMIT = 0.85
-# A shadow engine that fell behind lacked a core if it waited for this share of the time.
+# A thread that fell behind lacked a core if it waited for this share of the time.
 WAITING_LIMIT = 1 - UTILISATION_LIMIT
 SHADOW_THREAD = "shadow engine"
 HOT_THREAD_PREFIXES = ("portcullis", "engine", "gateway", "publisher")
 SHADOW_BEHIND = "the shadow engine fell behind"
+MARKET_DATA_BEHIND = "FIX market data fell behind"
+MARKET_DATA_LAG_MS_MAX = 250
+# The thread that each of these failures concerns.
+LAGGING_THREADS = {SHADOW_BEHIND: SHADOW_THREAD, MARKET_DATA_BEHIND: "market-data"}
 
 
 @dataclass(frozen=True)
@@ -54,6 +58,8 @@ class Trial:
             return "the offered rate was not achieved"
         if self._has_growing_queue():
             return "the queue of requests grew"
+        if (self.result.get("market_data_catch_up_ms") or 0) > MARKET_DATA_LAG_MS_MAX:
+            return MARKET_DATA_BEHIND
         return SHADOW_BEHIND if self._has_growing_lag() else ""
 
     @property
@@ -78,8 +84,8 @@ class Trial:
         cpu_ns = self.cpu_ns_by_thread
         # Older releases report no waiting times.
         wait_ns = self.result.get("venue_wait_ns_per_request_by_thread", {})
-        if self.failure == SHADOW_BEHIND:
-            usage = self._usage(SHADOW_THREAD, cpu_ns[SHADOW_THREAD], wait_ns.get(SHADOW_THREAD, 0))
+        if thread := LAGGING_THREADS.get(self.failure):
+            usage = self._usage(thread, cpu_ns[thread], wait_ns.get(thread, 0))
             is_starved = usage.running < UTILISATION_LIMIT and usage.waiting >= WAITING_LIMIT
             return f"{usage.role} waiting for a core" if is_starved else usage.role
 

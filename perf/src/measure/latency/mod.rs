@@ -242,7 +242,7 @@ fn measure_fix(args: &LatencyArgs, line: &mut Line) -> anyhow::Result<Measured> 
         session: args.session(),
         password: args.password(),
         venue: args.venue.clone(),
-        symbols: vec![args.symbol.clone()],
+        symbols: [args.symbol.clone()].into(),
         mix: args.mix(),
     };
     let mut client = fix::Client::new(identity, SystemTime::now());
@@ -265,7 +265,7 @@ fn measure_sbe(args: &LatencyArgs, line: &mut Line) -> anyhow::Result<Measured> 
     let name = args.session();
     let key = args.password();
     let mut client =
-        sbe::Client::new(&name, &key, vec![args.symbol.clone()], args.mix(), SystemTime::now());
+        sbe::Client::new(&name, &key, [args.symbol.clone()].into(), args.mix(), SystemTime::now());
     let mut out = Vec::new();
     client.open(&mut out);
     exchange(line, &mut client, &mut out, sbe::Client::is_ready)

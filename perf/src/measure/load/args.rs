@@ -7,13 +7,16 @@ use crate::client::Protocol;
 use crate::client::cores::Cores;
 use crate::client::venue::{self, Namespace, StartArgs, Venue};
 use crate::workload::arrivals::{Arrivals, Offer};
-use crate::workload::mix::Mix;
+use crate::workload::market::{ORDERS_PER_INSTRUMENT_MIN, Terms};
+use crate::workload::mix::{Mix, ONE};
 use anyhow::ensure;
 use clap::Args;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
 const BOOK: u64 = 100_000;
+const REALISTIC_SESSIONS: usize = 200;
+const REALISTIC_INSTRUMENTS: u16 = 1000;
 /// With fewer requests than this, Poisson arrivals might leave the measured time empty.
 const MARKET_REQUESTS_MIN: f64 = 20.0;
 /// Keys that the command line of `portcullis serve` would override.
@@ -27,7 +30,7 @@ Load models
               Measures throughput, not latency at a given rate.
 
 Output
-  order, cancel, trade       Scheduled send time to response.
+  order, cancel, trade, …    Scheduled send time to response.
   service                    Actual send time to response (uncorrected).
   wire                       Open loop: actual send time to the kernel's receive timestamp. Leaves out the
                              client's own delays, and so also the time for which a request was held back.
@@ -45,6 +48,7 @@ Output
 Examples
   portcullis-perf load --start --durability process --rate 50000 --cores 1,0 --with-floor
   portcullis-perf load --start --sessions 1000 --rate 20000 --mix trade --protocol sbe
+  portcullis-perf load --start --durability process --mix realistic --rate 50000 --tick-us 1000
   portcullis-perf load --start --sessions 1 --idle 999 --rate 5000
   portcullis-perf load --start --sessions 16 --find-max --p99-us 1000 --json > max.json
   portcullis-perf load --start --durability process --partitions 4 --sessions 16 --depth 64
@@ -65,7 +69,7 @@ pub(crate) struct LoadArgs {
     /// Order entry protocol.
     #[arg(long, value_enum, default_value_t = Protocol::Fix)]
     pub(super) protocol: Protocol,
-    /// Number of active sessions. Default: 1; for market 16, or 4 without --start.
+    /// Number of active sessions. Default: 1; for market 16, or 4 without --start; for realistic 200.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=4000))]
     sessions: Option<u16>,
     /// Number of additional sessions that log on but stay idle.
@@ -82,13 +86,27 @@ pub(crate) struct LoadArgs {
     /// --symbols or fewer than 20 requests; otherwise order-cancel.
     #[arg(long, value_enum)]
     mix: Option<Mix>,
-    /// Open orders of the mix market. Default: 100000.
+    /// Open orders of the mixes market and realistic. Default: 100000.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1000..=10_000_000))]
     book: Option<u64>,
-    /// Open loop: how requests are spread over time. Default: poisson for market, otherwise even.
+    /// Open loop: how requests are spread over time. Default: poisson for market and realistic, and otherwise even.
     #[arg(long, value_enum)]
     arrivals: Option<Arrivals>,
-    /// Seed of Poisson arrivals and of the mix market.
+    /// Open loop: send the requests of each interval of this length together, which costs less CPU
+    /// time on both sides. Latency is measured from the tick.
+    #[arg(long, value_name = "US", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    pub(super) tick_us: Option<u64>,
+    /// Threads of the generator. Each serves its share of the sessions.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=64))]
+    pub(super) threads: u8,
+    /// Instruments of the mix realistic, named STOCK1, STOCK2 and so on. Default: 1000.
+    #[arg(long, value_name = "N", conflicts_with = "symbols", value_parser = clap::value_parser!(u16).range(1..=10_000))]
+    instruments: Option<u16>,
+    /// FIX market data address of a running venue. A subscriber follows the first 100 instruments there,
+    /// as the first session, or with --protocol sbe as CLIENT1. With --start, the mix realistic has one.
+    #[arg(long, value_name = "ADDRESS:PORT", conflicts_with = "start")]
+    pub(super) market_data: Option<SocketAddr>,
+    /// Seed of Poisson arrivals and of the mixes market and realistic.
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(super) seed: u64,
     /// Instruments to trade; their order books must be empty. Default: ACME, or all three demo
@@ -182,20 +200,35 @@ impl LoadArgs {
         started.map_or(demo, |venue| venue.address(self.protocol))
     }
 
-    pub(super) fn names(&self) -> Names {
+    pub(super) fn symbols(&self) -> Vec<String> {
+        match (&self.symbols, self.mix()) {
+            (Some(symbols), _) => symbols.clone(),
+            (None, Mix::Realistic) => {
+                let count = self.instruments.unwrap_or(REALISTIC_INSTRUMENTS);
+                (1..=count).map(|number| format!("STOCK{number}")).collect()
+            }
+            (None, Mix::LimitCancel) if !self.funded => {
+                ["ACME", "BTC-USD", "ETH-USD"].map(String::from).into()
+            }
+            (None, _) => vec![self.model().into()],
+        }
+    }
+
+    /// The demo's instrument that is traded, or whose terms added instruments have.
+    pub(super) fn model(&self) -> &'static str {
+        if self.funded { "ETH-USD" } else { "ACME" }
+    }
+
+    /// The names for a fleet that begins after so many sessions.
+    pub(super) fn names_from(&self, skipped: usize) -> Names {
         let demo = if self.protocol == Protocol::Fix { "CLIENT" } else { "BINARY" };
         let usual = if self.venue.start { venue::SESSION } else { demo };
-        let symbols: &[&str] = match self.mix() {
-            _ if self.funded => &["ETH-USD"],
-            Mix::LimitCancel => &["ACME", "BTC-USD", "ETH-USD"],
-            _ => &["ACME"],
-        };
-        let symbols = symbols.iter().map(|symbol| (*symbol).to_owned()).collect();
         Names {
             protocol: self.protocol,
             prefix: self.prefix.clone().unwrap_or_else(|| usual.to_owned()),
             venue: self.comp_id.clone(),
-            symbols: self.symbols.clone().unwrap_or(symbols),
+            symbols: self.symbols().into(),
+            skipped,
             mix: self.mix(),
         }
     }
@@ -218,6 +251,7 @@ impl LoadArgs {
             Mix::Market if self.venue.start => 16,
             // The demo venue has no more for SBE.
             Mix::Market => 4,
+            Mix::Realistic => REALISTIC_SESSIONS,
             _ => 1,
         };
         self.sessions.map_or(usual, usize::from)
@@ -225,16 +259,28 @@ impl LoadArgs {
 
     /// Open orders of a market. `None`: it is another mix.
     pub(super) fn book(&self) -> Option<u64> {
-        (self.mix() == Mix::Market).then(|| self.book.unwrap_or(BOOK))
+        self.mix().is_market().then(|| self.book.unwrap_or(BOOK))
+    }
+
+    pub(super) fn market(&self) -> Option<Terms> {
+        Some(Terms {
+            book: self.book()?,
+            instruments: self.symbols().len(),
+            // Small enough for the balances of the demo's accounts to cover the whole book.
+            quantity: if self.funded { ONE / 100 } else { ONE },
+            seed: self.seed,
+            is_realistic: self.mix() == Mix::Realistic,
+        })
     }
 
     pub(super) fn arrivals(&self) -> Arrivals {
-        let usual = if self.mix() == Mix::Market { Arrivals::Poisson } else { Arrivals::Even };
+        let usual = if self.mix().is_market() { Arrivals::Poisson } else { Arrivals::Even };
         self.arrivals.unwrap_or(usual)
     }
 
     pub(super) fn open_loop(&self, rate: u64) -> Pace {
-        Pace::Open(Offer { rate, arrivals: self.arrivals(), seed: self.seed })
+        let tick_ns = self.tick_us.unwrap_or(0) * 1000;
+        Pace::Open(Offer { rate, arrivals: self.arrivals(), seed: self.seed, tick_ns })
     }
 
     pub(super) fn pace(&self) -> Pace {
@@ -246,7 +292,7 @@ impl LoadArgs {
     }
 
     pub(super) fn waiting(&self) -> Waiting {
-        match (self.spin, self.is_open() && self.has_separate_cores()) {
+        match (self.spin, self.is_open() && self.tick_us.is_none() && self.has_separate_cores()) {
             (true, _) => Waiting::Spin,
             (false, true) => Waiting::Yield,
             (false, false) => Waiting::Sleep,
@@ -270,6 +316,9 @@ impl LoadArgs {
             rate: self.rate.map(|rate| divide("rate", rate)).transpose()?,
             requests: self.requests.map(|requests| divide("requests", requests)).transpose()?,
             book: self.book().map(|book| divide("book", book)).transpose()?,
+            instruments: (self.mix() == Mix::Realistic)
+                .then(|| divide("instruments", self.symbols().len() as u64).map(|it| it as u16))
+                .transpose()?,
             json: true, // No progress lines.
             ..self.clone()
         };
@@ -278,17 +327,37 @@ impl LoadArgs {
 
     /// Rejects the combinations that clap cannot express.
     pub(super) fn check(&self) -> anyhow::Result<()> {
-        if self.mix() == Mix::Market {
-            ensure!(self.is_open(), "--mix market is an open loop\n  fix: add --rate");
+        let threads = usize::from(self.threads);
+        if let Some(Terms { book, instruments, is_realistic, .. }) = self.market() {
+            let name = self.mix().name();
+            ensure!(self.is_open(), "--mix {name} is an open loop\n  fix: add --rate");
             ensure!(
-                self.sessions() > 1,
-                "--mix market needs two sessions or more in each partition"
+                self.sessions() >= 2 * threads,
+                "--mix {name} needs two sessions or more in each partition and thread"
             );
-            ensure!(self.names().symbols.len() == 1, "--mix market trades one instrument");
+            ensure!(is_realistic || instruments == 1, "--mix market trades one instrument");
+            let least = ORDERS_PER_INSTRUMENT_MIN * (instruments.max(4) * threads) as u64;
+            ensure!(
+                book >= least,
+                "these instruments and threads need a --book of at least {least}"
+            );
         } else {
-            ensure!(self.book.is_none(), "--book needs --mix market");
+            ensure!(self.book.is_none(), "--book needs --mix market or realistic");
         }
         ensure!(self.is_open() || self.arrivals.is_none(), "--arrivals needs --rate");
+        ensure!(self.is_open() || self.tick_us.is_none(), "--tick-us needs --rate");
+        ensure!(
+            self.mix() == Mix::Realistic || self.instruments.is_none(),
+            "--instruments needs --mix realistic"
+        );
+        ensure!(
+            self.sessions() >= threads && self.requests.is_none_or(|all| all >= threads as u64),
+            "each of the --threads needs a session and a request"
+        );
+        ensure!(
+            self.cores.is_none() || threads == 1,
+            "--cores pins one thread of the client\n  fix: with --threads, use taskset"
+        );
         ensure!(
             !self.with_floor || self.protocol == Protocol::Fix,
             "--with-floor needs --protocol fix: the responder has no SBE"
@@ -347,6 +416,12 @@ mod tests {
             ("--mix market --rate 500 --sessions 1", "two sessions"),
             ("--mix market --rate 500 --symbols A,B", "one instrument"),
             ("--mix trade --rate 500 --book 1000", "needs --mix market"),
+            ("--mix realistic --rate 500 --book 5000", "at least 10000"),
+            ("--mix market --rate 500 --threads 3", "two sessions"),
+            ("--instruments 5", "needs --mix realistic"),
+            ("--tick-us 1000", "needs --rate"),
+            ("--threads 2", "a session"),
+            ("--sessions 2 --threads 2 --cores 0,1", "one thread"),
             ("--arrivals poisson", "needs --rate"),
             ("--with-floor --protocol sbe", "needs --protocol fix"),
             ("--start --cores 0,1 --placement split", "one hot thread"),

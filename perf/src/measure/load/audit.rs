@@ -1,10 +1,11 @@
-//! Checks from the venue's reports that the mix `market` did the work that it claims: every trade
+//! Checks from the venue's reports that a market did the work that it claims: every trade
 //! is between two different sessions, and the book stays full and bounded. It does not rely on what
 //! `market.rs` intended. The clients end a run at any reject.
 
 use anyhow::{bail, ensure};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// How far the open orders may be from their target. Reports of different sessions overtake each
 /// other, and makers replace their quotes a little later.
@@ -23,6 +24,40 @@ pub(crate) struct Work {
     pub(crate) trades: u64,
     pub(crate) open_orders_min: u64,
     pub(crate) open_orders_max: u64,
+}
+
+/// A report that concerns the audit.
+#[derive(Clone, Copy)]
+pub(super) enum Reported {
+    Accepted,
+    Cancelled,
+    Filled { trade: u64, party: Party },
+}
+
+/// The audit, for any thread.
+#[derive(Clone)]
+pub(super) struct SharedAudit(Arc<Mutex<Audit>>);
+
+impl SharedAudit {
+    pub(super) fn new(audit: Audit) -> Self {
+        Self(Arc::new(Mutex::new(audit)))
+    }
+
+    pub(super) fn lock(&self) -> MutexGuard<'_, Audit> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn take(&self, reports: &[Reported]) -> anyhow::Result<()> {
+        let mut audit = self.lock();
+        for report in reports {
+            match *report {
+                Reported::Accepted => audit.on_order_accepted(),
+                Reported::Cancelled => audit.on_order_removed()?,
+                Reported::Filled { trade, party } => audit.on_fill(trade, party)?,
+            }
+        }
+        Ok(())
+    }
 }
 
 pub(super) struct Audit {
@@ -46,19 +81,19 @@ impl Audit {
         self.work = Work { trades: 0, open_orders_min: open, open_orders_max: open };
     }
 
-    pub(super) fn on_order_accepted(&mut self) {
+    fn on_order_accepted(&mut self) {
         self.open_orders += 1;
         self.work.open_orders_max = self.work.open_orders_max.max(self.open_orders);
     }
 
-    pub(super) fn on_order_removed(&mut self) -> anyhow::Result<()> {
+    fn on_order_removed(&mut self) -> anyhow::Result<()> {
         ensure!(self.open_orders > 0, "the venue has removed more orders than it has accepted");
         self.open_orders -= 1;
         self.work.open_orders_min = self.work.open_orders_min.min(self.open_orders);
         Ok(())
     }
 
-    pub(super) fn on_fill(&mut self, trade: u64, party: Party) -> anyhow::Result<()> {
+    fn on_fill(&mut self, trade: u64, party: Party) -> anyhow::Result<()> {
         if !party.is_taker {
             self.on_order_removed()?;
         }

@@ -20,9 +20,10 @@ use rustix::time::{
     Itimerspec, TimerfdClockId, TimerfdFlags, TimerfdTimerFlags, Timespec, timerfd_create,
     timerfd_settime,
 };
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use std::io::{ErrorKind, Read, Write};
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 
@@ -45,10 +46,24 @@ pub(crate) struct Names {
     pub(crate) protocol: Protocol,
     /// Session n is this prefix and n, from 1; its password or key is the name in lower case.
     pub(crate) prefix: String,
+    /// The number of sessions that belong to earlier fleets.
+    pub(crate) skipped: usize,
     /// TargetCompID (56).
     pub(crate) venue: String,
-    pub(crate) symbols: Vec<String>,
+    pub(crate) symbols: Arc<[String]>,
     pub(crate) mix: Mix,
+}
+
+impl Names {
+    pub(crate) fn identity(&self, session: &str) -> Identity {
+        Identity {
+            session: session.to_owned(),
+            password: session.to_lowercase(),
+            venue: self.venue.clone(),
+            symbols: Arc::clone(&self.symbols),
+            mix: self.mix,
+        }
+    }
 }
 
 /// How the thread waits.
@@ -156,7 +171,7 @@ impl Fleet {
     /// Opens one more connection and sends its logon.
     fn seat(&mut self) -> anyhow::Result<()> {
         let n = self.seats.len();
-        let name = format!("{}{}", self.names.prefix, n + 1);
+        let name = format!("{}{}", self.names.prefix, self.names.skipped + n + 1);
         let stream = std::net::TcpStream::connect_timeout(&self.address, Duration::from_secs(3))
             .with_context(|| {
                 format!(
@@ -189,6 +204,7 @@ impl Fleet {
             out,
             gone: 0,
             pushed_back: 0,
+            clock_due: 0,
         };
         seat.flush()?;
         self.seats.push(seat);
@@ -288,6 +304,8 @@ pub(crate) struct Seat {
     gone: usize,
     /// How often the kernel accepted no more bytes.
     pub(crate) pushed_back: u64,
+    /// When its client reads the time of day again.
+    clock_due: u64,
 }
 
 impl Seat {
@@ -296,7 +314,7 @@ impl Seat {
         self.out.len() < OUT_BYTES_MAX
     }
 
-    /// Appends a request to the unsent bytes. A cancel is for the order with the number `previous`.
+    /// Appends a request to the unsent bytes. A replace or cancel is for the order `previous`.
     ///
     /// # Errors
     /// Names that are too long for a message.
@@ -305,12 +323,24 @@ impl Seat {
         act: Act,
         number: u64,
         previous: u64,
+        now: u64,
     ) -> anyhow::Result<()> {
+        self.follow_clock(now);
         match &mut self.speaker {
             Speaker::Fix(client) => client.send(act, number, previous, &mut self.out),
             Speaker::Sbe(client) => {
                 client.send(act, number, previous, &mut self.out);
                 Ok(())
+            }
+        }
+    }
+
+    fn follow_clock(&mut self, now: u64) {
+        if now >= self.clock_due {
+            self.clock_due = now + NS_PER_MS;
+            match &mut self.speaker {
+                Speaker::Fix(client) => client.read_clock(),
+                Speaker::Sbe(client) => client.read_clock(),
             }
         }
     }
@@ -380,6 +410,7 @@ impl Seat {
     ) -> anyhow::Result<()> {
         let mut taken = 0;
         let read = monotonic_ns();
+        self.follow_clock(read);
         loop {
             let received = self.inbound.get(taken..self.have).unwrap_or_default();
             let incoming = match &mut self.speaker {
@@ -421,19 +452,12 @@ enum Speaker {
 
 impl Speaker {
     fn new(names: &Names, name: &str) -> Self {
-        let secret = name.to_lowercase();
-        let symbols = names.symbols.clone();
+        let identity = names.identity(name);
         let now = SystemTime::now();
         if names.protocol == Protocol::Sbe {
-            return Self::Sbe(Box::new(sbe::Client::new(name, &secret, symbols, names.mix, now)));
+            let Identity { password, symbols, mix, .. } = identity;
+            return Self::Sbe(Box::new(sbe::Client::new(name, &password, symbols, mix, now)));
         }
-        let identity = Identity {
-            session: name.to_owned(),
-            password: secret,
-            venue: names.venue.clone(),
-            symbols,
-            mix: names.mix,
-        };
         Self::Fix(Box::new(fix::Client::new(identity, now)))
     }
 

@@ -3,44 +3,50 @@
 //! ```text
 //! args.rs     the options
 //! mod.rs      the runs against the venue and against its floor
-//! fleet.rs    the sessions, served by one thread
+//! crew.rs     the threads of the generator
+//! fleet.rs    the sessions of one thread
 //! play.rs     when requests are sent: open and closed loop
 //! outcome.rs  how long they take
 //! audit.rs    checks of the work that the venue reports
 //! watch.rs    the venue's background work: shadow engine, snapshots, log segments
 //! result.rs   the result as text and JSON
 //! search.rs   the rates that `--find-max` tries
+//! subscriber.rs  a client of FIX market data
 //! partitions.rs  the same load on one partition and on several
 //! ```
 
 mod args;
 mod audit;
+mod crew;
 mod fleet;
 mod outcome;
 mod partitions;
 mod play;
 mod result;
 mod search;
+mod subscriber;
 mod watch;
 
 use crate::baseline::responder::Responder;
+use crate::client::Protocol;
 use crate::client::config::Config;
 use crate::client::cores::Cores;
 use crate::client::venue::{self, Launch, Venue};
 use crate::report::steal::Steal;
+use crate::report::thread_times::ThreadTime;
 use crate::workload::arrivals::Arrivals;
-use crate::workload::market::Market;
-use crate::workload::mix::ONE;
+use crate::workload::mix::Mix;
 use anyhow::{Context, ensure};
 pub(crate) use args::LoadArgs;
 use audit::Audit;
-use fleet::Fleet;
+use crew::Crew;
 use outcome::Outcome;
-use play::{Pace, Play, Span};
+use play::{Pace, Span};
 use result::{LoadReport, Memory, Step};
 use search::Search;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::Ipv4Addr;
 use std::time::Duration;
+use subscriber::Subscriber;
 use watch::{Probe, Watch};
 
 /// The first rate of a search, requests a second.
@@ -78,11 +84,12 @@ fn load_venue(args: &LoadArgs) -> anyhow::Result<LoadReport<'_>> {
     let pid = started.as_ref().map(Venue::pid).or(args.pid);
     let metrics = started.as_ref().map_or(args.metrics, |venue| venue.metrics);
     let probe = metrics.map(|metrics| Probe { metrics, data: started.as_ref().map(Venue::data) });
-    let mut fleet = fleet(args, args.address(started.as_ref()))?;
-    let memory = log_on(&mut fleet, sessions, pid, small_kib)?;
     let audit = args.book().map(|book| Audit::new(book, args.sessions()));
-    let mut target = Target { args, name: "", fleet, play: play(args, audit), pid, probe };
-    target.play.fill_book(&mut target.fleet)?;
+    let mut crew = Crew::new(args, args.address(started.as_ref()), audit)?;
+    let memory = log_on(&mut crew, sessions, pid, small_kib)?;
+    let subscriber = subscribe(args, started.as_ref())?;
+    crew.fill_book()?;
+    let mut target = Target { args, name: "", crew, pid, probe };
     let (steps, found) = match args.find_max {
         true => find_max(&mut target)?,
         false => (vec![target.step(args.pace())?], None),
@@ -93,13 +100,23 @@ fn load_venue(args: &LoadArgs) -> anyhow::Result<LoadReport<'_>> {
         }
         _ => None,
     };
-    let pushed_back = target.fleet.seats.iter().map(|seat| seat.pushed_back).sum();
+    let pushed_back = target.crew.pushed_back();
+    let subscription = subscriber.map(Subscriber::finish).transpose()?;
     if started.is_none() && steps.iter().all(|step| step.outcome.lost == 0) {
-        target.play.empty_book(&mut target.fleet)?;
+        target.crew.empty_book()?;
     }
-    target.fleet.log_out()?;
+    target.crew.log_out()?;
     let described = started.as_ref().map(|v| v.described.clone()).unwrap_or_default();
-    Ok(LoadReport { args, steps, found, floor: None, memory, pushed_back, venue: described })
+    Ok(LoadReport {
+        args,
+        steps,
+        found,
+        floor: None,
+        memory,
+        pushed_back,
+        subscription,
+        venue: described,
+    })
 }
 
 /// The same sessions, requests and arrival times against a responder that does no work.
@@ -110,20 +127,15 @@ fn load_floor(args: &LoadArgs, pace: Pace) -> anyhow::Result<Step> {
     };
     let start = || Responder::start(namespace, ip, args.has_separate_cores());
     let responder = Cores::start_venue(args.cores, start)?;
-    let mut fleet = fleet(args, responder.address)?;
-    let mut play = play(args, None);
-    fleet.log_on(args.sessions() + usize::from(args.idle))?;
-    play.fill_book(&mut fleet)?;
-    Target { args, name: "floor, ", fleet, play, pid: Some(responder.pid()), probe: None }
-        .step(pace)
+    let mut crew = Crew::new(args, responder.address, None)?;
+    crew.log_on(args.sessions() + usize::from(args.idle))?;
+    crew.fill_book()?;
+    Target { args, name: "floor, ", crew, pid: Some(responder.pid()), probe: None }.step(pace)
 }
 
 fn start(args: &LoadArgs, sessions: usize) -> anyhow::Result<Venue> {
     let mut options = args.venue.clone();
-    let mut config = Config::new(args.protocol, sessions)?;
-    for (key, value) in &args.settings {
-        config.set(key, value.clone())?;
-    }
+    let mut config = configure(args, sessions, 1)?;
     if let Some(cores) = args.cores {
         config.add("host.gateway_core", u32::try_from(cores.venue)?)?;
         if options.placement == "auto" {
@@ -136,15 +148,26 @@ fn start(args: &LoadArgs, sessions: usize) -> anyhow::Result<Venue> {
     Cores::start_pinned_venue(args.cores, start)
 }
 
-fn fleet(args: &LoadArgs, address: SocketAddr) -> anyhow::Result<Fleet> {
-    Fleet::new(address, args.names(), args.waiting(), args.is_open())
+/// The configuration of a started venue.
+fn configure(args: &LoadArgs, sessions: usize, partitions: u32) -> anyhow::Result<Config> {
+    let mut config = Config::new(args.protocol, sessions)?;
+    if args.mix() == Mix::Realistic {
+        let added = if args.symbols.is_none() { args.symbols() } else { Vec::new() };
+        config.make_realistic(&added, args.model(), partitions)?;
+    }
+    for (key, value) in &args.settings {
+        config.set(key, value.clone())?;
+    }
+    Ok(config)
 }
 
-fn play(args: &LoadArgs, audit: Option<Audit>) -> Play {
-    // Small enough for the balances of the demo's accounts to cover the whole book.
-    let quantity = if args.funded { ONE / 100 } else { ONE };
-    let market = args.book().map(|book| Market::new(args.sessions(), book, quantity, args.seed));
-    Play::new(args.sessions(), market, audit)
+fn subscribe(args: &LoadArgs, started: Option<&Venue>) -> anyhow::Result<Option<Subscriber>> {
+    let own = started.filter(|_| args.mix() == Mix::Realistic).and_then(|venue| venue.market_data);
+    let Some(address) = own.or(args.market_data) else { return Ok(None) };
+    let names = args.names_from(0);
+    let prefix = if args.protocol == Protocol::Fix { &names.prefix } else { "CLIENT" };
+    let start = || Subscriber::start(address, names.identity(&format!("{prefix}1")));
+    Cores::start_aside(args.cores, start).context("the subscriber").map(Some)
 }
 
 /// Resident memory of a venue with capacity for one session and with one logged on. The difference
@@ -155,24 +178,24 @@ fn small_kib(args: &LoadArgs, sessions: usize) -> anyhow::Result<Option<u64>> {
         return Ok(None);
     }
     let venue = start(args, 1)?;
-    let mut fleet = fleet(args, venue.address(args.protocol))?;
-    fleet.log_on(1)?;
+    let mut crew = Crew::new(args, venue.address(args.protocol), None)?;
+    crew.log_on(1)?;
     let kib = venue::settled_resident_kib(venue.pid())?;
-    fleet.log_out()?;
+    crew.log_out()?;
     Ok(Some(kib))
 }
 
 /// Logs all sessions on, and measures the venue's memory with one of them and with all.
 fn log_on(
-    fleet: &mut Fleet,
+    crew: &mut Crew,
     sessions: usize,
     pid: Option<u32>,
     small_kib: Option<u64>,
 ) -> anyhow::Result<Option<Memory>> {
     let resident = || pid.map(venue::settled_resident_kib).transpose();
-    fleet.log_on(1)?;
+    crew.log_on(1)?;
     let one_kib = resident()?;
-    fleet.log_on(sessions)?;
+    crew.log_on(sessions)?;
     let all_kib = resident()?;
     Ok(one_kib.zip(all_kib).map(|(one_kib, all_kib)| Memory {
         small_kib,
@@ -188,8 +211,7 @@ struct Target<'a> {
     args: &'a LoadArgs,
     /// Start of the progress line.
     name: &'static str,
-    fleet: Fleet,
-    play: Play,
+    crew: Crew,
     pid: Option<u32>,
     probe: Option<Probe>,
 }
@@ -197,7 +219,7 @@ struct Target<'a> {
 impl Target<'_> {
     /// One run at one rate or depth.
     fn step(&mut self, pace: Pace) -> anyhow::Result<Step> {
-        let Self { args, name, fleet, play, pid, probe } = self;
+        let Self { args, name, crew, pid, probe } = self;
         let span = Span {
             warmup: Duration::from_secs_f64(args.warmup),
             measured: Duration::from_secs_f64(args.seconds),
@@ -209,36 +231,36 @@ impl Target<'_> {
         });
         let watch =
             Cores::start_aside(args.cores, || probe.as_ref().map(Watch::start).transpose())?;
-        let cpu = || pid.map(venue::cpu_ns).transpose();
+        let cpu = || pid.map(ThreadTime::by_name).transpose();
         let before = cpu()?;
         let steal = Steal::read()?;
-        let outcome =
-            Cores::on_client(args.cores, || play.run(fleet, pace, span, title.as_deref()))?;
+        let outcome = Cores::on_client(args.cores, || crew.run(pace, span, title.as_deref()))?;
         let steal = Steal::read()?.since(steal);
         ensure!(
             outcome.completed > 0,
             "no response arrived in the measured time: {} requests are lost",
             outcome.lost
         );
+        // The times include the work with which the shadow engine catches up.
+        let watched = watch.map(|watch| watch.finish(&outcome.measured)).transpose()?;
         let used = before.zip(cpu()?).map(|(before, mut after)| {
-            for (thread, ns) in &mut after {
-                let used = ns.saturating_sub(before.get(thread).copied().unwrap_or(0));
-                *ns = used / outcome.sent.max(1);
+            for (thread, time) in &mut after {
+                *time =
+                    time.since(before.get(thread).copied().unwrap_or_default()).per(outcome.sent);
             }
             after
         });
-        let watched = watch.map(|watch| watch.finish(&outcome.measured)).transpose()?;
         // A running venue may have the orders of others too.
-        if let Some((audit, (_, at_rest))) = play.audit.as_ref().zip(watched)
+        if let Some((audit, (_, at_rest))) = crew.audit.as_ref().zip(watched)
             && args.venue.start
             && outcome.lost == 0
         {
-            audit.verify_open_orders(
+            audit.lock().verify_open_orders(
                 at_rest.open_orders.context("the venue shows no open orders")?,
             )?;
         }
         let background = watched.map(|(background, _)| background);
-        Ok(Step { pace, outcome, cpu_ns_per_request: used, steal, background })
+        Ok(Step { pace, outcome, times_per_request: used, steal, background })
     }
 }
 

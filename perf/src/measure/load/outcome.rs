@@ -11,6 +11,7 @@
 
 use super::audit::Work;
 use crate::report::distribution::Distribution;
+use crate::report::thread_times::ThreadTime;
 use sbe_schemas::internal::NS_PER_S;
 use std::ops::Range;
 use std::time::Duration;
@@ -26,21 +27,31 @@ pub(crate) enum Kind {
     Cancel,
     /// An order that trades on arrival; its response is the fill.
     Trade,
+    Replace,
 }
+
+const KINDS: usize = 4;
 
 impl Kind {
     pub(crate) fn name(self) -> &'static str {
-        ["order", "cancel", "trade"][self as usize]
+        ["order", "cancel", "trade", "replace"][self as usize]
     }
 }
 
 /// The course of one request, on the monotonic clock.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Times {
     pub(super) due: u64,
     pub(super) sent: u64,
     pub(super) stamped: Option<u64>,
     pub(super) read: u64,
+}
+
+/// Consecutive responses with the same times, which are recorded together.
+#[derive(Debug, Default)]
+struct Group {
+    times: Times,
+    counts: [u64; KINDS],
 }
 
 /// The requests that were due in one part of the measured time.
@@ -54,7 +65,7 @@ pub(crate) struct Window {
 #[derive(Debug)]
 pub(crate) struct Outcome {
     /// By [`Kind`].
-    latency: [Distribution; 3],
+    latency: [Distribution; KINDS],
     pub(crate) service: Distribution,
     pub(crate) late: Distribution,
     /// Open loop only. It lacks the responses without a plausible timestamp.
@@ -77,6 +88,9 @@ pub(crate) struct Outcome {
     pub(crate) held_back: u64,
     /// Open loop: the time that the generator spent sending and receiving.
     pub(crate) busy_ns: u64,
+    /// Of the generator's threads, with any polling.
+    pub(crate) client_time: ThreadTime,
+    group: Group,
     /// `None`: the mix is not `market`, or requests are lost.
     pub(crate) work: Option<Work>,
     /// See [`crate::workload::market::Market::trades_skipped`].
@@ -104,26 +118,67 @@ impl Outcome {
             sent: 0,
             held_back: 0,
             busy_ns: 0,
+            client_time: ThreadTime::default(),
+            group: Group::default(),
             work: None,
             trades_skipped: 0,
         }
     }
 
-    pub(super) fn record(&mut self, kind: Kind, Times { due, sent, stamped, read }: Times) {
-        let between = |from: u64, to: u64| Duration::from_nanos(to.saturating_sub(from));
-        self.latency[kind as usize].record(between(due, read));
-        self.service.record(between(sent, read));
-        self.late.record(between(due, sent));
-        self.completed += 1;
-        self.elapsed = self.elapsed.max(between(self.measured.start, read));
+    /// Notes a response. It counts from the next [`Self::end_group`] on.
+    pub(super) fn record(&mut self, kind: Kind, times: Times) {
+        if times != self.group.times {
+            self.end_group();
+            self.group.times = times;
+        }
+        self.group.counts[kind as usize] += 1;
+    }
+
+    pub(super) fn end_group(&mut self) {
+        let Group { times: Times { due, sent, stamped, read }, counts } =
+            std::mem::take(&mut self.group);
+        let count = counts.iter().sum();
+        if count == 0 {
+            return;
+        }
+        let latency = read.saturating_sub(due);
+        for (of_kind, count) in self.latency.iter_mut().zip(counts) {
+            of_kind.record_many(latency, count);
+        }
+        self.service.record_many(read.saturating_sub(sent), count);
+        self.late.record_many(sent.saturating_sub(due), count);
+        self.completed += count;
+        let elapsed = Duration::from_nanos(read.saturating_sub(self.measured.start));
+        self.elapsed = self.elapsed.max(elapsed);
         let window = (due - self.measured.start) / (self.window_s * NS_PER_S);
         let Some(window) = self.windows.get_mut(window as usize) else { return };
-        window.latency.record(between(due, read));
+        window.latency.record_many(latency, count);
         // Timestamps come from the system clock, which can step.
         if let Some(stamped) = stamped.filter(|stamped| (sent..=read).contains(stamped)) {
-            self.wire.record(between(sent, stamped));
-            window.wire.record(between(sent, stamped));
+            self.wire.record_many(stamped - sent, count);
+            window.wire.record_many(stamped - sent, count);
         }
+    }
+
+    /// Adds the result of another thread in the same run.
+    pub(super) fn add(&mut self, other: &Self) {
+        self.latency.iter_mut().zip(&other.latency).for_each(|(own, other)| own.add(other));
+        self.service.add(&other.service);
+        self.late.add(&other.late);
+        self.wire.add(&other.wire);
+        for (own, other) in self.windows.iter_mut().zip(&other.windows) {
+            own.latency.add(&other.latency);
+            own.wire.add(&other.wire);
+        }
+        self.elapsed = self.elapsed.max(other.elapsed);
+        self.due += other.due;
+        self.completed += other.completed;
+        self.lost += other.lost;
+        self.sent += other.sent;
+        self.held_back += other.held_back;
+        self.busy_ns += other.busy_ns;
+        self.client_time.add(other.client_time);
+        self.trades_skipped += other.trades_skipped;
     }
 
     pub(crate) fn latency(&self, kind: Kind) -> &Distribution {
@@ -164,6 +219,7 @@ mod tests {
     fn wire_time_leaves_out_a_late_send_and_a_late_read() {
         let mut outcome = Outcome::new(0..NS_PER_S, true);
         outcome.record(Kind::Trade, times(5, Some(350)));
+        outcome.end_group();
         let all = [&outcome.late, &outcome.wire, &outcome.service, outcome.latency(Kind::Trade)];
         assert_eq!(all.map(Distribution::p50_ns), [300, 50, 700, 1000]);
     }
@@ -174,16 +230,18 @@ mod tests {
         for stamped in [None, Some(299), Some(1001)] {
             outcome.record(Kind::Order, times(5, stamped));
         }
+        outcome.end_group();
         assert_eq!((outcome.completed, outcome.wire.count()), (3, 0));
     }
 
     #[test]
     fn a_request_belongs_to_the_window_in_which_it_was_due() {
         let mut outcome = Outcome::new(7..7 + 5 * NS_PER_S / 2, true);
-        for due in [7, 6 + NS_PER_S, 7 + 2 * NS_PER_S] {
+        for due in [7, 7, 6 + NS_PER_S, 7 + 2 * NS_PER_S] {
             outcome.record(Kind::Order, times(due, Some(400)));
         }
-        assert!(outcome.windows.iter().map(|window| window.wire.count()).eq([2, 0, 1]));
+        outcome.end_group();
+        assert!(outcome.windows.iter().map(|window| window.wire.count()).eq([3, 0, 1]));
         let day = Outcome::new(0..86_400 * NS_PER_S, true);
         assert_eq!((day.windows.len(), day.window_s), (120, 720));
     }

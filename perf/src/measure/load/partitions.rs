@@ -4,10 +4,10 @@
 //! client thread of its own. CPU time is compared, so the result holds with fewer cores than threads.
 
 use super::watch::{Probe, Sample};
-use super::{LoadArgs, load_venue};
-use crate::client::config::Config;
+use super::{LoadArgs, configure, load_venue};
 use crate::client::partitions::{Partitions, symbol};
 use crate::report::distribution::micros;
+use crate::workload::mix::Mix;
 use anyhow::{Context, anyhow, ensure};
 use serde_json::{Value, json};
 
@@ -69,18 +69,9 @@ fn describe_waits(shares: &[Share]) -> String {
 
 fn measure(args: &LoadArgs, count: usize) -> anyhow::Result<Vec<Share>> {
     let share = args.share(count)?;
-    let mut config = Config::new(args.protocol, share.sessions() + usize::from(args.idle))?;
+    let mut config = configure(args, share.sessions() + usize::from(args.idle), count as u32)?;
     config.make_sessions_direct(|_| true);
-    for (key, value) in &args.settings {
-        config.set(key, value.clone())?;
-    }
-    let venue = Partitions::start(
-        &args.venue,
-        config,
-        args.protocol,
-        count,
-        if args.funded { "ETH-USD" } else { "ACME" },
-    )?;
+    let venue = Partitions::start(&args.venue, config, args.protocol, count, args.model())?;
     let of_partition = |at: usize| {
         let connect = Some(venue.addresses[at]);
         let pid = Some(venue.pid(at));
@@ -88,6 +79,10 @@ fn measure(args: &LoadArgs, count: usize) -> anyhow::Result<Vec<Share>> {
         own.connect = connect;
         own.pid = pid;
         own.symbols = Some(vec![symbol(at)]);
+        if args.mix() == Mix::Realistic {
+            own.symbols = Some(args.symbols().into_iter().skip(at).step_by(count).collect());
+            own.market_data = (at == 0).then_some(venue.market_data);
+        }
         own.seed += at as u64;
         load(&own, &Probe { metrics: venue.metrics[at], data: None })
             .with_context(|| format!("partition {}", at + 1))
@@ -108,8 +103,8 @@ fn load(args: &LoadArgs, probe: &Probe) -> anyhow::Result<Share> {
     ensure!(outcome.lost == 0, "{} requests are lost", outcome.lost);
     let is_hot =
         |name: &str| ["portcullis", "engine", "gateway"].iter().any(|it| name.starts_with(it));
-    let threads = step.cpu_ns_per_request.iter().flatten();
-    let hot = threads.filter(|(name, _)| is_hot(name)).map(|(_, ns)| *ns).max();
+    let threads = step.times_per_request.iter().flatten();
+    let hot = threads.filter(|(name, _)| is_hot(name)).map(|(_, time)| time.cpu_ns).max();
     Ok(Share {
         requests: outcome.sent,
         completed_per_s: outcome.rate(),

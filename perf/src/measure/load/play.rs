@@ -1,22 +1,23 @@
 //! Sends requests in an open or closed loop. `outcome.rs` records how long the responses take.
 //!
 //! ```text
-//! open loop     requests are sent when they are due, whether or not earlier ones get their
-//! responses closed loop   each session has `depth` outstanding requests; every response makes the
-//! next one due
+//! open loop     requests are sent when they are due, whether or not earlier ones have responses
+//! closed loop   each session has `depth` outstanding requests; a response makes the next one due
 //! ```
 
-use super::audit::{Audit, Party};
+use super::audit::{Party, Reported, SharedAudit};
 use super::fleet::{Fleet, Received, Seat};
 use super::outcome::{Kind, Outcome, Times};
+use crate::report::thread_times::ThreadTime;
 use crate::workload::arrivals::{Offer, Schedule};
-use crate::workload::market::{Choice, Market};
-use crate::workload::mix::Act;
+use crate::workload::market::{BookSide, Choice, Market, quoted_side};
+use crate::workload::mix::{Act, ActKind};
 use anyhow::{Context, ensure};
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::io::IsTerminal;
+use std::ops::Range;
 use std::time::Duration;
 use sys::threads::clock::monotonic_ns;
 
@@ -25,7 +26,7 @@ const WINDOW_MAX: u64 = 8192;
 /// Outstanding requests of a session while the book is filled or emptied.
 const SETUP_DEPTH: u64 = 64;
 /// A response that arrives later than this after the end counts as lost.
-const DRAIN_NS: u64 = 10 * NS_PER_S;
+pub(super) const DRAIN_NS: u64 = 10 * NS_PER_S;
 const PROGRESS_NS: u64 = NS_PER_S / 2;
 
 /// When requests are due.
@@ -55,6 +56,7 @@ struct Waiting {
     measured: bool,
     /// The round of which it is the first request.
     begins: Option<u64>,
+    quote: Option<BookSide>,
 }
 
 /// The outstanding requests of a session, and the state for its next one.
@@ -103,13 +105,31 @@ pub(super) struct Play {
     /// `None`: the mix consists of rounds.
     market: Option<Market>,
     /// `None`: there is no market, or the server is the floor.
-    pub(super) audit: Option<Audit>,
+    audit: Option<SharedAudit>,
+    /// What the audit has not got yet.
+    reported: Vec<Reported>,
+    /// The position of its first session among those of all threads, and their number.
+    first_session: usize,
+    all_sessions: usize,
 }
 
 impl Play {
     /// Sessions for the first seats of a fleet.
-    pub(super) fn new(sessions: usize, market: Option<Market>, audit: Option<Audit>) -> Self {
-        Self { hands: (0..sessions).map(|_| Hand::default()).collect(), market, audit }
+    pub(super) fn new(
+        sessions: Range<usize>,
+        all_sessions: usize,
+        market: Option<Market>,
+        audit: Option<SharedAudit>,
+    ) -> Self {
+        let first_session = sessions.start;
+        let hands = sessions.map(|_| Hand::default()).collect();
+        Self { hands, market, audit, reported: Vec::new(), first_session, all_sessions }
+    }
+
+    /// Handles what arrives within a millisecond.
+    pub(super) fn receive_briefly(&mut self, fleet: &mut Fleet) -> anyhow::Result<()> {
+        fleet.sleep(Some(monotonic_ns() + NS_PER_MS))?;
+        Run::unmeasured(self, fleet).receive()
     }
 
     /// Sends the orders with which a market begins.
@@ -126,27 +146,30 @@ impl Play {
     /// Plays one run. Rounds that have begun are completed, so the books end as they were.
     ///
     /// # Errors
-    /// A reject, a lost connection, a response without a request, or a failed [`Audit`].
+    /// A reject, a lost connection, or a response without a request.
     pub(super) fn run(
         &mut self,
         fleet: &mut Fleet,
         pace: Pace,
         span: Span,
         title: Option<&str>,
+        await_start: impl FnOnce() -> u64,
     ) -> anyhow::Result<Outcome> {
-        self.audit.iter_mut().for_each(Audit::begin_run);
         let length = span.measured.as_nanos() as u64;
         let mut run = Run::unmeasured(self, fleet);
         // Allocated before the first request is due.
         run.outcome = Outcome::new(0..length, matches!(pace, Pace::Open(_)));
-        run.start = monotonic_ns() + 1_000_000;
+        let time_before = ThreadTime::own();
+        run.start = await_start();
         let from = run.start + span.warmup.as_nanos() as u64;
         run.outcome.measured = from..from + length;
         match pace {
             Pace::Open(offer) => run.begin_open(offer),
             Pace::Closed(depth) => run.begin_closed(depth, span.requests)?,
         }
-        run.whole(title)
+        let mut outcome = run.whole(title)?;
+        outcome.client_time = ThreadTime::own().since(time_before);
+        Ok(outcome)
     }
 }
 
@@ -222,9 +245,9 @@ impl<'a> Run<'a> {
     }
 
     fn begin_open(&mut self, offer: Offer) {
-        let sessions = self.play.hands.len();
-        for n in 0..sessions {
-            let schedule = Schedule::new(offer, n, sessions);
+        for n in 0..self.play.hands.len() {
+            let schedule =
+                Schedule::new(offer, self.play.first_session + n, self.play.all_sessions);
             let source = Source { schedule, is_listed: false, is_blocked: false, blocked_until: 0 };
             self.sources.push(source);
             self.list(n);
@@ -296,12 +319,9 @@ impl<'a> Run<'a> {
                 self.seat(n)?.flush()?;
             }
         }
-        self.wait_while(|run| {
-            run.in_flight() > 0 || run.play.audit.as_ref().is_some_and(Audit::awaits_fills)
-        })?;
+        self.wait_while(|run| run.in_flight() > 0)?;
+        self.outcome.end_group();
         self.outcome.lost = self.in_flight();
-        let audit = self.play.audit.as_ref().filter(|_| self.outcome.lost == 0);
-        self.outcome.work = audit.map(Audit::verify).transpose()?;
         if let Some(market) = &mut self.play.market {
             self.outcome.trades_skipped = std::mem::take(&mut market.trades_skipped);
         }
@@ -393,17 +413,26 @@ impl<'a> Run<'a> {
         now: u64,
     ) -> anyhow::Result<()> {
         let (act, order) = choice;
-        let (number, kind) = match act {
-            Act { cancels: true, .. } => (self.play.hands[n].next_number(), Kind::Cancel),
-            Act { is_immediate: true, .. } => (order, Kind::Trade),
-            _ => (order, Kind::Order),
+        let (number, kind) = match act.kind {
+            ActKind::Day => (order, Kind::Order),
+            ActKind::Immediate => (order, Kind::Trade),
+            ActKind::Replace => (self.play.hands[n].next_number(), Kind::Replace),
+            ActKind::Cancel => (self.play.hands[n].next_number(), Kind::Cancel),
         };
         let measured = self.outcome.measured.contains(&due);
         self.send_request(
             n,
             act,
             order,
-            Waiting { number, kind, due, sent: now, measured, begins: None },
+            Waiting {
+                number,
+                kind,
+                due,
+                sent: now,
+                measured,
+                begins: None,
+                quote: quoted_side(act),
+            },
         )
     }
 
@@ -432,7 +461,7 @@ impl<'a> Run<'a> {
         let number = hand.next_number() | step as u64;
         let (round, first) = begun.unwrap_or_else(|| {
             hand.rounds += 1;
-            (((n as u64) << 40) + hand.rounds, number)
+            ((((self.play.first_session + n) as u64) << 40) + hand.rounds, number)
         });
         if !self.is_closed && step == 0 {
             hand.half = Some((round, number));
@@ -441,10 +470,15 @@ impl<'a> Run<'a> {
         let act = names.mix.act(round, step, names.symbols.len());
         let (kind, begins) = match step {
             0 => (Kind::Order, Some(round)),
-            _ if act.cancels => (Kind::Cancel, None),
+            _ if act.kind == ActKind::Cancel => (Kind::Cancel, None),
             _ => (Kind::Trade, None),
         };
-        self.send_request(n, act, first, Waiting { number, kind, due, sent: now, measured, begins })
+        self.send_request(
+            n,
+            act,
+            first,
+            Waiting { number, kind, due, sent: now, measured, begins, quote: None },
+        )
     }
 
     fn send_request(
@@ -456,7 +490,7 @@ impl<'a> Run<'a> {
     ) -> anyhow::Result<()> {
         self.play.hands[n].push(waiting);
         self.outcome.sent += 1;
-        self.seat(n)?.send_request(act, waiting.number, order)
+        self.seat(n)?.send_request(act, waiting.number, order, waiting.sent)
     }
 
     fn receive(&mut self) -> anyhow::Result<()> {
@@ -475,6 +509,10 @@ impl<'a> Run<'a> {
                 _ => self.seat(n)?.flush()?,
             }
         }
+        if !self.play.reported.is_empty() {
+            self.play.audit.iter().try_for_each(|audit| audit.take(&self.play.reported))?;
+            self.play.reported.clear();
+        }
         self.outcome.busy_ns += began.map_or(0, |began| monotonic_ns() - began);
         self.fleet.woken = woken;
         Ok(())
@@ -482,11 +520,11 @@ impl<'a> Run<'a> {
 
     fn on_received(&mut self, n: usize, received: Received) -> anyhow::Result<()> {
         let Received { number, trade, stamped, read } = received;
-        let Play { hands, market, audit } = &mut *self.play;
+        let Play { hands, market, reported, first_session, .. } = &mut *self.play;
         let hand = hands.get_mut(n).context("an idle session got a response")?;
         if let Some((trade, market)) = trade.zip(market.as_mut()) {
-            let party = Party { session: n, is_taker: number % 2 == 1 };
-            audit.iter_mut().try_for_each(|audit| audit.on_fill(trade, party))?;
+            let party = Party { session: *first_session + n, is_taker: number % 2 == 1 };
+            reported.push(Reported::Filled { trade, party });
             if !party.is_taker {
                 ensure!(
                     market.on_maker_filled(n, number),
@@ -496,7 +534,7 @@ impl<'a> Run<'a> {
                 return Ok(());
             }
         }
-        let Waiting { kind, due, sent, measured, begins, .. } = hand
+        let Waiting { kind, due, sent, measured, begins, quote, .. } = hand
             .take(number)
             .with_context(|| format!("a response to request {number}, which is not outstanding"))?;
         if measured {
@@ -505,10 +543,11 @@ impl<'a> Run<'a> {
         if let Some(market) = market {
             match kind {
                 Kind::Order => {
-                    market.on_order_accepted(n, number);
-                    audit.iter_mut().for_each(Audit::on_order_accepted);
+                    quote.into_iter().for_each(|side| market.on_quote_accepted(side));
+                    reported.push(Reported::Accepted);
                 }
-                Kind::Cancel => audit.iter_mut().try_for_each(Audit::on_order_removed)?,
+                Kind::Cancel => reported.push(Reported::Cancelled),
+                Kind::Replace => {}
                 Kind::Trade => market.on_taker_filled(),
             }
         }

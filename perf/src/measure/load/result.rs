@@ -3,10 +3,12 @@
 use super::LoadArgs;
 use super::outcome::{Kind, Outcome, Window};
 use super::play::Pace;
+use super::subscriber::Subscription;
 use super::watch::Background;
 use crate::client::cores::Cores;
 use crate::report::distribution::{Distribution, head, micros};
 use crate::report::steal::Steal;
+use crate::report::thread_times::ThreadTime;
 use crate::workload::mix::Mix;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -54,7 +56,7 @@ pub(crate) struct Step {
     pub(crate) outcome: Outcome,
     /// Processor time of the venue's threads per request; `None`: its process is not on this
     /// machine.
-    pub(crate) cpu_ns_per_request: Option<BTreeMap<String, u64>>,
+    pub(crate) times_per_request: Option<BTreeMap<String, ThreadTime>>,
     /// During the run and its warm-up.
     pub(crate) steal: Steal,
     /// `None`: the metrics were not sampled.
@@ -63,7 +65,22 @@ pub(crate) struct Step {
 
 impl Step {
     fn cpu_ns(&self) -> Option<u64> {
-        self.cpu_ns_per_request.as_ref().map(|threads| threads.values().sum())
+        self.by_thread(|time| time.cpu_ns).map(|threads| threads.values().sum())
+    }
+
+    fn by_thread(&self, ns_of: fn(&ThreadTime) -> u64) -> Option<BTreeMap<&str, u64>> {
+        let threads = self.times_per_request.as_ref()?.iter();
+        Some(threads.map(|(name, time)| (name.as_str(), ns_of(time))).collect())
+    }
+
+    fn describe_threads(&self, ns_of: fn(&ThreadTime) -> u64) -> String {
+        let threads = self.by_thread(ns_of).into_iter().flatten();
+        let busy = threads.filter(|(_, ns)| *ns >= THREAD_NS_MIN);
+        Vec::from_iter(busy.map(|(name, ns)| format!("{name} {}", micros(ns)))).join(", ")
+    }
+
+    fn client_time(&self) -> ThreadTime {
+        self.outcome.client_time.per(self.outcome.sent)
     }
 
     fn rate(&self) -> Option<u64> {
@@ -111,6 +128,12 @@ impl Step {
                 "client: busy {us} us a request · {unstamped} responses without a timestamp"
             ));
         }
+        let ThreadTime { cpu_ns, waited_ns } = self.client_time();
+        lines.push(format!(
+            "client: {} us of processor time a request · waited {} us for a core",
+            micros(cpu_ns),
+            micros(waited_ns)
+        ));
         lines.extend(work.map(|work| {
             format!(
                 "verified: {} trades between different sessions ({trades_skipped} skipped) · {} to {} open orders",
@@ -163,7 +186,10 @@ impl Step {
             "steal_ms": self.steal.ms(),
             "steal_percent": self.steal.percent(),
             "venue_cpu_ns_per_request": self.cpu_ns(),
-            "venue_cpu_ns_per_request_by_thread": self.cpu_ns_per_request,
+            "venue_cpu_ns_per_request_by_thread": self.by_thread(|time| time.cpu_ns),
+            "venue_wait_ns_per_request_by_thread": self.by_thread(|time| time.waited_ns),
+            "client_cpu_ns_per_request": self.client_time().cpu_ns,
+            "client_wait_ns_per_request": self.client_time().waited_ns,
         });
         for kind in kinds {
             json[kind.name()] = outcome.latency(*kind).json();
@@ -183,6 +209,8 @@ pub(crate) struct LoadReport<'a> {
     pub(crate) floor: Option<Step>,
     pub(crate) memory: Option<Memory>,
     pub(crate) pushed_back: u64,
+    /// `None`: there was no subscriber.
+    pub(crate) subscription: Option<Subscription>,
     /// The started venue's description of itself.
     pub(crate) venue: Vec<String>,
 }
@@ -199,6 +227,7 @@ impl LoadReport<'_> {
             Mix::OrderCancel | Mix::LimitCancel => &[Kind::Order, Kind::Cancel],
             Mix::Trade => &[Kind::Order, Kind::Trade],
             Mix::Market => &[Kind::Order, Kind::Cancel, Kind::Trade],
+            Mix::Realistic => &[Kind::Order, Kind::Replace, Kind::Cancel, Kind::Trade],
         }
     }
 
@@ -268,14 +297,17 @@ impl LoadReport<'_> {
             self.pushed_back,
         ));
         lines.extend(step.conditions());
-        if let Some((ns, threads)) = step.cpu_ns().zip(step.cpu_ns_per_request.as_ref()) {
-            let busy = threads.iter().filter(|(_, ns)| **ns >= THREAD_NS_MIN);
-            let busy = busy.map(|(name, ns)| format!("{name} {}", micros(*ns)));
-            lines.push(format!(
-                "venue: {} us of processor time a request ({})",
-                micros(ns),
-                busy.collect::<Vec<_>>().join(", ")
-            ));
+        lines.extend(self.subscription.map(|Subscription { instruments, messages, catch_up }| {
+            let ms = catch_up.as_millis();
+            format!("subscriber: {messages} messages for {instruments} instruments, caught up after {ms} ms")
+        }));
+        if let Some(ns) = step.cpu_ns() {
+            let threads = step.describe_threads(|time| time.cpu_ns);
+            lines.push(format!("venue: {} us of processor time a request ({threads})", micros(ns)));
+            let waits = step.describe_threads(|time| time.waited_ns);
+            if !waits.is_empty() {
+                lines.push(format!("waited for a core, us a request: {waits}"));
+            }
         }
         if let Some(memory) = self.memory {
             let each = memory.logon_bytes().map(|bytes| format!(", {bytes} bytes a logon"));
@@ -345,6 +377,14 @@ impl LoadReport<'_> {
             ("mix", json!(args.mix().name())),
             ("book", json!(args.book())),
             ("sessions", json!(args.sessions())),
+            ("instruments", json!(args.symbols().len())),
+            ("threads", json!(args.threads)),
+            ("tick_us", json!(args.tick_us)),
+            ("market_data_messages", json!(self.subscription.map(|it| it.messages))),
+            (
+                "market_data_catch_up_ms",
+                json!(self.subscription.map(|it| it.catch_up.as_millis() as u64)),
+            ),
             ("idle", json!(args.idle)),
             ("rate", json!(step.rate())),
             ("arrivals", json!(step.rate().map(|_| args.arrivals().name()))),
@@ -412,7 +452,12 @@ fn memory_json(memory: Memory) -> Value {
 fn described(pace: Pace) -> String {
     match pace {
         Pace::Open(offer) => {
-            format!("{} requests/s due (open loop, {} arrivals)", offer.rate, offer.arrivals.name())
+            let arrivals = offer.arrivals.name();
+            let ticks = match offer.tick_ns / 1000 {
+                0 => String::new(),
+                us => format!(" in ticks of {us} us"),
+            };
+            format!("{} requests/s due (open loop, {arrivals} arrivals{ticks})", offer.rate)
         }
         Pace::Closed(depth) => format!("{depth} at a time each (closed loop)"),
     }

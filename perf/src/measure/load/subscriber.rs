@@ -1,0 +1,135 @@
+//! A FIX market data client beside the load. It follows the best prices and the trades of the most
+//! active instruments, on a thread of its own.
+
+use crate::client::drive::{ClientProtocol, Received};
+use crate::client::fix::{Client, Identity};
+use anyhow::{Context, anyhow, bail, ensure};
+use std::io::{ErrorKind, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant, SystemTime};
+
+const INSTRUMENTS_MAX: usize = 100;
+const INSTRUMENTS_PER_REQUEST: usize = 20;
+/// It reads at this interval, so that it takes little CPU time from the load.
+const READ_INTERVAL: Duration = Duration::from_millis(5);
+const TIMEOUT: Duration = Duration::from_secs(60);
+/// After the load, this much silence means that all messages have arrived.
+const SILENCE: Duration = Duration::from_millis(200);
+const READ_BYTES: usize = 64 << 10;
+
+/// What a subscriber has received.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Subscription {
+    pub(crate) instruments: usize,
+    /// Without the first snapshots.
+    pub(crate) messages: u64,
+    /// How long they kept coming after the load, and after the shadow engine had caught up.
+    pub(crate) catch_up: Duration,
+}
+
+pub(super) struct Subscriber {
+    stop: Sender<()>,
+    thread: JoinHandle<anyhow::Result<Subscription>>,
+}
+
+struct Connection {
+    stream: TcpStream,
+    client: Client,
+    buffer: Vec<u8>,
+    unread: Vec<u8>,
+    out: Vec<u8>,
+}
+
+impl Subscriber {
+    /// Returns once it has the snapshots.
+    ///
+    /// # Errors
+    /// The venue cannot be reached, or rejects the Logon or a subscription.
+    pub(super) fn start(address: SocketAddr, identity: Identity) -> anyhow::Result<Self> {
+        let symbols = Vec::from_iter(identity.symbols.iter().take(INSTRUMENTS_MAX).cloned());
+        let stream = TcpStream::connect(address)
+            .with_context(|| format!("no FIX market data at {address}"))?;
+        stream.set_nonblocking(true)?;
+        let client = Client::new(identity, SystemTime::now());
+        let buffer = vec![0; READ_BYTES];
+        let mut connection =
+            Connection { stream, client, buffer, unread: Vec::new(), out: Vec::new() };
+        connection.client.logon(&mut connection.out)?;
+        connection.exchange_until(Client::is_logged_on)?;
+        for chunk in symbols.chunks(INSTRUMENTS_PER_REQUEST) {
+            connection.client.subscribe(chunk, &mut connection.out)?;
+        }
+        let snapshots = symbols.len() as u64;
+        connection.exchange_until(|client| client.market_data_messages() >= snapshots)?;
+
+        let (stop, stopped) = channel();
+        let thread = std::thread::Builder::new().name("subscriber".into()).spawn(move || {
+            while stopped.recv_timeout(READ_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                connection.exchange()?;
+            }
+            let catch_up = connection.drain()?;
+            let messages = connection.client.market_data_messages() - snapshots;
+            Ok(Subscription { instruments: symbols.len(), messages, catch_up })
+        })?;
+        Ok(Self { stop, thread })
+    }
+
+    /// Waits for the last messages.
+    ///
+    /// # Errors
+    /// The venue has ended a subscription or the session, or has lost a message.
+    pub(super) fn finish(self) -> anyhow::Result<Subscription> {
+        drop(self.stop);
+        let result = self.thread.join().map_err(|_| anyhow!("it has crashed"));
+        result.and_then(|subscription| subscription).context("the subscriber")
+    }
+}
+
+impl Connection {
+    fn exchange_until(&mut self, is_done: impl Fn(&Client) -> bool) -> anyhow::Result<()> {
+        let began = Instant::now();
+        while !is_done(&self.client) {
+            ensure!(began.elapsed() < TIMEOUT, "FIX market data does not respond");
+            self.exchange()?;
+            std::thread::sleep(READ_INTERVAL);
+        }
+        Ok(())
+    }
+
+    /// Returns the time until the last message.
+    fn drain(&mut self) -> anyhow::Result<Duration> {
+        let began = Instant::now();
+        let mut last = Duration::ZERO;
+        while began.elapsed() < last + SILENCE && last < TIMEOUT {
+            let before = self.client.market_data_messages();
+            self.exchange()?;
+            if self.client.market_data_messages() != before {
+                last = began.elapsed();
+            }
+            std::thread::sleep(READ_INTERVAL);
+        }
+        Ok(last)
+    }
+
+    /// Sends what waits, and handles all that has arrived.
+    fn exchange(&mut self) -> anyhow::Result<()> {
+        self.stream.write_all(&std::mem::take(&mut self.out))?;
+        loop {
+            match self.stream.read(&mut self.buffer) {
+                Ok(0) => bail!("the venue has closed the connection"),
+                Ok(bytes) => self.unread.extend_from_slice(&self.buffer[..bytes]),
+                Err(error) if error.kind() == ErrorKind::WouldBlock => return Ok(()),
+                Err(error) => return Err(error.into()),
+            }
+            let mut taken = 0;
+            while let Received::Aside { bytes } =
+                self.client.read_message(&self.unread[taken..], &mut self.out)?
+            {
+                taken += bytes;
+            }
+            self.unread.drain(..taken);
+        }
+    }
+}
