@@ -17,6 +17,7 @@
 
 pub mod bounded_read;
 mod cgroups;
+pub mod checksum;
 pub mod fs;
 pub mod host;
 pub mod huge;

@@ -9,6 +9,7 @@
 //! The shadow engine and log consumers read the newest 4 MiB of the log from memory
 //! (`journal/recent.rs`), so they do not compete with commits for the device.
 
+mod chores;
 pub mod feed_history;
 pub mod message_store;
 pub mod report_counts;

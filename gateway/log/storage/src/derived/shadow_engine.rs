@@ -6,6 +6,7 @@
 //! `to_files.rs`, `snapshot_interval.rs`, `snapshot_writer.rs` and `resends/`.
 
 use crate::applying::apply_batch;
+use crate::derived::chores::run_chores;
 use crate::derived::feed_history::History;
 use crate::derived::message_store::{MESSAGES_KEPT_DEFAULT, MessageStoreId, MessageStores};
 use crate::derived::report_counts::ReportCounts;
@@ -20,6 +21,7 @@ use engine::log::{BATCH_ALIGN, BatchRef, Tail};
 use engine::partition::CHECKPOINT_BATCHES;
 use engine::{Engine, Event};
 use marketdata::EventAssembler;
+use sbe_schemas::internal::NS_PER_S;
 use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
@@ -36,6 +38,10 @@ pub use crate::derived::resends::channel::{
 /// After this many commands a turn begins no further batch. The messages of a turn are written
 /// together, and requests for old messages do not wait long.
 const TURN_COMMANDS_MAX: usize = 1024;
+/// Reports in blocks that are not full are written after this much of the log's time.
+const FLUSH_INTERVAL_NS: u64 = 10 * NS_PER_S;
+/// That time stands still without commands. A server takes this many empty turns in about a second.
+const FLUSH_IDLE_TURNS: u32 = 100;
 
 /// Source of committed batches: the journal's files, or the simulator's log.
 pub trait Source {
@@ -152,6 +158,9 @@ pub struct ShadowEngine<S, D: Disk = RealDisk> {
     messages_kept: u64,
     events_since_snapshot: u64,
     interval: SnapshotInterval,
+    /// The engine's time at the last flush of the message stores.
+    flushed_at: u64,
+    idle_turns: u32,
 }
 
 /// The place of a snapshot in the log and in the derived data.
@@ -186,10 +195,11 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         engine: Engine,
         source: S,
         message_stores: MessageStores<D>,
-        keeping: DerivedStores<D>,
+        mut keeping: DerivedStores<D>,
         servers: Vec<MessageStoreServer>,
         checkpoints: rtrb::Consumer<(u64, u64)>,
     ) -> Self {
+        keeping.history.defer_syncs();
         let counts = ReportCounts::default();
         counts.on_snapshot(engine.seq(), engine.now());
         counts.on_applied(engine.seq());
@@ -197,6 +207,8 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         let bytes = keeping.snapshots.bytes_at(engine.seq()).unwrap_or(0);
         Self {
             kept: SnapshotPoint::of(&engine, source.tail(), bytes),
+            flushed_at: engine.now(),
+            idle_turns: 0,
             writing: None,
             is_write_overdue: false,
             skipped: None,
@@ -292,13 +304,21 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
                 applied => commands += applied,
             }
         }
-        // While more commands come, messages gather, so that fewer calls of the kernel write them.
-        if commands == 0 {
+        self.idle_turns = if commands == 0 { self.idle_turns.saturating_add(1) } else { 0 };
+        if self.is_flush_due() {
+            self.flushed_at = self.engine.now();
             message_stores.flush()?;
         }
         message_stores.outcome()?;
         resender.on_stored(&self.engine);
         Ok(Done { commands, pieces: resender.serve()?.pieces })
+    }
+
+    /// Without a thread for snapshots, a turn that finds no work leaves none behind.
+    fn is_flush_due(&self) -> bool {
+        let idle_turns_max = if self.writer.is_some() { FLUSH_IDLE_TURNS } else { 1 };
+        self.idle_turns >= idle_turns_max
+            || self.engine.now().saturating_sub(self.flushed_at) >= FLUSH_INTERVAL_NS
     }
 
     /// Applies a batch. Returns the number of its commands; 0: there is no batch.
@@ -356,9 +376,10 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
             }
             batch = Some(number);
         }
-        let message_stores = self.resender.lock().message_stores.take_unsynced()?;
-        self.keeping.history.sync()?;
-        let job = SnapshotJob::new(&self.engine, self.source.tail(), batch, message_stores);
+        let mut syncs = self.resender.lock().message_stores.take_unsynced()?;
+        syncs.extend(self.keeping.history.take_unsynced()?);
+        self.flushed_at = self.engine.now();
+        let job = SnapshotJob::new(&self.engine, self.source.tail(), batch, syncs);
         self.writing = Some(SnapshotPoint::of(&self.engine, self.source.tail(), job.bytes()));
         self.events_since_snapshot = 0;
         if let Some(writer) = &self.writer {
@@ -369,7 +390,8 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         self.on_snapshot_written(released)
     }
 
-    /// Waits for the snapshot that is being written, which no longer keeps to its budget.
+    /// Before a stop: writes all reports, and waits for the thread `snapshots`, which no longer keeps
+    /// to its budget.
     ///
     /// # Errors
     /// An error of the file system. The process must stop.
@@ -380,7 +402,8 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         {
             self.on_write_ended(writer.finish())?;
         }
-        Ok(())
+        self.resender.lock().message_stores.flush()?;
+        self.writer.take().map_or(Ok(()), SnapshotWriter::stop)
     }
 
     fn on_write_ended(&mut self, released: io::Result<u64>) -> io::Result<()> {
@@ -401,15 +424,23 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         let written = self.writing.take().expect("a snapshot was being written");
         let previous = std::mem::replace(&mut self.kept, written);
         self.resender.lock().sessions = SessionEnd::all_of(&self.engine);
+        let mut chores = self.keeping.history.release_old(previous.feed_seq);
         for (session, end) in (1..).zip(previous.sessions) {
             let id = MessageStoreId { session, generation: end.generation };
             let message_stores = &mut self.resender.lock().message_stores;
             message_stores.forget_old(id)?;
             if self.messages_kept != 0 {
-                message_stores.keep_last(id, end.next, self.messages_kept)?;
+                chores.extend(message_stores.hide_all_but_last(
+                    id,
+                    end.next,
+                    self.messages_kept,
+                )?);
             }
         }
-        self.keeping.history.forget_old(previous.feed_seq)?;
+        match &self.writer {
+            Some(writer) => writer.clean_up(chores),
+            None => run_chores(self.keeping.snapshots.disk(), &chores)?,
+        }
         self.keeping.released.store(released, Ordering::Release);
         self.counts.on_snapshot(self.kept.seq, self.kept.time);
         tracing::debug!("snapshot: the state after {} commands is written", self.kept.seq);

@@ -1,11 +1,11 @@
 //! Writes and syncs a snapshot. The shadow engine only encodes it in memory, and continues while
 //! the thread `snapshots` writes it within the host's budget.
 
+use crate::derived::chores::{Chore, run_chores};
 use crate::derived::snapshots::Snapshots;
 use engine::Engine;
 use engine::log::Tail;
 use std::io;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -24,18 +24,13 @@ const WAIT_MAX: Duration = Duration::from_secs(1);
 pub(super) struct SnapshotJob {
     tail: Tail,
     batch: Option<u64>,
-    /// Files that must be on the device before the snapshot is.
-    message_stores: Vec<PathBuf>,
+    /// For the files that must be on the device before the snapshot is.
+    syncs: Vec<Chore>,
     chunks: Vec<Vec<u8>>,
 }
 
 impl SnapshotJob {
-    pub(super) fn new(
-        engine: &Engine,
-        tail: Tail,
-        batch: Option<u64>,
-        message_stores: Vec<PathBuf>,
-    ) -> Self {
+    pub(super) fn new(engine: &Engine, tail: Tail, batch: Option<u64>, syncs: Vec<Chore>) -> Self {
         let mut chunks = Vec::new();
         let mut chunk = Vec::new();
         engine.save(&mut |bytes| {
@@ -46,7 +41,7 @@ impl SnapshotJob {
             chunk.extend_from_slice(bytes);
         });
         chunks.push(chunk);
-        Self { tail, batch, message_stores, chunks }
+        Self { tail, batch, syncs, chunks }
     }
 
     pub(super) fn bytes(&self) -> u64 {
@@ -60,46 +55,70 @@ impl SnapshotJob {
         snapshots: &Snapshots<D>,
         mut pace: impl FnMut(u64),
     ) -> io::Result<u64> {
-        for path in &self.message_stores {
-            match snapshots.sync_required_file(path) {
-                // The shadow engine has deleted it since.
-                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                // A failed sync cannot be repeated, so this error must not look like a full disk.
-                Err(error) => return Err(io::Error::other(format!("{}: {error}", path.display()))),
-                Ok(()) => {}
-            }
-        }
+        // A failed sync cannot be repeated, so its error must not look like a full disk.
+        run_chores(snapshots.disk(), &self.syncs).map_err(io::Error::other)?;
         let chunks = self.chunks.into_iter().inspect(|chunk| pace(chunk.len() as u64));
         snapshots.write_chunks(self.tail, self.batch, chunks)
     }
 }
 
-/// The shadow engine's end of the thread. It has at most one job at a time.
+enum Task {
+    Snapshot(SnapshotJob),
+    /// Deletes what the last snapshot has released. The next one reports a failure.
+    Cleanup(Vec<Chore>),
+}
+
+/// The shadow engine's end of the thread. It has at most one snapshot at a time.
 pub(super) struct SnapshotWriter {
-    jobs: Sender<SnapshotJob>,
+    tasks: Sender<Task>,
     results: Receiver<io::Result<u64>>,
     is_awaited: Arc<AtomicBool>,
 }
 
 impl SnapshotWriter {
     pub(super) fn start<D: Disk>(snapshots: Snapshots<D>, budget: WriteBudget) -> Self {
-        let (jobs, submitted) = channel::<SnapshotJob>();
+        let (tasks, submitted) = channel();
         let (finished, results) = channel();
         let is_awaited = Arc::<AtomicBool>::default();
         let is_urgent = Arc::clone(&is_awaited);
         spawn("snapshots", move || {
             give_way();
-            for job in submitted {
+            let mut cleanup = Ok(());
+            for task in submitted {
                 let pace = |bytes| budget.spend(bytes, || is_urgent.load(Ordering::Relaxed));
-                let _ = finished.send(job.run(&snapshots, pace));
+                match task {
+                    Task::Cleanup(chores) => cleanup = run_chores(snapshots.disk(), &chores),
+                    Task::Snapshot(job) => {
+                        let before =
+                            std::mem::replace(&mut cleanup, Ok(())).map_err(io::Error::other);
+                        let _ = finished.send(before.and_then(|()| job.run(&snapshots, pace)));
+                    }
+                }
+            }
+            if let Err(error) = cleanup {
+                let _ = finished.send(Err(error));
             }
         });
-        Self { jobs, results, is_awaited }
+        Self { tasks, results, is_awaited }
     }
 
     pub(super) fn submit(&self, job: SnapshotJob) {
         self.is_awaited.store(false, Ordering::Relaxed);
-        assert!(self.jobs.send(job).is_ok(), "the snapshot thread has ended");
+        self.send(Task::Snapshot(job));
+    }
+
+    pub(super) fn clean_up(&self, chores: Vec<Chore>) {
+        self.send(Task::Cleanup(chores));
+    }
+
+    fn send(&self, task: Task) {
+        assert!(self.tasks.send(task).is_ok(), "the snapshot thread has ended");
+    }
+
+    /// Waits for the last cleanup.
+    pub(super) fn stop(self) -> io::Result<()> {
+        drop(self.tasks);
+        self.results.iter().try_for_each(|result| result.map(drop))
     }
 
     /// The result of the job, once it has ended.

@@ -224,10 +224,8 @@ impl<D: Disk> Snapshots<D> {
         file.sync()
     }
 
-    /// Brings a file that the next snapshot requires to the device, with its name.
-    pub(super) fn sync_required_file(&self, path: &Path) -> io::Result<()> {
-        self.disk.open(path, Access::Write)?.sync()?;
-        path.parent().map_or(Ok(()), |directory| self.disk.sync_dir(directory))
+    pub(super) fn disk(&self) -> &D {
+        &self.disk
     }
 
     /// The size of the snapshot after this command.

@@ -50,6 +50,14 @@ pub trait Disk: Clone + Send + 'static {
     /// An error of the kernel.
     fn make_dir(&self, path: &Path) -> io::Result<()>;
 
+    /// The same, but the caller syncs the parents.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn make_unsynced_dir(&self, path: &Path) -> io::Result<()> {
+        self.make_dir(path)
+    }
+
     /// Opens a file.
     ///
     /// # Errors

@@ -86,6 +86,10 @@ impl Disk for RealDisk {
         self.sync_dir(parent.unwrap_or(Path::new(".")))
     }
 
+    fn make_unsynced_dir(&self, path: &Path) -> io::Result<()> {
+        std::fs::create_dir_all(path)
+    }
+
     fn open(&self, path: &Path, access: Access) -> io::Result<RealFile> {
         let mut options = OpenOptions::new();
         let direct = matches!(access, Access::ReadDirect | Access::WriteDirect);

@@ -153,7 +153,7 @@ impl<D: Disk> History<D> {
         self.full = full;
         self.current = current;
         self.next = next;
-        self.is_synced = true;
+        self.unsynced.clear();
         self.outcome()
     }
 

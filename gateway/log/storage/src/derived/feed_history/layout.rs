@@ -10,6 +10,7 @@ use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use sys::Disk;
+use sys::checksum::short_crc32c;
 use zerocopy::little_endian::{U16, U32, U64};
 use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout};
 
@@ -93,8 +94,7 @@ pub(super) const fn record_bytes(message: usize) -> usize {
 
 /// CRC of the sequence and of the whole record except the CRC field.
 fn record_crc(seq: u64, record: &[u8]) -> u32 {
-    let sum = crc32c::crc32c_append(crc32c::crc32c(&seq.to_le_bytes()), &record[..4]);
-    crc32c::crc32c_append(sum, &record[8..])
+    short_crc32c(0, [&seq.to_le_bytes(), &record[..4], &record[8..]])
 }
 
 /// Appends the record of a message.

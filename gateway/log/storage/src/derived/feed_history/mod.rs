@@ -17,12 +17,13 @@ pub(crate) use begin::move_to_epoch;
 pub use errors::HistoryError;
 pub use reader::HistoryReader;
 
+use super::chores::{Chore, run_chores};
 use layout::{
     HEADER_BYTES, Header, INDEX_EVERY, Layout, MESSAGE_BYTES_MAX, Part, RECORD_BYTES_MAX,
     RECORD_BYTES_MIN, record_bytes,
 };
 use marketdata::Published;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::io;
 use std::path::Path;
 use sys::{Access, Disk, DiskFile, RealDisk};
@@ -123,7 +124,9 @@ pub struct History<D: Disk = RealDisk> {
     /// Bytes that are not written yet.
     run: Vec<u8>,
     spare_index: Vec<U64>,
-    is_synced: bool,
+    /// The first messages of the files that were written since their last sync.
+    unsynced: BTreeSet<u64>,
+    defers_syncs: bool,
     /// The first error. Nothing is written after it.
     failed: Option<io::Error>,
 }
@@ -152,7 +155,8 @@ impl<D: Disk> History<D> {
             next: 0,
             run: Vec::with_capacity(RUN_BYTES),
             spare_index: Vec::with_capacity(settings.index_entries()),
-            is_synced: true,
+            unsynced: BTreeSet::new(),
+            defers_syncs: false,
             failed: None,
         })
     }
@@ -210,12 +214,24 @@ impl<D: Disk> History<D> {
     /// As [`Self::flush`]. After a failed sync the content of the device is unknown, and a later
     /// sync would prove nothing.
     pub fn sync(&mut self) -> io::Result<()> {
-        self.write_run();
-        if !self.is_synced {
-            self.attempt(Self::sync_current);
-            self.is_synced = true;
-        }
+        let chores = self.take_unsynced()?;
+        self.attempt(|history| run_chores(&history.disk, &chores));
         self.outcome()
+    }
+
+    /// Leaves full files to [`Self::take_unsynced`]. A power loss can then damage all files after the
+    /// last snapshot, which a start removes.
+    pub(super) fn defer_syncs(&mut self) {
+        self.defers_syncs = true;
+    }
+
+    /// Writes all added messages to the kernel, and returns what puts them on the device.
+    pub(super) fn take_unsynced(&mut self) -> io::Result<Vec<Chore>> {
+        self.flush()?;
+        let firsts = std::mem::take(&mut self.unsynced);
+        let files = firsts.iter().map(|first| self.layout.path(*first, Part::Messages));
+        let directory = (!firsts.is_empty()).then(|| self.layout.directory.clone());
+        Ok(files.map(Chore::SyncFile).chain(directory.map(Chore::SyncDirectory)).collect())
     }
 
     /// Passes message `from` and those after it to `take`, in order, within `limit`. Returns how
@@ -256,25 +272,39 @@ impl<D: Disk> History<D> {
         self.forget(needed, self.settings.kept_bytes)
     }
 
+    /// [`Self::forget_old`] for a history that is on the device up to `needed`. Returns what deletes
+    /// the files.
+    pub(super) fn release_old(&mut self, needed: u64) -> Vec<Chore> {
+        self.release(needed, self.settings.kept_bytes)
+    }
+
     fn forget(&mut self, needed: u64, kept_bytes: u64) -> io::Result<usize> {
         self.outcome()?;
-        let mut went = 0;
+        let files = self.full.len();
+        let chores = self.release(needed, kept_bytes);
+        if !chores.is_empty() {
+            // The remaining files must be on the device before others are deleted.
+            self.sync()?;
+            self.attempt(|history| run_chores(&history.disk, &chores));
+        }
+        self.outcome().map(|()| files - self.full.len())
+    }
+
+    /// The directory is synced after each file, so a power loss leaves no gap.
+    fn release(&mut self, needed: u64, kept_bytes: u64) -> Vec<Chore> {
+        let mut chores = Vec::new();
         while let Some(oldest) = self.full.front()
             && self.bytes() - oldest.bytes >= kept_bytes
             && self.second_first() < needed
         {
-            let first = oldest.first;
-            // The remaining files must be on the device before others are deleted.
-            self.sync()?;
-            self.attempt(|history| history.remove(first));
-            self.outcome()?;
+            let paths =
+                [Part::Index, Part::Messages].map(|part| self.layout.path(oldest.first, part));
+            chores.extend(paths.map(Chore::Remove));
+            chores.push(Chore::SyncDirectory(self.layout.directory.clone()));
             self.full.pop_front();
-            went += 1;
-        }
-        if went > 0 {
             self.reader.forget();
         }
-        Ok(went)
+        chores
     }
 
     /// Bytes of all files.
@@ -287,16 +317,6 @@ impl<D: Disk> History<D> {
     fn second_first(&self) -> u64 {
         let current = self.current.as_ref().map_or(u64::MAX, |current| current.first);
         self.full.get(1).map_or(current, |full| full.first)
-    }
-
-    /// Deletes one file and syncs the directory before the next one, so a power loss leaves no gap.
-    fn remove(&mut self, first: u64) -> io::Result<()> {
-        match self.disk.remove(&self.layout.path(first, Part::Index)) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-            _ => {}
-        }
-        self.disk.remove(&self.layout.path(first, Part::Messages))?;
-        self.disk.sync_dir(&self.layout.directory)
     }
 
     // ----- the file that is being written -----
@@ -321,11 +341,13 @@ impl<D: Disk> History<D> {
         });
     }
 
-    /// A full file and its name are on the device before the next file begins, so only the newest
-    /// one can be damaged by a power loss.
+    /// Unless syncs are deferred, a full file and its name are on the device before the next file
+    /// begins, so only the newest one can be damaged by a power loss.
     fn finish(&mut self) {
         self.write_run();
-        self.attempt(Self::sync_current);
+        if !self.defers_syncs {
+            self.attempt(Self::sync);
+        }
         if let Some(mut current) = self.current.take() {
             self.full.push_back(Full { first: current.first, bytes: current.bytes });
             current.index.clear();
@@ -333,17 +355,11 @@ impl<D: Disk> History<D> {
         }
     }
 
-    fn sync_current(&mut self) -> io::Result<()> {
-        let files = self.current.as_ref().and_then(|current| current.files.as_ref());
-        files.map_or(Ok(()), |(file, _)| file.sync())?;
-        self.disk.sync_dir(&self.layout.directory)
-    }
-
     fn write_run(&mut self) {
         if !self.run.is_empty() {
             self.attempt(Self::write);
             self.run.clear();
-            self.is_synced = false;
+            self.unsynced.extend(self.current.as_ref().map(|current| current.first));
         }
     }
 

@@ -14,20 +14,14 @@ impl<D: Disk> MessageStores<D> {
         if let (Some(reports), None) = (&self.runs[at], &self.runs[at + 1]) {
             let segment = Segment { is_details: true, ..reports.segment };
             let next = details.head.number.get();
-            let place = Messages::in_segment(self.file(segment)?.clone(), segment, next)
-                .place_after_earlier()?;
+            let place =
+                Messages::in_segment(self.open(segment)?, segment, next).place_after_earlier()?;
             let block = next / BLOCK_MESSAGES;
             let bytes = if place.is_some() { Vec::new() } else { BLOCK_HEAD.to_vec() };
             let (from, packed) = place
                 .unwrap_or_else(|| (segment.offset_of(block), Packed::begin(segment.id, block)));
-            self.runs[at + 1] = Some(Box::new(Run {
-                segment,
-                next,
-                bytes,
-                messages: 0,
-                from,
-                packed: Some(packed),
-            }));
+            self.runs[at + 1] =
+                Some(Box::new(Run { segment, next, bytes, from, packed: Some(packed) }));
         }
         self.append(at + 1, details);
         Ok(())
@@ -78,7 +72,7 @@ impl<D: Disk> MessageStores<D> {
         };
         let number = events[first].head.number.get();
         let segment = Segment { is_details: true, ..self.locate(id, number)?.0 };
-        let mut details = Messages::in_segment(self.file(segment)?.clone(), segment, number);
+        let mut details = Messages::in_segment(self.open(segment)?, segment, number);
         let reports = events[first..count].to_vec();
         let mut count = first;
         for report in reports {

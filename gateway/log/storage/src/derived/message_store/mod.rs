@@ -17,11 +17,12 @@ pub use messages::{Found, Messages};
 pub use retention::{MESSAGES_KEPT_DEFAULT, MESSAGES_KEPT_MIN};
 pub use segment::Segment;
 
+use super::chores::{Chore, run_chores};
 use engine::Event;
 use engine::log::event::UNSTORED;
 use messages::Place;
 use packed::{BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -29,17 +30,8 @@ use sys::threads::background::pause_point;
 use sys::{Access, Disk, DiskFile, RealDisk};
 use zerocopy::{FromZeros, IntoBytes};
 
-/// When so many messages of all sessions wait, they are written.
-const WAITING_MAX: usize = 4096;
-/// Buffers that are kept for the next messages.
-const SPARE_MAX: usize = 64;
 /// Generations of a session's sequence numbers that are kept: the current one and the one before.
 pub const GENERATIONS_KEPT: u32 = 2;
-/// Files kept open. When there are more, all are closed and opened again as needed.
-const OPEN_MAX: usize = 256;
-/// All files are also closed after this many messages per open file, so that idle sessions hold no
-/// descriptors.
-const MESSAGES_PER_OPEN: usize = 256;
 
 /// Identifies a message store: a session and a generation of its sequence numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -57,7 +49,6 @@ struct Run {
     next: u64,
     /// Messages that are not written yet.
     bytes: Vec<u8>,
-    messages: usize,
     /// Where they belong in the file.
     from: u64,
     /// `None`: the block began in the older form.
@@ -89,21 +80,14 @@ impl MessageStoreId {
 pub struct MessageStores<D: Disk = RealDisk> {
     disk: D,
     directory: PathBuf,
-    files: HashMap<Segment, D::File>,
-    /// Messages since the files were last closed for being idle.
-    since_closed: usize,
     /// Segments that were written but not synced.
     dirty: BTreeSet<Segment>,
-    /// By session, its reports and then their details. Sessions take turns, and a call of the
-    /// kernel for every message would take longer than all other work.
+    /// By session, its reports and then their details. A run is written when its block is full, when
+    /// its session is read, or by a flush.
     runs: Vec<Option<Box<Run>>>,
-    /// The runs that were begun, in order.
-    begun: Vec<usize>,
     /// Details of the next report.
     details: Option<Event>,
-    /// Messages in all runs.
-    waiting: usize,
-    spare: Vec<Vec<u8>>,
+    has_unwritten: bool,
     error: Option<io::Error>,
 }
 
@@ -120,14 +104,10 @@ impl<D: Disk> MessageStores<D> {
         Self {
             disk,
             directory: data.join("sessions"),
-            files: HashMap::new(),
-            since_closed: 0,
             dirty: BTreeSet::new(),
             runs: Vec::new(),
-            begun: Vec::new(),
             details: None,
-            waiting: 0,
-            spare: Vec::new(),
+            has_unwritten: false,
             error: None,
         }
     }
@@ -153,7 +133,7 @@ impl<D: Disk> MessageStores<D> {
         let continues = |run: &&Run| run.segment.id == id && run.next == number && begun.is_none();
         let continued = self.runs[at].as_deref().filter(continues).map(|run| run.segment);
         if continued.is_none() || number.is_multiple_of(BLOCK_MESSAGES) {
-            self.write_run(at);
+            let buffer = self.write_run(at);
             self.write_run(at + 1);
             self.runs[at + 1] = None;
             let segment = match (continued, begun) {
@@ -161,7 +141,7 @@ impl<D: Disk> MessageStores<D> {
                 (None, Some(begun)) => self.rewind(id, begun.skipped_from).map(|_| begun),
                 (None, None) => self.rewind(id, number),
             };
-            match segment.and_then(|segment| self.begin_run(segment, number)) {
+            match segment.and_then(|segment| self.begin_run(segment, number, buffer)) {
                 Ok(run) => self.runs[at] = Some(Box::new(run)),
                 Err(error) => {
                     self.error.get_or_insert(error);
@@ -180,36 +160,23 @@ impl<D: Disk> MessageStores<D> {
 
     fn append(&mut self, at: usize, event: &Event) {
         let Some(run) = &mut self.runs[at] else { return };
-        if run.messages == 0 {
-            self.begun.push(at);
-            if run.bytes.is_empty() {
-                run.bytes = self.spare.pop().unwrap_or_default();
-            }
-        }
         match &mut run.packed {
             Some(packed) => packed.pack(event, &mut run.bytes),
             None => run.bytes.extend_from_slice(stored(event).as_bytes()),
         }
         run.next += 1;
-        run.messages += 1;
-        self.waiting += 1;
-        self.since_closed += 1;
-        if self.since_closed >= MESSAGES_PER_OPEN * self.files.len().max(16) {
-            self.since_closed = 0;
-            self.files.clear();
-        }
-        if self.waiting == WAITING_MAX {
-            self.write_runs();
-        }
+        self.has_unwritten = true;
     }
 
-    /// Writes all added reports to the kernel.
+    /// Writes all added reports to the kernel, and frees their buffers.
     ///
     /// # Errors
     /// The first error since the last flush. The message stores are then incomplete, and the
     /// process must stop.
     pub fn flush(&mut self) -> io::Result<()> {
-        self.write_runs();
+        if std::mem::take(&mut self.has_unwritten) {
+            (0..self.runs.len()).for_each(|at| drop(self.write_run(at)));
+        }
         self.outcome()
     }
 
@@ -226,19 +193,20 @@ impl<D: Disk> MessageStores<D> {
     /// # Errors
     /// An error of the kernel; the process must stop.
     pub fn sync(&mut self) -> io::Result<()> {
-        self.flush()?;
-        for segment in std::mem::take(&mut self.dirty) {
-            self.file(segment)?.sync()?;
-            self.disk.sync_dir(&self.directory_of(segment.id))?;
-        }
-        Ok(())
+        let chores = self.take_unsynced()?;
+        run_chores(&self.disk, &chores)
     }
 
-    /// Writes all added reports to the kernel, and returns the files that the caller must sync.
-    pub(super) fn take_unsynced(&mut self) -> io::Result<Vec<PathBuf>> {
+    /// Writes all added reports to the kernel, and returns what puts them on the device.
+    pub(super) fn take_unsynced(&mut self) -> io::Result<Vec<Chore>> {
         self.flush()?;
         let segments = std::mem::take(&mut self.dirty);
-        Ok(segments.into_iter().map(|segment| self.path_of(segment)).collect())
+        let files = Vec::from_iter(segments.into_iter().map(|segment| self.path_of(segment)));
+        // Those of the session, of all sessions, and of the venue.
+        let directories = files.iter().flat_map(|file| file.ancestors().skip(1).take(3));
+        let directories = BTreeSet::from_iter(directories.map(Path::to_owned));
+        let directories = directories.into_iter().map(Chore::SyncDirectory);
+        Ok(files.into_iter().map(Chore::SyncFile).chain(directories).collect())
     }
 
     /// Generation and next number of a session; `None`: this process has added no report of it.
@@ -334,7 +302,6 @@ impl<D: Disk> MessageStores<D> {
     }
 
     fn remove(&mut self, segment: Segment) -> io::Result<()> {
-        self.files.remove(&segment);
         self.dirty.remove(&segment);
         match self.disk.remove(&self.path_of(segment)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
@@ -354,15 +321,17 @@ impl<D: Disk> MessageStores<D> {
         number: u64,
         into: &mut [Event],
     ) -> io::Result<usize> {
+        self.write_run(2 * id.session as usize);
+        self.write_run(2 * id.session as usize + 1);
         // After a failed write, the missing messages would look like damage.
-        self.flush()?;
+        self.outcome()?;
         let (segment, later) = self.locate(id, number)?;
         let end = match later.first() {
             _ if number <= segment.skipped_to => segment.skipped_to + 1,
             Some(next) => next.skipped_from,
             None => u64::MAX,
         };
-        let mut messages = Messages::in_segment(self.file(segment)?.clone(), segment, number);
+        let mut messages = Messages::in_segment(self.open(segment)?, segment, number);
         for (count, place) in into.iter_mut().enumerate() {
             if messages.number() == end {
                 return Ok(count);
@@ -401,14 +370,13 @@ impl<D: Disk> MessageStores<D> {
     }
 
     /// Begins a block, or continues one that an earlier process has begun.
-    fn begin_run(&mut self, segment: Segment, number: u64) -> io::Result<Run> {
+    fn begin_run(&self, segment: Segment, number: u64, mut bytes: Vec<u8>) -> io::Result<Run> {
         let block = number / BLOCK_MESSAGES;
         let mut from = segment.offset_of(block);
         let mut packed = Some(Packed::begin(segment.id, block));
-        let mut bytes = Vec::new();
         let mut place = None;
         if number > segment.skipped_to.max(1) && !number.is_multiple_of(BLOCK_MESSAGES) {
-            let mut before = Messages::in_segment(self.file(segment)?.clone(), segment, number - 1);
+            let mut before = Messages::in_segment(self.open(segment)?, segment, number - 1);
             match before.read(&mut Event::new_zeroed())? {
                 Found::Message => place = before.into_place(),
                 Found::Nothing => {}
@@ -426,49 +394,39 @@ impl<D: Disk> MessageStores<D> {
                 packed = None;
             }
         }
-        Ok(Run { segment, next: number, bytes, messages: 0, from, packed })
+        Ok(Run { segment, next: number, bytes, from, packed })
     }
 
-    fn write_runs(&mut self) {
-        let mut begun = std::mem::take(&mut self.begun);
-        begun.drain(..).for_each(|at| self.write_run(at));
-        self.begun = begun;
-    }
-
-    fn write_run(&mut self, at: usize) {
+    /// Writes what a run has gathered. Returns its empty buffer.
+    fn write_run(&mut self, at: usize) -> Vec<u8> {
         let run = self.runs.get_mut(at).and_then(Option::as_deref_mut);
-        // A session whose block was full has been written before.
-        let Some(run) = run.filter(|run| run.messages > 0) else { return };
+        let Some(run) = run.filter(|run| !run.bytes.is_empty()) else { return Vec::new() };
         let from = run.from;
         let mut bytes = std::mem::take(&mut run.bytes);
         run.from += bytes.len() as u64;
-        self.waiting -= std::mem::take(&mut run.messages);
         if run.packed.is_some() {
             bytes.extend_from_slice(&END);
         }
         let segment = run.segment;
         pause_point();
         self.dirty.insert(segment);
-        let result = self.file(segment).and_then(|file| file.write_at(&bytes, from));
-        if let Err(error) = result {
+        if let Err(error) = self.open(segment).and_then(|file| file.write_at(&bytes, from)) {
             self.error.get_or_insert(error);
         }
-        if self.spare.len() < SPARE_MAX {
-            bytes.clear();
-            self.spare.push(bytes);
-        }
+        bytes.clear();
+        bytes
     }
 
-    fn file(&mut self, segment: Segment) -> io::Result<&D::File> {
-        if !self.files.contains_key(&segment) {
-            if self.files.len() >= OPEN_MAX {
-                self.files.clear();
+    /// No file stays open: one call in 256 messages costs little, however many sessions there are.
+    fn open(&self, segment: Segment) -> io::Result<D::File> {
+        let path = self.path_of(segment);
+        match self.disk.open(&path, Access::WriteOrCreate) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                self.disk.make_unsynced_dir(&self.directory_of(segment.id))?;
+                self.disk.open(&path, Access::WriteOrCreate)
             }
-            self.disk.make_dir(&self.directory_of(segment.id))?;
-            let file = self.disk.open(&self.path_of(segment), Access::WriteOrCreate)?;
-            self.files.insert(segment, file);
+            opened => opened,
         }
-        Ok(&self.files[&segment])
     }
 
     fn directory_of(&self, id: MessageStoreId) -> PathBuf {

@@ -13,6 +13,7 @@
 
 use crate::derived::message_store::MessageStoreId;
 use engine::{EVENT_BYTES, Event};
+use sys::checksum::short_crc32c;
 use wide::u32x8;
 use zerocopy::{FromZeros, IntoBytes};
 
@@ -79,17 +80,20 @@ impl Packed {
     pub(super) fn pack(&mut self, event: &Event, out: &mut Vec<u8>) {
         let crc = self.expect_next();
         let bits = differences(&self.last, event) | CRC_BIT;
-        let start = out.len();
-        out.extend_from_slice(&bits.to_le_bytes());
+        let mut stored = [[0; WORD_BYTES]; BITS_BYTES / WORD_BYTES + WORDS];
+        let (head, changed) = stored.split_at_mut(BITS_BYTES / WORD_BYTES);
+        head.as_flattened_mut().copy_from_slice(&bits.to_le_bytes());
         let (words, _) = event.as_bytes().as_chunks::<WORD_BYTES>();
+        let count = bits.count_ones() as usize;
         let mut rest = bits;
-        while rest != 0 {
-            out.extend_from_slice(&words[rest.trailing_zeros() as usize]);
+        for word in &mut changed[..count] {
+            *word = words[rest.trailing_zeros() as usize % WORDS];
             rest &= rest - 1;
         }
-        let crc = crc32c::crc32c_append(crc, &out[start..]);
-        let place = start + crc_offset(bits);
-        out[place..place + WORD_BYTES].copy_from_slice(&crc.to_le_bytes());
+        let stored = &mut stored.as_flattened_mut()[..BITS_BYTES + count * WORD_BYTES];
+        let crc = short_crc32c(crc, [stored]);
+        stored[crc_offset(bits)..][..WORD_BYTES].copy_from_slice(&crc.to_le_bytes());
+        out.extend_from_slice(stored);
         self.last = *event;
         self.last.head.crc.set(crc);
     }
@@ -114,9 +118,7 @@ impl Packed {
         let place = crc_offset(bits);
         let crc = stored[place..].first_chunk().copied().unwrap_or_default();
         stored[place..place + WORD_BYTES].fill(0);
-        if crc32c::crc32c_append(self.last.head.crc.get(), &stored[..length])
-            != u32::from_le_bytes(crc)
-        {
+        if short_crc32c(self.last.head.crc.get(), [&stored[..length]]) != u32::from_le_bytes(crc) {
             return Unpacked::Damaged;
         }
         self.expect_next();

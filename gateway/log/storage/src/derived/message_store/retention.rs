@@ -5,6 +5,7 @@
 
 use super::packed::BLOCK_MESSAGES;
 use super::{MessageStoreId, MessageStores};
+use crate::derived::chores::{Chore, run_chores};
 use engine::{Engine, Event};
 use sbe_schemas::journal::SequenceSkipped;
 use sbe_schemas::types::{EventFlags, EventHead, EventKind};
@@ -60,12 +61,17 @@ impl<D: Disk> MessageStores<D> {
     ///
     /// # Errors
     /// An error of the kernel.
-    pub fn keep_last(
-        &mut self,
+    pub fn keep_last(&mut self, id: MessageStoreId, next: u64, count: u64) -> io::Result<()> {
+        run_chores(&self.disk, &self.hide_all_but_last(id, next, count)?)
+    }
+
+    /// Hides those blocks from readers, and returns what deletes them.
+    pub(in crate::derived) fn hide_all_but_last(
+        &self,
         id: MessageStoreId,
         mut next: u64,
         mut count: u64,
-    ) -> io::Result<()> {
+    ) -> io::Result<Vec<Chore>> {
         while next > count {
             let (segment, _) = self.locate(id, next - 1)?;
             match count.checked_sub(next.saturating_sub(segment.skipped_to)) {
@@ -76,34 +82,32 @@ impl<D: Disk> MessageStores<D> {
                 }
             }
         }
-        Ok(())
+        Ok(Vec::new())
     }
 
-    fn expire_before(&mut self, id: MessageStoreId, number: u64) -> io::Result<()> {
+    fn expire_before(&self, id: MessageStoreId, number: u64) -> io::Result<Vec<Chore>> {
         let block = number / BLOCK_MESSAGES;
         if block == 0 {
-            return Ok(());
+            return Ok(Vec::new());
         }
         let first = block * BLOCK_MESSAGES;
         let mut segments = self.segments_of_session(id)?;
         segments.retain(|s| s.id == id && s.skipped_to / BLOCK_MESSAGES < block);
         // Reports expire before their details, which a reader of reports needs.
         segments.sort_unstable();
+        let head: [u8; 16] = zerocopy::transmute!([EXPIRED_HEAD, first.to_le_bytes()]);
+        let mut chores = Vec::new();
         for segment in segments {
-            let file = self.file(segment)?;
-            if first_kept_in(file)? < first {
-                file.write_durable_at([EXPIRED_HEAD, first.to_le_bytes()].as_flattened(), 0)?;
-                let end = segment.offset_of(block).min(file.bytes()?);
-                if let Err(error) = file.discard(HEAD_PAGE_BYTES..end) {
-                    let session = id.session;
-                    tracing::warn!(
-                        "expired messages of session {session} keep their space: {error}"
-                    );
+            let file = self.open(segment)?;
+            if first_kept_in(&file)? < first {
+                if !segment.is_details {
+                    file.write_at(&head, 0)?;
                 }
+                let bytes = HEAD_PAGE_BYTES..segment.offset_of(block).min(file.bytes()?);
+                chores.push(Chore::Expire { path: self.path_of(segment), head, bytes });
             }
-            self.files.remove(&segment);
         }
-        Ok(())
+        Ok(chores)
     }
 
     /// The first number after `number` that has not expired; `None`: that message has not.

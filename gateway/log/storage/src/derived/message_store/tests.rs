@@ -62,18 +62,22 @@ fn assert_has(message_stores: &mut MessageStores<SimDisk>, id: MessageStoreId, f
 }
 
 #[test]
-fn idle_message_stores_are_closed_and_retention_leaves_none_open() {
-    let mut message_stores = on(&SimDisk::new(1));
-    put(&mut message_stores, OTHER, 1..=1000);
-    message_stores.flush().unwrap();
-    put(&mut message_stores, ID, 1..=5000);
-    message_stores.sync().unwrap();
-    put(&mut message_stores, ID, 5001..=10_000);
-    message_stores.keep_last(OTHER, 1001, 300).unwrap();
-    message_stores.flush().unwrap();
-    assert_eq!(message_stores.files.keys().map(|segment| segment.id).collect::<Vec<_>>(), [ID]);
-    assert_has(&mut message_stores, ID, 1, 10_000);
-    assert_has(&mut message_stores, OTHER, 701, 1000);
+fn a_session_is_written_when_its_block_is_full_or_it_is_read() {
+    let mut stores = on(&SimDisk::new(1));
+    put(&mut stores, OTHER, 1..=1000);
+    put(&mut stores, ID, 1..=10_000);
+    let written = |stores: &MessageStores<SimDisk>| {
+        [(OTHER, 767), (OTHER, 768), (ID, 10_000)]
+            .map(|(id, number)| stores.has(id, number).unwrap())
+    };
+    assert_eq!(written(&stores), [true, false, false]);
+    assert_has(&mut stores, ID, 1, 10_000);
+    assert_eq!(written(&stores), [true, false, true]);
+
+    stores.keep_last(OTHER, 1001, 300).unwrap();
+    stores.flush().unwrap();
+    assert!(stores.runs.iter().flatten().all(|run| run.bytes.capacity() == 0));
+    assert_has(&mut stores, OTHER, 701, 1000);
 }
 
 #[test]
