@@ -37,7 +37,7 @@ from .processes import fail
 from .rate_search import report
 from .rate_search.lag import Sample
 from .rate_search.search import Bracket, Plan, repeat_search, search
-from .rate_search.verdict import SHADOW_BEHIND, Trial
+from .rate_search.verdict import MARKET_DATA_BEHIND, SHADOW_BEHIND, Trial
 
 CORES = Cores(client=1, server=0)
 BENCH = Bench(Path("bin"), Path("scratch"), rounds=1, seconds=2, attempts=2, taskset=[], allowed_cores=[0, 1])
@@ -300,6 +300,10 @@ class SustainedVerdict(unittest.TestCase):
 
     def test_a_lost_request_fails(self) -> None:
         self.assertIn("lost", self.changed(lost=1).failure)
+
+    def test_late_market_data_fails(self) -> None:
+        self.assertEqual(self.changed(market_data_catch_up_ms=900).failure, MARKET_DATA_BEHIND)
+        self.assertEqual(self.changed(market_data_catch_up_ms=20).failure, "")
 
     def test_a_growing_queue_fails_and_a_stall_does_not(self) -> None:
         growing = [second * 10_000_000 for second in range(30)]

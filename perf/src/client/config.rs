@@ -18,6 +18,7 @@ const ACCOUNTS: u32 = 8;
 /// Sessions and connections that the demo configuration adds.
 const DEMO_SESSIONS: u32 = 64;
 const DEMO_INSTRUMENTS: u32 = 64;
+const DEMO_PAGES: u32 = 16_384;
 /// Of the mix `realistic`, with room for the reserve.
 const PAGES_PER_INSTRUMENT: u32 = 16;
 
@@ -128,9 +129,9 @@ impl Config {
             instrument.insert("partition".into(), partition.into());
             self.push("instrument", instrument.clone())?;
         }
-        let instruments_max = u32::try_from(symbols.len())? + DEMO_INSTRUMENTS;
-        self.replace("limits.instruments_max", instruments_max)?;
-        self.replace("limits.pages_max", instruments_max * PAGES_PER_INSTRUMENT)?;
+        let added = u32::try_from(symbols.len())?;
+        self.replace("limits.instruments_max", DEMO_INSTRUMENTS + added)?;
+        self.replace("limits.pages_max", DEMO_PAGES + added * PAGES_PER_INSTRUMENT)?;
         self.add("feed.replay", ANY_PORT)
     }
 
