@@ -20,6 +20,8 @@ struct Share {
     hot_ns: u64,
     /// With the requests that have filled the book.
     after: Sample,
+    /// Those of its waits for funds that came while the book was filled.
+    filling_waits: u64,
 }
 
 /// # Errors
@@ -61,10 +63,15 @@ pub(super) fn compare(args: &LoadArgs, count: usize) -> anyhow::Result<String> {
 
 fn describe_waits(shares: &[Share]) -> String {
     let sum = |value: fn(&Share) -> u64| shares.iter().map(value).sum::<u64>();
-    let waits = sum(|share| share.after.waits);
+    let all = sum(|share| share.after.waits);
+    let filling = sum(|share| share.filling_waits);
+    let waits = all - filling;
     let percent = 100.0 * waits as f64 / sum(|share| share.requests) as f64;
-    let mean_us = sum(|share| share.after.waited_us) / waits.max(1);
-    format!("waited for funds: {waits} requests ({percent:.3} %), {mean_us} us on average")
+    let mean_us = sum(|share| share.after.waited_us) / all.max(1);
+    format!(
+        "waited for funds: {waits} requests ({percent:.3} %), and {filling} while the book \
+         was filled; {mean_us} us on average"
+    )
 }
 
 fn measure(args: &LoadArgs, count: usize) -> anyhow::Result<Vec<Share>> {
@@ -78,6 +85,7 @@ fn measure(args: &LoadArgs, count: usize) -> anyhow::Result<Vec<Share>> {
         let mut own = share.clone();
         own.connect = connect;
         own.pid = pid;
+        own.metrics = Some(venue.metrics[at]);
         own.symbols = Some(vec![symbol(at)]);
         if args.mix() == Mix::Realistic {
             own.symbols = Some(args.symbols().into_iter().skip(at).step_by(count).collect());
@@ -111,13 +119,15 @@ fn load(args: &LoadArgs, probe: &Probe) -> anyhow::Result<Share> {
         p99_ns: outcome.all().at_ns(0.99),
         hot_ns: hot.context("it has no hot thread")? * outcome.sent,
         after: probe.catch_up()?,
+        filling_waits: step.background.context("it has no metrics")?.earlier_waits,
     })
 }
 
 impl Share {
     fn json(&self) -> Value {
-        let Self { requests, completed_per_s: answered_per_s, p99_ns, hot_ns, after } = self;
+        let Self { requests, completed_per_s: answered_per_s, p99_ns, hot_ns, after, .. } = self;
         json!({"requests": requests, "answered_per_s": answered_per_s, "p99_ns": p99_ns, "hot_thread_ns": hot_ns,
-            "funds_waits": after.waits, "funds_wait_us": after.waited_us})
+            "funds_waits": after.waits, "funds_wait_us": after.waited_us,
+            "funds_waits_filling": self.filling_waits})
     }
 }

@@ -54,6 +54,8 @@ pub(crate) struct Background {
     pub(crate) snapshots: usize,
     /// Recycled segments that the log has entered. `None`: the data directory is unknown.
     pub(crate) segments_reused: Option<usize>,
+    /// Requests that had waited for funds before the warm-up, while the book was filled.
+    pub(crate) earlier_waits: u64,
 }
 
 impl Probe {
@@ -168,6 +170,7 @@ fn summarise(
 ) -> Background {
     let first_from =
         |ns: u64| samples.iter().position(|one| one.at_ns >= ns).unwrap_or(samples.len() - 1);
+    let earlier_waits = samples[0].waits;
     let samples = &samples[first_from(measured.start)..=first_from(measured.end)];
     let mut lags: Vec<_> = samples.iter().map(|sample| sample.lag_commands).collect();
     lags.sort_unstable();
@@ -180,6 +183,7 @@ fn summarise(
         catch_up,
         snapshots: samples.windows(2).filter(is_new).count(),
         segments_reused: segments.map(|segments| segments.reused_in(&written)),
+        earlier_waits,
     }
 }
 
@@ -236,6 +240,7 @@ mod tests {
         let samples = [(0, 900, 0), (10, 5, 1), (20, 70, 1), (30, 6, 2), (40, 800, 3)].map(sample);
         let segments = Segments { reused: [50, 150, 250, 350].into(), ..Segments::default() };
         let expected = Background {
+            earlier_waits: 0,
             samples: 3,
             lag_commands_p50: 6,
             lag_commands_max: 70,
