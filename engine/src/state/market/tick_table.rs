@@ -27,6 +27,7 @@ pub(crate) enum InvalidPrice {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(C)] // Every order reads the first two fields.
 pub(crate) struct TickTable {
     /// 0: every positive price is allowed.
     price_min: i64,

@@ -169,6 +169,21 @@ impl OrdersByInstrument {
         prefetch_index::prefetch_index(&self.lists, self.index.guess(hash) as usize);
     }
 
+    /// The last order of that list, if it exists. Otherwise any slot.
+    #[inline(always)]
+    pub(crate) fn probable_last(&self, hash: u32) -> Slot {
+        self.lists.get(self.index.guess(hash) as usize).map_or(Slot::NONE, |list| Slot(list.last))
+    }
+
+    /// Prefetches what [`Self::unlink`] changes. The order itself must have been fetched.
+    #[inline(always)]
+    pub(crate) fn prefetch_unlink(&self, orders: &Orders, slot: Slot) {
+        let Some(link) = orders.link_of(slot) else { return };
+        orders.prefetch_link(link.before);
+        orders.prefetch_link(link.after);
+        prefetch_index::prefetch_index(&self.lists, link.list as usize);
+    }
+
     #[inline(always)]
     fn find(&self, owner: u32, instrument: InstrumentIndex) -> Option<u32> {
         self.index.find(self.hash(owner, instrument), |at| {

@@ -2,6 +2,7 @@
 
 use super::exposure::{LOTS_MAX, Position, Terms};
 use super::{Blocked, Risk};
+use crate::collections::prefetch::prefetch;
 use crate::state::units::Lots;
 use sbe_schemas::Amount;
 use sbe_schemas::types::Side;
@@ -85,6 +86,16 @@ impl Risk {
     pub(crate) fn prefetch_positions(&self, account: u32, instrument: u32) {
         self.positions.prefetch(account, instrument);
         self.firm_positions.prefetch(self.accounts.get(account).firm, instrument);
+    }
+
+    /// Prefetches the terms of an instrument, which span three cache lines.
+    #[inline(always)]
+    pub(crate) fn prefetch_terms(&self, instrument: u32) {
+        let Some(terms) = self.instruments.get(instrument as usize) else { return };
+        prefetch(&terms.rules.lot_size);
+        prefetch(&terms.plain_notional_max);
+        prefetch(&terms.pair);
+        prefetch(&terms.further.open_lots);
     }
 
     /// Lots bought less lots sold.

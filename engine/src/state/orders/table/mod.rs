@@ -439,6 +439,17 @@ impl Orders {
         }
     }
 
+    #[inline(always)]
+    pub(super) fn link_of(&self, slot: Slot) -> Option<&Link> {
+        self.orders.get(slot.0 as usize).map(|record| &record.link)
+    }
+
+    /// Prefetches an order's place in the list of its instrument.
+    #[inline(always)]
+    pub(crate) fn prefetch_link(&self, slot: Slot) {
+        prefetch_index(&self.orders, slot.0 as usize);
+    }
+
     /// Prefetches its neighbours in the owner's list. The order itself must have been fetched.
     #[inline(always)]
     pub fn prefetch_own(&self, slot: Slot) {
