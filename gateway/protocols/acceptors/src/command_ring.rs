@@ -114,6 +114,12 @@ impl EventSender {
         Self { ring, gateways, addressed: 0, publisher: None }
     }
 
+    /// See [`EventWriter::rewind`]. Called between turns of the partition.
+    #[inline]
+    pub fn rewind(&mut self) {
+        self.ring.rewind();
+    }
+
     /// Wakes the gateways for which there is something. The others read it when they wake, or when
     /// the ring would be full without them.
     pub fn ring_bells(&mut self) {

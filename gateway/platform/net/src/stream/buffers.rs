@@ -122,7 +122,10 @@ impl SendBuffer {
     /// The bytes to send next. They stay in place and unchanged until `sent` or `reset`, because
     /// the kernel may read them meanwhile.
     pub(super) fn next(&mut self) -> &[u8] {
-        self.turn_over();
+        // A connection that keeps up always fills the same half, which stays in the cache.
+        if self.filled > 0 {
+            self.turn_over();
+        }
         &self.leaving[self.left.clone()]
     }
 

@@ -60,8 +60,11 @@ impl Cursor {
 
 struct Shared<T> {
     slots: Box<[UnsafeCell<T>]>,
-    /// Number of events published since the start. Event `n` is in slot `n % slots`.
+    /// Number of events published since the start.
     tail: Cursor,
+    /// Event `n` is in slot `(n - origin) % slots`. It changes only while the ring is empty, and the
+    /// next store of `tail` publishes it.
+    origin: AtomicU64,
     /// Number of events released since the start, per reader.
     readers: Box<[Cursor]>,
 }
@@ -86,6 +89,7 @@ pub struct EventWriter<T> {
     ring: Arc<Shared<T>>,
     /// Number of published events.
     written: u64,
+    origin: u64,
     /// Position of the slowest reader when last checked. It may have advanced since.
     slowest: u64,
 }
@@ -95,8 +99,9 @@ pub struct EventReader<T> {
     ring: Arc<Shared<T>>,
     number: usize,
     released: u64,
-    /// `tail` when last checked.
+    /// `tail` and `origin` when last checked.
     published: u64,
+    origin: u64,
 }
 
 /// Creates a ring of `capacity` slots (a power of two) filled with `empty`, its writer, and
@@ -114,12 +119,18 @@ pub fn event_ring<T: Copy + Send + Sync>(
     let ring = Arc::new(Shared {
         slots: (0..capacity).map(|_| UnsafeCell::new(empty)).collect(),
         tail: Cursor::new(),
+        origin: AtomicU64::new(0),
         readers: (0..readers).map(|_| Cursor::new()).collect(),
     });
-    let reader =
-        |number| EventReader { ring: Arc::clone(&ring), number, released: 0, published: 0 };
+    let reader = |number| EventReader {
+        ring: Arc::clone(&ring),
+        number,
+        released: 0,
+        published: 0,
+        origin: 0,
+    };
     let readers = (0..readers).map(reader).collect();
-    (EventWriter { ring, written: 0, slowest: 0 }, readers)
+    (EventWriter { ring, written: 0, origin: 0, slowest: 0 }, readers)
 }
 
 impl<T: Copy> EventWriter<T> {
@@ -133,6 +144,17 @@ impl<T: Copy> EventWriter<T> {
         self.capacity() - (self.written - self.slowest) as usize
     }
 
+    /// Continues at the first slot, if every reader has released every event. A thread that reads its
+    /// own events then uses few slots, which stay in its cache. Slots that were written but not
+    /// published are lost.
+    #[inline]
+    pub fn rewind(&mut self) {
+        if self.origin != self.written && self.free() == self.capacity() {
+            self.origin = self.written;
+            self.ring.origin.store(self.origin, Ordering::Relaxed);
+        }
+    }
+
     /// The next slot, to be written in place. Readers see it after `publish`. Until then, every
     /// call returns the same slot.
     ///
@@ -142,7 +164,7 @@ impl<T: Copy> EventWriter<T> {
     pub fn slot(&mut self) -> &mut T {
         let full = self.written - self.slowest == self.capacity() as u64;
         assert!(!full || self.free() > 0, "wrote to a full event ring");
-        self.ring.slot(self.written).with_mut(|slot| {
+        self.ring.slot(self.written - self.origin).with_mut(|slot| {
             // WHY: an event is made where it is read, not copied there.
             // SAFETY: every reader has released what was here (`slowest`, seen by Acquire), and
             // none looks here before `publish`, which cannot be called while this borrow lives. We
@@ -162,7 +184,7 @@ impl<T: Copy> EventWriter<T> {
     #[inline]
     pub fn free_slots(&mut self) -> &mut [T] {
         let free = self.free();
-        let first = self.written as usize & (self.capacity() - 1);
+        let first = (self.written - self.origin) as usize & (self.capacity() - 1);
         let cells = &self.ring.slots[first..self.capacity().min(first + free)];
         // WHY: the engine writes a run of events without a call for each.
         // SAFETY: as in `slot`, for each of these slots. A cell has the layout of its value, and
@@ -206,8 +228,9 @@ impl<T: Copy> EventReader<T> {
             if self.released == self.published {
                 return None;
             }
+            self.origin = self.ring.origin.load(Ordering::Relaxed);
         }
-        Some(self.ring.slot(self.released).with(|slot| {
+        Some(self.ring.slot(self.released - self.origin).with(|slot| {
             // WHY: the slot is read in place, while other readers may do the same.
             // SAFETY: written before the Release of `tail` that our Acquire has seen, and not
             // written again before our `release`, which cannot be called while this borrow lives.
@@ -245,6 +268,22 @@ impl<T> Drop for EventReader<T> {
 #[cfg(all(test, not(loom)))]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_ring_rewinds_only_when_every_reader_has_released_everything() {
+        let (mut writer, mut readers) = event_ring(8, 2, 0);
+        for event in 1..20 {
+            writer.push(&event);
+            for reader in &mut readers {
+                writer.rewind();
+                assert_eq!(writer.free_slots().len(), 7);
+                assert_eq!(reader.peek(), Some(&event));
+                reader.release();
+            }
+            writer.rewind();
+            assert_eq!(writer.free_slots(), [event, 0, 0, 0, 0, 0, 0, 0]);
+        }
+    }
 
     #[test]
     fn free_slots_end_at_the_slowest_reader_and_at_the_end_of_the_ring() {
@@ -335,6 +374,7 @@ mod tests {
             let room = (writer.free() as u64).min(EVENTS - next).min(7);
             (next..next + room).for_each(|event| writer.push(&[event; 8]));
             next += room;
+            writer.rewind();
             if room == 0 {
                 std::thread::yield_now();
             }
@@ -378,6 +418,9 @@ mod loom_tests {
             let threads: Vec<_> = readers.into_iter().zip(looks).map(start).collect();
             let mut written = 0;
             for _ in 0..tries {
+                if capacity > 1 {
+                    writer.rewind();
+                }
                 if writer.free() > 0 {
                     writer.push(&[written; 2]);
                     written += 1;
