@@ -2,6 +2,7 @@
 //! learns both from events of the engine and stores neither.
 
 use crate::former_symbols::FormerSymbols;
+use crate::symbol_index::SymbolIndex;
 use crate::trading_day::TradingDay;
 use engine::{Event, Rules};
 use sbe_schemas::description::Description;
@@ -16,16 +17,11 @@ pub type Symbol = [u8; 16];
 /// CompID, NUL padded.
 pub type CompId = [u8; 24];
 
-const BUCKETS: usize = 1024;
-
 /// The directory of one partition.
 #[derive(Debug, Default)]
 pub struct Directory {
     symbols: Vec<Symbol>,
-    /// Sorted by symbol: every order needs a look-up, and there are few instruments.
-    instruments: Vec<(u128, u32)>,
-    /// By [`bucket`]: the instrument that was defined last. Any other needs the search.
-    buckets: Vec<(Symbol, u32)>,
+    instruments: SymbolIndex,
     pub(crate) former_symbols: FormerSymbols,
     comp_ids: Vec<CompId>,
     sessions: HashMap<CompId, u32>,
@@ -168,13 +164,7 @@ impl Directory {
             self.forget_symbol(instrument, definition.symbol);
             put(&mut self.symbols, instrument, definition.symbol);
             self.copy_base(instrument);
-            self.buckets.resize(BUCKETS, ([0; _], 0));
-            self.buckets[bucket(definition.symbol)] = (definition.symbol, instrument);
-            let key = u128::from_be_bytes(definition.symbol);
-            match self.instruments.binary_search_by_key(&key, |(key, _)| *key) {
-                Ok(at) => self.instruments[at].1 = instrument,
-                Err(at) => self.instruments.insert(at, (key, instrument)),
-            }
+            self.instruments.set(definition.symbol, instrument);
         } else if let Some(terms) = event.get::<InstrumentDescription>() {
             self.description_mut(terms.instrument.get()).set_terms(terms);
         } else if let Some(band) = event.get::<TickBand>() {
@@ -202,10 +192,7 @@ impl Directory {
     fn forget_symbol(&mut self, instrument: u32, new: Symbol) {
         let old = self.padded_symbol(instrument);
         if old != new && self.instrument_of(old) == instrument {
-            self.instruments.retain(|(_, known)| *known != instrument);
-            if let Some((_, known)) = self.buckets.get_mut(bucket(old)).filter(|it| it.0 == old) {
-                *known = 0;
-            }
+            self.instruments.set(old, 0);
         }
     }
 
@@ -223,24 +210,13 @@ impl Directory {
     /// The same for a padded symbol.
     #[inline(always)]
     pub(crate) fn instrument_of(&self, symbol: Symbol) -> u32 {
-        match self.buckets.get(bucket(symbol)) {
-            Some((known, instrument)) if *known == symbol && *instrument != 0 => *instrument,
-            _ => self.search(symbol),
-        }
+        self.instruments.get(symbol)
     }
 
     /// The same for a request about existing orders, which may have a former symbol.
     #[inline(always)]
     pub(crate) fn instrument_of_order(&self, symbol: Symbol) -> u32 {
-        match self.buckets.get(bucket(symbol)) {
-            Some((known, instrument)) if *known == symbol && *instrument != 0 => *instrument,
-            _ => self.search_with_former(symbol),
-        }
-    }
-
-    #[inline(never)]
-    fn search_with_former(&self, symbol: Symbol) -> u32 {
-        match self.search(symbol) {
+        match self.instruments.get(symbol) {
             0 => self.former_symbols.instrument(symbol),
             instrument => instrument,
         }
@@ -251,13 +227,6 @@ impl Directory {
         let former =
             self.former_symbols.may_apply_to(seq).then(|| self.former_symbols.at(instrument, seq));
         former.flatten().unwrap_or(self.stored_symbol(instrument))
-    }
-
-    #[inline(never)]
-    fn search(&self, symbol: Symbol) -> u32 {
-        let key = u128::from_be_bytes(symbol);
-        let at = self.instruments.binary_search_by_key(&key, |(key, _)| *key);
-        at.ok().and_then(|at| self.instruments.get(at)).map_or(0, |(_, instrument)| *instrument)
     }
 
     /// The symbol of an instrument; empty: unknown.
@@ -295,14 +264,6 @@ impl Directory {
     pub(crate) fn route(&self, number: u32) -> &[CompId; 3] {
         self.third_parties.get(number as usize).unwrap_or(&[[0; 24]; 3])
     }
-}
-
-/// A multiplicative hash of a symbol, below [`BUCKETS`].
-#[inline(always)]
-fn bucket(symbol: Symbol) -> usize {
-    let text = u128::from_le_bytes(symbol);
-    let folded = text as u64 ^ (text >> 64) as u64;
-    (folded.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> (64 - BUCKETS.ilog2())) as usize
 }
 
 /// Numbers are consecutive and begin at 1.
@@ -372,7 +333,7 @@ mod tests {
     #[test]
     fn instruments_that_share_a_bucket_are_all_found() {
         let mut directory = Directory::default();
-        let numbers = 1..=3 * BUCKETS as u32;
+        let numbers = 1..=3000_u32;
         for number in numbers.clone() {
             let instrument = number.into();
             let symbol = fill_text(format!("S{number}").as_bytes()).unwrap();

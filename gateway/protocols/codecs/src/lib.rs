@@ -9,4 +9,5 @@ mod fee;
 pub mod fix;
 mod former_symbols;
 pub mod sbe;
+mod symbol_index;
 pub mod trading_day;

@@ -37,6 +37,7 @@ use codecs::sbe;
 use codecs::sbe::frame::Width;
 use codecs::sbe::inbound::Entering;
 use codecs::sbe::peer::Peer;
+use engine::collections::prefetch::prefetch;
 use engine::state::request_kind::only_removes;
 use feed::replay::rate_limit::Bucket;
 use sbe_schemas::header::header;
@@ -612,6 +613,19 @@ impl Connection {
         if self.protocol == WireProtocol::Fix && self.shapes.is_none() {
             self.shapes = spare.take();
         }
+    }
+
+    pub(super) fn shapes(&self) -> Option<&Shapes> {
+        self.shapes.as_deref()
+    }
+
+    /// Prefetches the fields that every message reads.
+    pub(super) fn prefetch(&self) {
+        prefetch(&self.state);
+        prefetch(&self.shapes);
+        prefetch(&self.credentials);
+        prefetch(&self.rejected);
+        prefetch(&self.soft_rate);
     }
 
     /// Returns the table of shapes when the connection ends.

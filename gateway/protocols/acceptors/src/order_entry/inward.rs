@@ -5,7 +5,7 @@
 
 use crate::command_ring::RING_COMMANDS_MAX;
 use crate::order_entry::Gateway;
-use crate::order_entry::connection::{Outcome, Shared, WireProtocol};
+use crate::order_entry::connection::{Connection, Outcome, Shared, WireProtocol};
 use net::{Close, ConnId, NetEvent};
 use sbe_schemas::types::DisconnectReason;
 
@@ -67,6 +67,9 @@ impl Gateway {
             if let Some(client) = self.client(conn) {
                 client.queued = false;
             }
+            if !self.read_queue.is_empty() {
+                self.prefetch_queued();
+            }
             let (used, ring_is_full) = self.read_connection(now, conn);
             done += used;
             if ring_is_full {
@@ -74,6 +77,18 @@ impl Gateway {
             }
         }
         done
+    }
+
+    /// Prefetches for the next three connections. Each step reads what the previous call has fetched.
+    #[inline(never)]
+    fn prefetch_queued(&self) {
+        let queued = |place: usize| {
+            let slot = self.read_queue.get(place)?.slot;
+            Some(&self.clients.get(usize::from(slot))?.as_ref()?.connection)
+        };
+        queued(2).inspect(|connection| connection.prefetch());
+        queued(1).and_then(Connection::shapes).inspect(|shapes| shapes.prefetch_fields());
+        queued(0).and_then(Connection::shapes).inspect(|shapes| shapes.prefetch_tables());
     }
 
     /// Turns one connection's bytes into commands. Returns the bytes consumed, and whether the ring

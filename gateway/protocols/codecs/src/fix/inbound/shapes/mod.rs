@@ -42,6 +42,7 @@ use crate::fix::SOH;
 use crate::fix::fields::Scanner;
 use crate::fix::window::Window;
 use budget::Budget;
+use engine::collections::prefetch::{prefetch, prefetch_all};
 use pattern::{NONE, Patterns};
 use related::Related;
 use shape::Shape;
@@ -52,6 +53,8 @@ const SHAPES_MAX: usize = 48;
 /// Room for one command with rewritten extensions, and for the command of each shape. Nearly all
 /// have 128 to 256 bytes.
 const COMMANDS_BYTES_MAX: usize = SHAPED_BYTES_MAX + SHAPES_MAX * 224;
+const PREFETCHED_SHAPES: usize = 4;
+const PREFETCHED_COMMANDS_BYTES: usize = PREFETCHED_SHAPES * 192;
 /// Longest command of a shape.
 pub const SHAPED_BYTES_MAX: usize = 512;
 
@@ -127,6 +130,22 @@ impl Shapes {
             return None;
         }
         self.find(scanner.window(), body, expected, directory)
+    }
+
+    /// Prefetches the fields that [`Self::prefetch_tables`] and the decoder read first.
+    pub fn prefetch_fields(&self) {
+        prefetch(&self.revision);
+        prefetch(&self.shapes);
+        prefetch(&self.commands);
+        self.values.prefetch();
+    }
+
+    /// Prefetches the oldest shapes. With many connections, they leave the cache between messages.
+    pub fn prefetch_tables(&self) {
+        self.patterns.prefetch();
+        prefetch_all(self.shapes.get(..PREFETCHED_SHAPES).unwrap_or(&self.shapes));
+        let commands = self.commands.get(SHAPED_BYTES_MAX..).unwrap_or_default();
+        prefetch_all(commands.get(..PREFETCHED_COMMANDS_BYTES).unwrap_or(commands));
     }
 
     /// Notes that a shape has decoded a message.

@@ -15,6 +15,7 @@
 use super::variable::Variable;
 use crate::fix::vectors::LANES;
 use crate::fix::window::{END, Window, within_room};
+use engine::collections::prefetch::prefetch_all;
 use wide::u8x16;
 
 /// The index of no step and no shape.
@@ -56,6 +57,7 @@ struct Step {
 
 /// Beyond all steps, so that the bounds check ends the search.
 const NO_ALTERNATIVE: u16 = u16::MAX;
+const PREFETCHED_STEPS: usize = 32;
 const ALL_LANES: u32 = (1 << LANES) - 1;
 
 impl Step {
@@ -85,6 +87,11 @@ impl Step {
 #[expect(clippy::indexing_slicing, reason = "there is a step for each `u8`")]
 impl Patterns {
     pub(super) const EMPTY: Self = Self { steps: [Step::UNUSED; _], len: 0 };
+
+    /// Prefetches the oldest steps, which are enough for an order, a cancel and a replace.
+    pub(super) fn prefetch(&self) {
+        prefetch_all(&self.steps[..PREFETCHED_STEPS]);
+    }
 
     pub(super) fn clear(&mut self) {
         self.steps[0] = Step::UNUSED;

@@ -10,6 +10,7 @@ use crate::fix::time::{is_timestamp, parse_date};
 use crate::fix::validate::is_valid;
 use crate::fix::vectors::LANES;
 use crate::fix::window::{Id, Minute, Window, within_room};
+use engine::collections::prefetch::prefetch;
 use engine::log::command::FOR_CUSTOMER;
 use sbe_schemas::header::fill_text;
 
@@ -108,6 +109,16 @@ pub(super) struct Place {
 }
 
 impl Values {
+    /// Prefetches the values of an ordinary order.
+    pub(super) fn prefetch(&self) {
+        prefetch(&self.msg_seq_num);
+        prefetch(&self.cl_ord_id);
+        prefetch(&self.symbol);
+        prefetch(&self.decimals);
+        prefetch(&self.starts);
+        prefetch(&self.sending_minute);
+    }
+
     /// Prepares for the next message.
     #[inline(always)]
     pub(super) fn begin(&mut self, expected: &Expected<'_>) {
