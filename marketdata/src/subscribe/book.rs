@@ -382,7 +382,7 @@ impl Book {
     }
 
     #[inline]
-    fn store(&self) -> &OrderStore {
+    pub(super) fn store(&self) -> &OrderStore {
         static EMPTY: OrderStore = OrderStore::new();
         self.store.as_deref().unwrap_or(&EMPTY)
     }

@@ -11,19 +11,18 @@ use crate::book::BookMessage;
 use crate::feed_event::{FeedEvent, State};
 use crate::flags::ends_event;
 use crate::instrument::{Instrument, Memory};
+use crate::instrument_map::InstrumentMap;
 use crate::recovery::{Collected, SnapshotSink};
 use crate::{AuctionReader, SubscriberLimits};
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::{INDICATIVE, RESULT};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::AuctionRecap;
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 
 /// All instruments, and the memory they use together.
 pub(super) struct Books {
     limits: SubscriberLimits,
-    pub(super) instruments: BTreeMap<u32, Instrument>,
+    pub(super) instruments: InstrumentMap<Instrument>,
     /// For new instruments: the sequence from which their messages are complete.
     complete_from: u64,
     /// The next messages are late.
@@ -39,7 +38,7 @@ impl Books {
         // Until the incremental channel is joined, snapshots are too old to be of use.
         Self {
             limits,
-            instruments: BTreeMap::new(),
+            instruments: InstrumentMap::default(),
             complete_from: u64::MAX,
             is_doubted: false,
             is_amid_event: false,
@@ -116,12 +115,12 @@ impl Books {
         } else if let Ok((summary, ..)) = md::TradeSummary::decode(bytes) {
             report.on_event(FeedEvent::Summary { summary });
         } else if let Ok((trade, ..)) = md::Trade::decode(bytes) {
-            if let Some(instrument) = self.instruments.get_mut(&trade.instrument.get()) {
+            if let Some(instrument) = self.instruments.get_mut(trade.instrument.get()) {
                 instrument.recap.on_trade(at, trade.trade_id.get(), trade.price, trade.qty);
             }
             report.on_event(FeedEvent::Trade { trade });
         } else if let Ok((bust, ..)) = md::TradeBust::decode(bytes) {
-            if let Some(instrument) = self.instruments.get_mut(&bust.instrument.get()) {
+            if let Some(instrument) = self.instruments.get_mut(bust.instrument.get()) {
                 instrument.recap.on_bust(bust.trade_id.get());
             }
             report.on_event(FeedEvent::Bust { bust });
@@ -146,7 +145,7 @@ impl Books {
     }
 
     fn on_auction(&mut self, number: u32, sequence: u64, auction: AuctionRecap) {
-        if let Some(instrument) = self.instruments.get_mut(&number) {
+        if let Some(instrument) = self.instruments.get_mut(number) {
             instrument.recap.on_auction(sequence, auction);
         }
     }
@@ -194,15 +193,11 @@ impl Books {
         act: impl FnOnce(&mut Instrument, Memory, &mut T),
     ) {
         let is_full = self.instruments.len() >= self.limits.instruments_max;
-        let instrument = match self.instruments.entry(number) {
-            Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(_) if is_full => {
-                return report.on_event(FeedEvent::Ignored { instrument: number });
-            }
-            Entry::Vacant(new) => {
-                new.insert(Instrument::new(number, self.complete_from, self.is_doubted))
-            }
-        };
+        if is_full && self.instruments.get(number).is_none() {
+            return report.on_event(FeedEvent::Ignored { instrument: number });
+        }
+        let new = || Instrument::new(number, self.complete_from, self.is_doubted);
+        let instrument = self.instruments.get_or_insert_with(number, new);
         let room = Memory {
             orders: self.limits.orders_max.saturating_sub(self.used.orders),
             waiting: self.limits.waiting_max.saturating_sub(self.used.waiting),
@@ -226,7 +221,7 @@ pub(super) struct SnapshotUser<'a, L> {
 
 impl<L: Listener> SnapshotSink for SnapshotUser<'_, L> {
     fn needs_book(&self, instrument: u32) -> bool {
-        let known = self.books.instruments.get(&instrument);
+        let known = self.books.instruments.get(instrument);
         self.compares_orders || known.is_some_and(|known| known.state() != State::Live)
     }
 

@@ -15,6 +15,7 @@
 use super::description::DescriptionTracker;
 use super::digest::Digest;
 use super::listener::Listener;
+use super::look_ahead::prefetch;
 use super::recap::RecapTracker;
 use crate::book::{Book, BookError, BookMessage, Effect};
 use crate::feed_event::{FeedEvent, SnapshotUse, State};
@@ -122,6 +123,15 @@ impl Instrument {
         self.state == State::Recovering || self.state == State::Stale && !self.is_waiting
     }
 
+    /// Prefetches what every message of its book reads.
+    #[inline]
+    pub(super) fn prefetch(&self) {
+        prefetch(&self.book);
+        prefetch(&self.waiting);
+        prefetch(&self.state);
+    }
+
+    #[inline]
     pub(crate) fn memory(&self) -> Memory {
         let in_piece = self.piece.as_ref().map_or(0, |piece| piece.book.orders());
         Memory { orders: self.book.orders() + in_piece, waiting: self.waiting.len() }

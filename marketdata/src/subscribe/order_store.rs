@@ -7,12 +7,14 @@
 //! Only a new order, or the last one of its level, searches a tree. The index is never iterated, so
 //! no result depends on a hash. `book.rs` has checked every change.
 
+use super::look_ahead::prefetch;
 use crate::book::{Level, RestingOrder};
 use hashbrown::HashTable;
 use sbe_schemas::checksum::mix;
 use sbe_schemas::types::{Decimal8, Side};
 use slab::Slab;
 use std::collections::BTreeMap;
+use std::hint::black_box;
 use std::num::NonZeroU32;
 use std::ops::Bound;
 use zerocopy::native_endian::I128;
@@ -317,6 +319,43 @@ impl OrderStore {
     fn orders_from(&self, first: Option<Slot>) -> impl Iterator<Item = &RestingOrder> {
         let slots = std::iter::successors(first, |slot| self.nodes[slot.key()].next);
         slots.map(|slot| self.order(slot))
+    }
+}
+
+/// For `look_ahead.rs`. Slabs and the index give no addresses to prefetch, so these load a value.
+impl OrderStore {
+    #[inline]
+    pub(super) fn prefetch(&self) {
+        prefetch(&self.nodes);
+        prefetch(&self.index);
+        prefetch(&self.ladders[1]);
+        prefetch(&self.priority_max);
+    }
+
+    /// As [`Self::find`], without reading the order.
+    #[inline]
+    pub(super) fn probable_slot(&self, order_id: u64) -> Option<Slot> {
+        let hash = IdHash::of(order_id);
+        self.index.find(hash.wide(), |_| true).map(|entry| entry.slot)
+    }
+
+    #[inline]
+    pub(super) fn load_insertion(&self, order_id: u64) {
+        black_box(self.probable_slot(order_id));
+        black_box(self.nodes.contains(self.nodes.vacant_key()));
+    }
+
+    #[inline]
+    pub(super) fn load_order(&self, slot: Slot) {
+        black_box(self.nodes.get(slot.key()).map(|node| node.order.order_id));
+    }
+
+    #[inline]
+    pub(super) fn load_neighbours(&self, slot: Slot) {
+        let Some(node) = self.nodes.get(slot.key()) else { return };
+        black_box(self.nodes.contains(node.previous.unwrap_or(slot).key()));
+        black_box(self.nodes.contains(node.next.unwrap_or(slot).key()));
+        black_box(self.queues.contains(node.queue as usize));
     }
 }
 

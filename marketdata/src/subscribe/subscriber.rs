@@ -8,6 +8,7 @@
 use super::books::{Books, SnapshotUser};
 use super::description::Part;
 use super::listener::{Listener, counted};
+use super::look_ahead::look_ahead;
 use super::silence::{SilenceWatch, SnapshotWatch};
 use crate::arbiter::{Arbiter, PacketOutcome};
 use crate::feed_event::{FeedEvent, Statistics};
@@ -262,13 +263,13 @@ impl Subscriber {
 
     /// All known instruments, in the order of their numbers.
     pub fn instruments(&self) -> impl Iterator<Item = (u32, &Instrument)> {
-        let all = self.books.instruments.iter().map(|(number, instrument)| (*number, instrument));
+        let all = self.books.instruments.iter_from(0);
         all.filter(|(_, instrument)| !self.has_left(instrument))
     }
 
     /// One instrument by its number.
     pub fn instrument(&self, number: u32) -> Option<&Instrument> {
-        self.books.instruments.get(&number).filter(|instrument| !self.has_left(instrument))
+        self.books.instruments.get(number).filter(|instrument| !self.has_left(instrument))
     }
 
     /// Whether an instrument has moved to the channels of another partition.
@@ -329,6 +330,9 @@ impl Subscriber {
         listen: &mut impl Listener,
     ) {
         let Self { arbiter, books, statistics, .. } = self;
+        if arbiter.expected() == Some(packet.header.sequence.get()) {
+            look_ahead(&books.instruments, packet);
+        }
         let outcome = {
             let mut report = counted(statistics, listen);
             arbiter.on_packet(packet, bytes, now, &mut |a| books.on_arrival(a, &mut report))

@@ -10,6 +10,7 @@ pub mod statistics;
 
 use crate::book::{Book, Level};
 use crate::feed_event::{FeedEvent, State};
+use crate::instrument_map::InstrumentMap;
 use crate::subscriber::{Line, Subscriber, SubscriberLimits};
 use crate::{BookMessage, Instrument};
 use daily::{Traded, day_end};
@@ -17,7 +18,6 @@ use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{self, Decimal8, Decimal8Null, PhaseCode, Side};
 use statistics::TradingStatistics;
-use std::collections::BTreeMap;
 
 /// Price levels per side in a [`md::BookDepth`].
 const DEPTH: usize = 10;
@@ -37,7 +37,7 @@ struct Of {
 /// The views; see the top of this file.
 pub struct Views {
     subscriber: Subscriber,
-    instruments: BTreeMap<u32, Of>,
+    instruments: InstrumentMap<Of>,
     days: DayEnds,
     next: u64,
 }
@@ -54,7 +54,7 @@ impl Views {
     /// The same with days that end when `days` says, such as by the clock of a place.
     pub fn with_days(limits: SubscriberLimits, days: DayEnds) -> Self {
         let subscriber = Subscriber::new(limits);
-        Self { subscriber, instruments: BTreeMap::new(), days, next: 0 }
+        Self { subscriber, instruments: InstrumentMap::default(), days, next: 0 }
     }
 
     /// Handles a packet of the full channel or of the snapshot channel.
@@ -65,7 +65,7 @@ impl Views {
                 FeedEvent::Message { sequence, time, bytes } => {
                     *next = sequence.saturating_add(1);
                     if let Some(traded) = Traded::in_message(bytes) {
-                        let of = instruments.entry(traded.instrument).or_default();
+                        let of = instruments.get_or_insert_with(traded.instrument, Of::default);
                         if of.statistics.on_trade(&traded, time, &*days) {
                             of.traded = *next;
                         }
@@ -76,7 +76,7 @@ impl Views {
                     }
                 }
                 FeedEvent::Bust { bust } => {
-                    let of = instruments.entry(bust.instrument.get()).or_default();
+                    let of = instruments.get_or_insert_with(bust.instrument.get(), Of::default);
                     if of.statistics.on_bust(bust) {
                         of.traded = *next;
                     }
@@ -88,7 +88,7 @@ impl Views {
                 _ => None,
             };
             if let Some(instrument) = changed {
-                instruments.entry(instrument).or_default().changed = *next;
+                instruments.get_or_insert_with(instrument, Of::default).changed = *next;
             }
         });
     }
@@ -105,13 +105,13 @@ impl Views {
 
     /// The first instrument from `number` on.
     pub fn instrument_from(&self, number: u32) -> Option<u32> {
-        self.instruments.range(number..).next().map(|(number, _)| *number)
+        self.instruments.iter_from(number).next().map(|(number, _)| number)
     }
 
     /// Whether a view has changed for a client that has seen everything below `seen`. False in the
     /// middle of an event; the rest of it follows.
     pub fn has_news(&self, view: types::View, instrument: u32, seen: u64) -> bool {
-        let of = self.instruments.get(&instrument).filter(|_| self.subscriber.is_between_events());
+        let of = self.instruments.get(instrument).filter(|_| self.subscriber.is_between_events());
         of.is_some_and(|of| match view {
             types::View::Top => of.changed.max(of.traded) > seen,
             types::View::Depth => of.changed > seen,
@@ -123,7 +123,7 @@ impl Views {
     /// book is not complete, or in the middle of an event.
     pub fn top(&self, number: u32, seen: u64) -> Option<md::TopOfBook> {
         let instrument = self.live(number)?;
-        let of = self.instruments.get(&number)?;
+        let of = self.instruments.get(number)?;
         let best = |side| instrument.book().levels(side).next().map_or(NOTHING, level);
         Some(md::TopOfBook {
             instrument: number.into(),
@@ -139,7 +139,7 @@ impl Views {
 
     /// Ten price levels of both sides, under the same conditions as [`Self::top`].
     pub fn depth(&mut self, number: u32, seen: u64) -> Option<md::BookDepth> {
-        let of = self.instruments.get(&number)?;
+        let of = self.instruments.get(number)?;
         if !self.subscriber.is_between_events() {
             return None;
         }
@@ -150,7 +150,8 @@ impl Views {
             None => {
                 let instrument = self.live(number)?;
                 let made = depth_of(number, phase(instrument), instrument.book());
-                self.instruments.entry(number).or_default().depth = Some((changed, made));
+                self.instruments.get_or_insert_with(number, Of::default).depth =
+                    Some((changed, made));
                 made
             }
         };
@@ -164,7 +165,7 @@ impl Views {
         let is_whole = self.subscriber.is_between_events();
         let of = self
             .instruments
-            .get(&number)
+            .get(number)
             .filter(|of| is_whole && of.statistics.daily().has_traded())?;
         Some(of.statistics.daily().message(number, (seen.max(1), self.next.saturating_sub(1))))
     }
@@ -175,7 +176,7 @@ impl Views {
             let levels = self.live(number).into_iter().flat_map(move |it| it.book().levels(side));
             (first_id..).zip(levels.take(count).map(|level| level.qty))
         };
-        let volume = self.instruments.get(&number).map_or(0, |of| of.statistics.daily().volume);
+        let volume = self.instruments.get(number).map_or(0, |of| of.statistics.daily().volume);
         let totals: Vec<(u32, i128)> = match view {
             types::View::Top => levels(Side::Buy, 5, 1).chain(levels(Side::Sell, 6, 1)).collect(),
             types::View::Depth => {

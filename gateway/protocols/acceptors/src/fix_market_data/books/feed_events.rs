@@ -1,15 +1,14 @@
 //! Applies the subscriber's events to the instruments. Next: `instrument.rs`.
 
 use super::{AuctionOutcome, Level, Listed, PublishedTrade};
-use marketdata::internal::Listener;
+use marketdata::internal::{InstrumentMap, Listener};
 use marketdata::{AuctionReader, BookMessage, FeedEvent};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
-use std::collections::BTreeMap;
 
 /// The listener for one packet of a partition.
 pub(super) struct Updater<'a> {
-    pub(super) listed: &'a mut BTreeMap<u32, Listed>,
+    pub(super) listed: &'a mut InstrumentMap<Listed>,
     pub(super) partition: u8,
     pub(super) auctions: &'a mut AuctionReader,
     /// Of the current batch.
@@ -38,7 +37,7 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
         FeedEvent::Message { time: of_batch, bytes, .. } => {
             *time = *of_batch;
             if let Ok((body, ..)) = md::OrderExecute::decode(bytes)
-                && let Some(listed) = listed.get_mut(&body.instrument.get())
+                && let Some(listed) = listed.get_mut(body.instrument.get())
             {
                 let trade_id = body.trade_id.get();
                 let price = body.price.get();
@@ -49,25 +48,25 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
         }
         FeedEvent::Defined { definition } => on_definition(listed, partition, definition),
         FeedEvent::Phase { status } => {
-            if let Some(listed) = listed.get_mut(&status.instrument.get()) {
+            if let Some(listed) = listed.get_mut(status.instrument.get()) {
                 listed.seq = status.seq.get();
                 listed.on_phase(status.phase, status.reason.known());
             }
         }
         FeedEvent::Changed { instrument, message: BookMessage::Clear(body), .. } => {
-            if let Some(listed) = listed.get_mut(instrument) {
+            if let Some(listed) = listed.get_mut(*instrument) {
                 listed.seq = body.seq.get();
                 listed.rebuild = true;
             }
         }
         FeedEvent::Changed { instrument, message, before } => {
-            let live = listed.get_mut(instrument).filter(|listed| !listed.rebuild);
+            let live = listed.get_mut(*instrument).filter(|listed| !listed.rebuild);
             if let Some(listed) = live {
                 listed.on_change(message, *before, *level);
             }
         }
         FeedEvent::Trade { trade: body } => {
-            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+            if let Some(listed) = listed.get_mut(body.instrument.get()) {
                 let trade_id = body.trade_id.get();
                 let price = body.price.get();
                 let qty = body.qty.get();
@@ -76,7 +75,7 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
             }
         }
         FeedEvent::Bust { bust: body } => {
-            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+            if let Some(listed) = listed.get_mut(body.instrument.get()) {
                 let trade_id = body.trade_id.get();
                 let price = body.price.get();
                 let qty = body.qty.get();
@@ -95,7 +94,7 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
                 exact: auctions.indicative(body),
                 time: *time,
             };
-            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+            if let Some(listed) = listed.get_mut(body.instrument.get()) {
                 listed.on_auction(body.seq.get(), reported);
             }
         }
@@ -110,14 +109,14 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
                 exact: auctions.result(body),
                 time: *time,
             };
-            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+            if let Some(listed) = listed.get_mut(body.instrument.get()) {
                 listed.on_auction(body.seq.get(), reported);
             }
         }
         FeedEvent::State { instrument, .. } | FeedEvent::Snapshot { instrument, .. }
             if needs_rebuild(event) =>
         {
-            if let Some(listed) = listed.get_mut(instrument) {
+            if let Some(listed) = listed.get_mut(*instrument) {
                 listed.rebuild = true;
             }
         }
@@ -133,12 +132,12 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
 }
 
 fn on_definition(
-    listed: &mut BTreeMap<u32, Listed>,
+    listed: &mut InstrumentMap<Listed>,
     partition: u8,
     definition: &md::InstrumentDefinition,
 ) {
     let number = definition.instrument.get();
-    match listed.get_mut(&number) {
+    match listed.get_mut(number) {
         Some(listed) => {
             listed.definition = *definition;
             // The instrument has moved, and its trade ids and sequences continue elsewhere.
@@ -152,7 +151,7 @@ fn on_definition(
             }
         }
         None => {
-            listed.insert(number, Listed::new(partition, definition));
+            listed.get_or_insert_with(number, || Listed::new(partition, definition));
         }
     }
 }

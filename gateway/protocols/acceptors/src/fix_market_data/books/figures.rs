@@ -29,13 +29,13 @@ impl Books {
         let Self { day_parts, sources, listed, version, .. } = self;
         day_parts.insert(OWN, own);
         let is_complete = sources.keys().all(|partition| day_parts.contains_key(partition));
-        for (number, listed) in listed {
+        for (number, listed) in listed.iter_mut() {
             // An instrument whose partition is down has an empty snapshot.
             let is_lost = !sources.contains_key(&listed.source);
             if !is_complete && !is_lost && listed.figures.is_none() {
                 continue;
             }
-            let parts = day_parts.values().filter_map(|parts| parts.get(number).copied());
+            let parts = day_parts.values().filter_map(|parts| parts.get(&number).copied());
             let of_today = parts.filter(|part| !is_lost && now < part.day_end_ns);
             let figures = Some(of_today.reduce(DayPart::join).unwrap_or_default().figures);
             *version += u64::from(std::mem::replace(&mut listed.figures, figures) != figures);

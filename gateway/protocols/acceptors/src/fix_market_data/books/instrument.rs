@@ -25,6 +25,7 @@ impl Listed {
             changes: VecDeque::new(),
             first: 0,
             held_from: u64::MAX,
+            event_seq: 0,
             event_from: 0,
             largest_event: 0,
             last_trade: None,
@@ -107,7 +108,8 @@ impl Listed {
     }
 
     pub(super) fn push_change(&mut self, seq: u64, subject: ChangeKind) {
-        if self.changes.back().is_none_or(|last| last.seq != seq) {
+        if self.changes.is_empty() || self.event_seq != seq {
+            self.event_seq = seq;
             self.event_from = self.end();
         }
         self.largest_event = self.largest_event.max(self.end() + 1 - self.event_from);

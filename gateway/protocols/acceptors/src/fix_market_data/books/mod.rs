@@ -19,6 +19,7 @@ use super::day_parts::{DayParts, Figures};
 use super::gaps::Follower;
 use crate::compat::level_copy::LevelCopy;
 use feed_events::Updater;
+use marketdata::internal::InstrumentMap;
 use marketdata::{AuctionReader, Line, Subscriber, SubscriberLimits};
 use sbe_schemas::description::Description;
 use sbe_schemas::header::Message;
@@ -68,7 +69,8 @@ pub struct Listed {
     first: u64,
     /// The oldest entry that a subscriber of trades still needs.
     held_from: u64,
-    /// Number of the first entry with the current log sequence.
+    /// The log sequence of the newest entry, and the number of the first entry that has it.
+    event_seq: u64,
     event_from: u64,
     /// Most entries that one event has added.
     largest_event: u64,
@@ -100,7 +102,7 @@ pub struct Books {
     limits: SubscriberLimits,
     /// By partition: [`OWN`], and the others that are connected.
     sources: BTreeMap<u8, Source>,
-    listed: BTreeMap<u32, Listed>,
+    listed: InstrumentMap<Listed>,
     /// By partition. Those of one that is down stay, for the instruments that have left it.
     day_parts: BTreeMap<u8, DayParts>,
     /// Stands for the books of a partition that is not connected.
@@ -144,7 +146,7 @@ impl Books {
         Self {
             limits,
             sources,
-            listed: BTreeMap::new(),
+            listed: InstrumentMap::default(),
             day_parts: BTreeMap::new(),
             no_orders: Default::default(),
             version: 0,
@@ -171,7 +173,7 @@ impl Books {
         for (number, instrument) in candidates.filter(|(_, it)| it.source == partition) {
             if std::mem::take(&mut instrument.rebuild) {
                 instrument.level_copy.is_kept = self.copies_levels;
-                instrument.begin_generation(subscriber.instrument(*number));
+                instrument.begin_generation(subscriber.instrument(number));
             }
         }
         if line == Line::Snapshot
@@ -258,7 +260,7 @@ impl Books {
     pub(super) fn retain_unread_changes(&mut self, holds: impl Iterator<Item = Hold>) {
         self.listed.values_mut().for_each(|listed| listed.held_from = u64::MAX);
         for Hold { instrument, cursor, is_blocked } in holds {
-            let Some(listed) = self.listed.get_mut(&instrument) else { continue };
+            let Some(listed) = self.listed.get_mut(instrument) else { continue };
             let cursor = cursor.unwrap_or(listed.end());
             let lag_max = if is_blocked { CHANGES_MAX as u64 } else { READER_LAG_MAX };
             if cursor >= listed.first
@@ -277,12 +279,12 @@ impl Books {
 
     /// All instruments, in the order of their numbers.
     pub fn iter(&self) -> impl Iterator<Item = (u32, &Listed)> {
-        self.listed.iter().map(|(number, listed)| (*number, listed))
+        self.listed.iter_from(0)
     }
 
     /// One instrument by its number.
     pub fn get(&self, number: u32) -> Option<&Listed> {
-        self.listed.get(&number)
+        self.listed.get(number)
     }
 
     /// The number of a symbol.
@@ -294,7 +296,7 @@ impl Books {
 
     /// Orders of an instrument; empty if it has no book yet.
     pub fn orders(&self, number: u32) -> Option<&marketdata::Book> {
-        let known = self.sources.get(&self.listed.get(&number)?.source);
+        let known = self.sources.get(&self.listed.get(number)?.source);
         let known = known.and_then(|source| source.subscriber.instrument(number));
         Some(known.map_or(&self.no_orders, marketdata::Instrument::book))
     }
