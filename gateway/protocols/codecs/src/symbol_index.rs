@@ -6,6 +6,8 @@ use crate::directory::Symbol;
 
 const UNUSED: Entry = Entry { symbol: [0; _], instrument: 0 };
 const ENTRIES_MIN: usize = 1024;
+/// The golden ratio.
+const SPREAD: u64 = 0x9E37_79B9_7F4A_7C15;
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
@@ -72,8 +74,8 @@ impl SymbolIndex {
     #[inline(always)]
     fn home(&self, symbol: Symbol) -> usize {
         let text = u128::from_le_bytes(symbol);
-        let folded = text as u64 ^ (text >> 64) as u64;
-        let hash = folded.wrapping_mul(0x9E37_79B9_7F4A_7C15);
+        let folded = (text as u64).wrapping_mul(SPREAD).rotate_left(32) ^ (text >> 64) as u64;
+        let hash = folded.wrapping_mul(SPREAD);
         ((u128::from(hash) * self.entries.len() as u128) >> 64) as usize
     }
 }

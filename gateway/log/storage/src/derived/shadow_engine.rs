@@ -199,7 +199,10 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         servers: Vec<MessageStoreServer>,
         checkpoints: rtrb::Consumer<(u64, u64)>,
     ) -> Self {
-        keeping.history.defer_syncs();
+        // A later start may use a snapshot that this one has skipped, and needs the history before it.
+        if keeping.snapshots.has_none_after(engine.seq()) {
+            keeping.history.defer_syncs();
+        }
         let counts = ReportCounts::default();
         counts.on_snapshot(engine.seq(), engine.now());
         counts.on_applied(engine.seq());
@@ -422,6 +425,9 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     /// Deletes the derived data that precedes the previous snapshot, which a start may still use.
     fn on_snapshot_written(&mut self, released: u64) -> io::Result<()> {
         let written = self.writing.take().expect("a snapshot was being written");
+        if self.keeping.snapshots.has_none_after(written.seq) {
+            self.keeping.history.defer_syncs();
+        }
         let previous = std::mem::replace(&mut self.kept, written);
         self.resender.lock().sessions = SessionEnd::all_of(&self.engine);
         let mut chores = self.keeping.history.release_old(previous.feed_seq);

@@ -87,7 +87,12 @@ impl SnapshotWriter {
             for task in submitted {
                 let pace = |bytes| budget.spend(bytes, || is_urgent.load(Ordering::Relaxed));
                 match task {
-                    Task::Cleanup(chores) => cleanup = run_chores(snapshots.disk(), &chores),
+                    Task::Cleanup(chores) => {
+                        cleanup = run_chores(snapshots.disk(), &chores);
+                        if let Err(error) = &cleanup {
+                            tracing::error!("{error}. The venue will stop at its next snapshot");
+                        }
+                    }
                     Task::Snapshot(job) => {
                         let before =
                             std::mem::replace(&mut cleanup, Ok(())).map_err(io::Error::other);

@@ -224,6 +224,10 @@ impl<D: Disk> Snapshots<D> {
         file.sync()
     }
 
+    pub(super) fn has_none_after(&self, seq: u64) -> bool {
+        self.list().is_ok_and(|paths| paths.iter().all(|path| seq_of(path) <= Some(seq)))
+    }
+
     pub(super) fn disk(&self) -> &D {
         &self.disk
     }

@@ -97,17 +97,21 @@ impl<D: Disk> MessageStores<D> {
         segments.sort_unstable();
         let head: [u8; 16] = zerocopy::transmute!([EXPIRED_HEAD, first.to_le_bytes()]);
         let mut chores = Vec::new();
+        // After a crash, details may lag behind a head of their reports that is not synced yet.
+        let mut has_advanced = false;
         for segment in segments {
             let file = self.open(segment)?;
-            if first_kept_in(&file)? < first {
-                if !segment.is_details {
+            let first_kept = first_kept_in(&file)?;
+            has_advanced |= first_kept < first;
+            if first_kept <= first {
+                if first_kept < first && !segment.is_details {
                     file.write_at(&head, 0)?;
                 }
                 let bytes = HEAD_PAGE_BYTES..segment.offset_of(block).min(file.bytes()?);
                 chores.push(Chore::Expire { path: self.path_of(segment), head, bytes });
             }
         }
-        Ok(chores)
+        Ok(if has_advanced { chores } else { Vec::new() })
     }
 
     /// The first number after `number` that has not expired; `None`: that message has not.
