@@ -5,7 +5,7 @@ use super::fix::Identity;
 use crate::workload::mix::{Act, ActKind};
 use anyhow::ensure;
 use codecs::fix::SOH;
-use codecs::fix::decimal::Printed;
+use codecs::fix::decimal::{NUMBER_BYTES, decimal_digits, uint_digits};
 use codecs::fix::frame::checksum;
 use codecs::fix::time::{Precision, Stamp};
 use std::sync::Arc;
@@ -70,7 +70,7 @@ impl RequestWriter {
         };
         out.extend_from_slice(&self.header);
         out[start + MSG_TYPE_AT] = msg_type;
-        out.extend_from_slice(Printed::uint(numbers.msg_seq_num).as_bytes());
+        push_number(out, |room| uint_digits(room, numbers.msg_seq_num));
         push_field(out, b"\x0152=", &self.stamp);
         self.push_cl_ord_id(out, b"\x0111=", numbers.request, suffix);
         if matches!(act.kind, ActKind::Replace | ActKind::Cancel) {
@@ -79,9 +79,11 @@ impl RequestWriter {
         push_field(out, b"\x0155=", self.symbols[act.instrument].as_bytes());
         push_field(out, b"\x0154=", &[b'2' - u8::from(act.is_buyer)]);
         push_field(out, b"\x0160=", &self.stamp);
-        push_field(out, b"\x0138=", Printed::decimal(act.quantity).as_bytes());
+        out.extend_from_slice(b"\x0138=");
+        push_number(out, |room| decimal_digits(room, act.quantity));
         if act.kind != ActKind::Cancel {
-            push_field(out, b"\x0140=2\x0144=", Printed::decimal(act.price).as_bytes());
+            out.extend_from_slice(b"\x0140=2\x0144=");
+            push_number(out, |room| decimal_digits(room, act.price));
             push_field(out, b"\x0159=", if act.kind == ActKind::Immediate { b"3" } else { b"0" });
         }
         out.push(SOH);
@@ -98,7 +100,7 @@ impl RequestWriter {
     #[inline(always)]
     fn push_cl_ord_id(&self, out: &mut Vec<u8>, label: &[u8], number: u64, suffix: u8) {
         push_field(out, label, &self.run);
-        out.extend_from_slice(Printed::uint(number).as_bytes());
+        push_number(out, |room| uint_digits(room, number));
         out.push(suffix);
     }
 }
@@ -107,6 +109,15 @@ impl RequestWriter {
 fn push_field(out: &mut Vec<u8>, label: &[u8], value: &[u8]) {
     out.extend_from_slice(label);
     out.extend_from_slice(value);
+}
+
+/// Writes in place: a copy would have to wait for the stores of the digits.
+#[inline(always)]
+fn push_number(out: &mut Vec<u8>, write: impl FnOnce(&mut [u8; NUMBER_BYTES]) -> usize) {
+    let start = out.len();
+    out.extend_from_slice(&[0; NUMBER_BYTES]);
+    let length = write(out.last_chunk_mut().expect("the room was just added"));
+    out.truncate(start + length);
 }
 
 fn three_digits(number: usize) -> [u8; 3] {

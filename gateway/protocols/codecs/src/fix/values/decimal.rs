@@ -126,7 +126,8 @@ fn push_digit(value: u64, digit: u8) -> Result<u64, NumberError> {
 }
 
 /// Room for any number. Digits are stored four at a time, so bytes after the number may change.
-pub(crate) const NUMBER_BYTES: usize = 24;
+#[doc(hidden)]
+pub const NUMBER_BYTES: usize = 24;
 
 /// The numbers below 1000, as three digits and the count of leading zeros to omit. One more entry
 /// lets four bytes be read from any digit.
@@ -146,13 +147,15 @@ static TRIPLES: [[u8; 4]; 1001] = {
 
 /// Writes an integer to the start of `out`; returns its length.
 #[inline(never)] // One copy for all fields keeps the encoders in the instruction cache.
-pub(crate) fn uint_digits(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
+#[doc(hidden)]
+pub fn uint_digits(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
     if value < 1_000_000_000 { nine_digits(out, value as u32) } else { long_uint(out, value) }
 }
 
 /// Writes a decimal, given in units of 10⁻⁸, in its shortest form; returns its length.
 #[inline(never)]
-pub(crate) fn decimal_digits(out: &mut [u8; NUMBER_BYTES], units: i64) -> usize {
+#[doc(hidden)]
+pub fn decimal_digits(out: &mut [u8; NUMBER_BYTES], units: i64) -> usize {
     match u64::try_from(units) {
         Ok(units) => magnitude(out, units),
         Err(_) => negative(out, units.unsigned_abs()),
