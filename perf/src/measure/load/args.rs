@@ -39,8 +39,11 @@ Output
   held back                  Requests delayed because 8192 were already in flight.
   pushed back                Sends that found the socket buffer full.
   spread                     Open loop: the lowest, median and highest p99 of the run's seconds.
-  verified                   market: trades and open orders, from the venue's reports. A reject, a trade within
-                             one session, or a book that is 15 % off its size fails the run.
+  verified                   market, realistic: trades and open orders, from the venue's reports. A reject, a trade
+                             within one session, or a book that is 15 % off its size fails the run, also with
+                             --partitions. A trade is skipped while no order is ready for it.
+  subscriber                 Messages of FIX market data, and how long they kept coming after the load.
+  waited for a core          Time in which a thread was ready to run, but another had the CPU.
   background                 The shadow engine's lag, snapshots and reused log segments, sampled every 250 ms.
   venue                      CPU time per request, total memory, memory per logon and memory per configured
                              session. Requires --start; --pid provides all but the last.
@@ -86,7 +89,7 @@ pub(crate) struct LoadArgs {
     /// --symbols or fewer than 20 requests; otherwise order-cancel.
     #[arg(long, value_enum)]
     mix: Option<Mix>,
-    /// Open orders of the mixes market and realistic. Default: 100000.
+    /// Open orders of the mixes market and realistic, at least 1000. Default: 100000.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1000..=10_000_000))]
     book: Option<u64>,
     /// Open loop: how requests are spread over time. Default: poisson for market and realistic, and otherwise even.
@@ -96,7 +99,8 @@ pub(crate) struct LoadArgs {
     /// time on both sides. Latency is measured from the tick.
     #[arg(long, value_name = "US", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub(super) tick_us: Option<u64>,
-    /// Threads of the generator. Each serves its share of the sessions.
+    /// Threads of the generator. Each serves its share of the sessions: at least two in the mixes
+    /// market and realistic. Several cannot be pinned with --cores.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=64))]
     pub(super) threads: u8,
     /// Instruments of the mix realistic, named STOCK1, STOCK2 and so on. Default: 1000.
@@ -114,7 +118,7 @@ pub(crate) struct LoadArgs {
     #[arg(long, value_name = "SYMBOL,…", value_delimiter = ',')]
     pub(super) symbols: Option<Vec<String>>,
     /// Trade ETH-USD, for which the demo's accounts are funded: every order reserves funds, and
-    /// every trade moves them.
+    /// every trade moves them. The instruments of the mix realistic get its assets.
     #[arg(long, conflicts_with = "symbols")]
     pub(super) funded: bool,
     /// Open loop: total requests per second across all sessions.
@@ -346,6 +350,11 @@ impl LoadArgs {
         }
         ensure!(self.is_open() || self.arrivals.is_none(), "--arrivals needs --rate");
         ensure!(self.is_open() || self.tick_us.is_none(), "--tick-us needs --rate");
+        let measured_us = (self.seconds * 1e6).round() as u64;
+        ensure!(
+            self.tick_us.is_none_or(|tick_us| measured_us.is_multiple_of(tick_us)),
+            "--seconds must be a whole number of ticks\n  fix: change it or --tick-us"
+        );
         ensure!(
             self.mix() == Mix::Realistic || self.instruments.is_none(),
             "--instruments needs --mix realistic"
@@ -420,6 +429,7 @@ mod tests {
             ("--mix market --rate 500 --threads 3", "two sessions"),
             ("--instruments 5", "needs --mix realistic"),
             ("--tick-us 1000", "needs --rate"),
+            ("--rate 500 --tick-us 1000000 --seconds 1.5", "whole number of ticks"),
             ("--threads 2", "a session"),
             ("--sessions 2 --threads 2 --cores 0,1", "one thread"),
             ("--arrivals poisson", "needs --rate"),

@@ -70,7 +70,7 @@ fn describe_waits(shares: &[Share]) -> String {
     let mean_us = sum(|share| share.after.waited_us) / all.max(1);
     format!(
         "waited for funds: {waits} requests ({percent:.3} %), and {filling} while the book \
-         was filled; {mean_us} us on average"
+         was filled; both {mean_us} us on average"
     )
 }
 

@@ -168,6 +168,10 @@ impl Play {
             Pace::Closed(depth) => run.begin_closed(depth, span.requests)?,
         }
         let mut outcome = run.whole(title)?;
+        // The last tick has sent the requests up to the end.
+        if matches!(pace, Pace::Open(offer) if offer.tick_ns != 0) {
+            outcome.elapsed = outcome.elapsed.max(span.measured);
+        }
         outcome.client_time = ThreadTime::own().since(time_before);
         Ok(outcome)
     }
