@@ -4,7 +4,6 @@ use super::links::FAULTS;
 use super::venue::{Planted, Venue, direct_venue, partition};
 use crate::common::commands::slot_of;
 use engine::log::admin_request::{Change, encode};
-use engine::log::command::head;
 use engine::log::simulated::Faults;
 use engine::state::partitions::funds::net_deposits;
 use engine::state::partitions::transfers::{credit_booking, in_transit, queued_entries};
@@ -179,10 +178,12 @@ fn every_asset_is_conserved_through_cuts_crashes_and_failovers() {
 #[test]
 fn a_planted_double_credit_is_found() {
     let mut earlier: Option<j::LinkCredit> = None;
+    let mut credits = 0;
     let repeat = move |command: &mut Vec<u8>| {
         let Ok(credit) = j::LinkCredit::read(command) else { return };
+        credits += 1;
         match earlier.replace(credit) {
-            Some(earlier) if head(command).unwrap().link_entry_number() == 20 => {
+            Some(earlier) if credits == 10 => {
                 *command = slot_of(&j::LinkCredit {
                     head: credit.head,
                     reference: text("again"),

@@ -76,8 +76,8 @@ def the_console_shows_the_venue_or_one_partition(console):
     select(console, "2")
     visit(console, "Funds")
     dollars = rows(console, "Balances").filter(has_text="CLIENT1").filter(has_text="USD")
-    # The order has fetched its 6000 and half of the rest.
-    expect_cells(dollars, "USD", "50,003,000", "6,000")
+    # The order has fetched its 6000, and four times that as a spare.
+    expect_cells(dollars, "USD", "30,000", "6,000")
     select(console, "all")
     deposit(console, "100,000,007")
     expect_cells(dollars, "USD", "100,000,007", "6,000")
