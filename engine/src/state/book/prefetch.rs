@@ -23,6 +23,7 @@ impl Books {
         let book = self.book(at);
         prefetch(book);
         prefetch(&book.best);
+        prefetch(&book.best[ladder_index(Kind::Whole, Side::Sell)]);
         prefetch_index(&self.ladders, ladder_id(at, Kind::Shown, Side::Buy) as usize);
     }
 
