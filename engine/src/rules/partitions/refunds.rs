@@ -21,7 +21,7 @@ const SPENT_WITHIN_NS: u64 = 600 * NS_PER_S;
 
 impl Engine {
     /// The largest spare for a request that needs this amount.
-    pub(super) fn spare_max_for(&self, resource: Resource, amount: i128) -> i128 {
+    pub(super) fn spare_max_for(&self, waiter: Waiter, resource: Resource, amount: i128) -> i128 {
         if !self.rules.bounds_fetches() {
             return AMOUNT_MAX;
         }
@@ -33,7 +33,11 @@ impl Engine {
         let spent = last
             .filter(|last| self.now - last.time < SPENT_WITHIN_NS)
             .map_or(0, |last| last.amount);
-        open.saturating_add(amount).max(spent).saturating_mul(SPARE_FACTOR).clamp(0, AMOUNT_MAX)
+        let for_use = open.saturating_add(amount).max(spent).saturating_mul(SPARE_FACTOR);
+        // Otherwise the last orders of a burst would wait through many fetches, and time out.
+        let for_queue =
+            amount.saturating_mul(self.partitions.waiting.orders_behind(waiter) as i128);
+        for_use.max(for_queue).clamp(0, AMOUNT_MAX)
     }
 
     /// Notes an amount that has arrived, if it responds to an ask.

@@ -156,7 +156,7 @@ impl Engine {
         self.partitions.waiting.await_resource(waiter, resource);
         self.schedule_partition_timers();
         if has_own_ask {
-            self.ask_for(resource, amount, self.spare_max_for(resource, amount));
+            self.ask_for(resource, amount, self.spare_max_for(waiter, resource, amount));
         }
     }
 

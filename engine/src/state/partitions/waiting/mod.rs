@@ -150,6 +150,13 @@ impl WaitingRoom {
             .or_insert_with(|| Wait { attempts: Attempts::since(since), ..Wait::default() })
     }
 
+    /// The requests behind a waiter's first one that enter orders for the same account.
+    pub(crate) fn orders_behind(&self, waiter: Waiter) -> usize {
+        let mut requests = self.waits.get(&waiter).into_iter().flat_map(|wait| &wait.requests);
+        let Some(account) = requests.next().and_then(|first| first.account) else { return 0 };
+        requests.filter(|request| request.account == Some(account) && !request.is_cancelled).count()
+    }
+
     /// The requests of a waiter that has some.
     pub(crate) fn queue_mut(&mut self, waiter: Waiter) -> &mut VecDeque<WaitingRequest> {
         &mut self.waits.get_mut(&waiter).expect("it waits").requests

@@ -9,7 +9,7 @@ use super::rig::Rig;
 use super::routed::check_responses;
 use super::transfers::text;
 use super::venue::{TRADERS, Venue, boolean, routed_venue, session};
-use crate::common::commands::slot_of;
+use crate::common::commands::{order, slot_of};
 use crate::common::{self, DAY_END_NS};
 use engine::Engine;
 use engine::log::simulated::Faults;
@@ -20,7 +20,7 @@ use engine_rig::reports::{Output, comparable};
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AccountPart, Decimal8, MassActionScope, MassActionType};
+use sbe_schemas::types::{AccountPart, Decimal8, MassActionScope, MassActionType, Side};
 use std::collections::BTreeSet;
 
 const ONE: i64 = 100_000_000;
@@ -240,4 +240,19 @@ fn money_and_limits_hold_and_each_request_has_one_response_through_cuts_and_cras
         waits += (0..3).map(|at| waited(venue.engine(at)).requests).sum::<u64>();
     }
     assert!(waits > 500, "{waits}");
+}
+
+#[test]
+fn the_second_fetch_of_a_burst_covers_all_of_its_orders() {
+    let mut rig = Rig::of(funded(routed_venue(2, 7, Faults::default())));
+    place(&mut rig, 2, 120);
+    for id in 0..50 {
+        let head = rig.venue.next(0, 1).unwrap();
+        rig.venue.send(0, &order(head, &id.to_string(), Side::Buy, "1", "1"));
+    }
+    rig.venue.settle();
+    let engine = rig.venue.engine(0);
+    let BalanceKey { account, asset } = dollars_of_first_trader(engine);
+    let balance = engine.risk().money().balance(account, asset);
+    assert_eq!([balance.total, balance.reserved], [i128::from(50 * ONE); 2]);
 }
