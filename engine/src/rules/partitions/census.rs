@@ -49,7 +49,7 @@ impl Engine {
         self.pass_census_on(census);
     }
 
-    /// Partition 1 finds the next one that can take part, or else ends the lap.
+    /// Partition 1 finds the next available one, or else ends the lap.
     fn pass_census_on(&mut self, mut census: j::LinkCensus) {
         if self.partitions.number != FIRST {
             return self.queue_entry(FIRST, &census);

@@ -92,7 +92,8 @@ pub(crate) struct LoadArgs {
     /// Open orders of the mixes market and realistic, at least 1000. Default: 100000.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1000..=10_000_000))]
     book: Option<u64>,
-    /// Open loop: how requests are spread over time. Default: poisson for market and realistic, and otherwise even.
+    /// Open loop: how requests are spread over time. Default: poisson for market and realistic, and
+    /// otherwise even.
     #[arg(long, value_enum)]
     arrivals: Option<Arrivals>,
     /// Open loop: send the requests of each interval of this length together, which costs less CPU

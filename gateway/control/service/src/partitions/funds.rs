@@ -1,7 +1,8 @@
 //! Makes a command that moves money see the whole account, and the references of the whole venue.
 //!
 //! The debit of a funded account fetches its funds in the engine
-//! (`engine/src/rules/partitions/debits.rs`). Next: `references.rs`, and `recalls.rs` for the others.
+//! (`engine/src/rules/partitions/debits.rs`).
+//! Next: `references.rs`, and `recalls.rs` for the others.
 
 use super::FIRST;
 use super::messages::Forwarded;

@@ -1,6 +1,7 @@
 //! Joins the day of an instrument that has traded in several partitions.
 //!
-//! Each partition keeps its own trades in the key `day:INSTRUMENT:PARTITION`, and the ticker has the sum of all.
+//! Each partition keeps its own trades in the key `day:INSTRUMENT:PARTITION`, and the ticker has
+//! the sum of all.
 
 use super::Redis;
 use crate::facts::Row;
