@@ -313,4 +313,6 @@ conditions! {
     shares_halts: 18,
     /// A moved instrument keeps its recap and its trades, and a resend for it does not enter as new.
     moves_history: 18,
+    /// An SBE client can ask who leads, and replace its own connection, without a disconnect.
+    allows_leader_search: 18,
 }

@@ -34,6 +34,10 @@ fn reason(event: &Event) -> Option<&'static str> {
         None => {}
     }
     if let Some(reject) = event.get::<oe::NegotiateReject>() {
+        // A client with a session has only asked who leads.
+        if reject.version_id.get() == 0 && reject.current_version_id.get() != 0 {
+            return None;
+        }
         return reject.reason.known().map(|reason| match reason {
             NegotiateRejectReason::Credentials => "no binary session of this name",
             NegotiateRejectReason::Timestamp => "the timestamp is not above the last one",

@@ -83,7 +83,8 @@ fn read_session(bytes: &[u8]) -> Option<Message> {
     let session = (get::<oe::Negotiate>(bytes).map(|m| &m.session))
         .or_else(|| get::<oe::Establish>(bytes).map(|m| &m.session));
     let comp_id = session.and_then(|session| name(session));
-    let is_reset = kind == Kind::Negotiate;
+    let asks_who_leads = get::<oe::Negotiate>(bytes).is_some_and(|m| m.version_id.get() == 0);
+    let is_reset = kind == Kind::Negotiate && !asks_who_leads;
     let keepalive_ms = get::<oe::Establish>(bytes).map(|m| m.keepalive_ms.get().into());
     let heartbeat_interval = keepalive_ms.map(Duration::from_millis);
     let next_seq = (get::<oe::EstablishAck>(bytes).map(|m| m.next_seq_no.get()))
