@@ -127,6 +127,7 @@ pub struct Session {
     wants: Wants,
     memory: Memory,
     established: bool,
+    establish_timestamp: u64,
     /// A Terminate was sent, as the first one or as the response to the venue's.
     terminated: bool,
     last_sent: u64,
@@ -152,6 +153,7 @@ impl Session {
             wants,
             memory,
             established: false,
+            establish_timestamp: 0,
             terminated: false,
             last_sent: 0,
             early: BTreeMap::new(),
@@ -206,6 +208,18 @@ impl Session {
         self.write_signed(now, &request, out);
     }
 
+    /// The timestamp of the last Establish, which names its connection in [`Self::take_over`].
+    pub fn establish_timestamp(&self) -> u64 {
+        self.establish_timestamp
+    }
+
+    /// Writes the first message on a connection that replaces a silent one. The venue does not count
+    /// that as a disconnect.
+    pub fn take_over(&mut self, now: u64, establish_timestamp: u64, out: &mut Vec<u8>) {
+        self.begin();
+        self.write_establish(now, establish_timestamp, out);
+    }
+
     /// Writes the first message on a connection that reads the reports of the memory's version,
     /// after a newer one was negotiated. It takes no requests.
     pub fn open_previous(&mut self, now: u64, out: &mut Vec<u8>) {
@@ -243,6 +257,7 @@ impl Session {
     }
 
     fn write_establish(&mut self, now: u64, next_seq_no: u64, out: &mut Vec<u8>) {
+        self.establish_timestamp = now;
         let request = oe::Establish {
             session: self.comp_id,
             version_id: self.memory.version_id.into(),

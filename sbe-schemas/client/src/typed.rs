@@ -3,7 +3,10 @@
 use crate::Report;
 use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{BusinessRejectReason, BusinessRejectReasonCode};
+use sbe_schemas::types::{
+    AccountResult, AccountResultCode, BusinessRejectReason, BusinessRejectReasonCode, CxlRejReason,
+    MassRejReason, OrdRejReason, OrdRejReasonCode,
+};
 
 macro_rules! typed_reports {
     ($($name:ident)*) => {
@@ -37,6 +40,48 @@ typed_reports! {
     ExecutionReportRejected ExecutionReportStatus StatusUnknownOrder CancelReject BusinessReject
     ExecutionReportRestated MassActionReport NotApplied InstrumentInfo QuoteAck
     ExecutionReportTradeBust ExecutionReportExpired PositionReport BalanceReport TradeReport
+}
+
+impl Report {
+    /// The schema's name of the reason, if the report rejects a request or a part of one. If both
+    /// sides of a quote are rejected, it is the bid's.
+    pub fn reject_reason(&self) -> Option<&'static str> {
+        let name = match self.typed() {
+            TypedReport::ExecutionReportRejected(order) => {
+                order.reason.known().map(OrdRejReason::schema_name)
+            }
+            TypedReport::CancelReject(cancel) => {
+                cancel.reason.known().map(CxlRejReason::schema_name)
+            }
+            TypedReport::BusinessReject(reject) => Some(reject_reason(reject)),
+            TypedReport::MassActionReport(action)
+                if action.reason != MassRejReason::None.into() =>
+            {
+                action.reason.known().map(MassRejReason::schema_name)
+            }
+            TypedReport::QuoteAck(ack) => {
+                let code =
+                    [ack.bid_reason, ack.offer_reason].into_iter().find(|code| *code != 0)?;
+                OrdRejReasonCode(code).known().map(OrdRejReason::schema_name)
+            }
+            TypedReport::StatusUnknownOrder(status) if status.mass_status_req_id[0] == 0 => {
+                Some(CxlRejReason::UnknownOrder.schema_name())
+            }
+            TypedReport::PositionReport(row) => return account_reject_reason(row.result),
+            TypedReport::BalanceReport(row) => return account_reject_reason(row.result),
+            TypedReport::TradeReport(row) => return account_reject_reason(row.result),
+            _ => return None,
+        };
+        Some(name.unwrap_or("Unknown"))
+    }
+}
+
+fn account_reject_reason(result: AccountResultCode) -> Option<&'static str> {
+    use AccountResult::{Changed, Found, Nothing, Unsubscribed};
+    match result.known() {
+        Some(Found | Nothing | Changed | Unsubscribed) => None,
+        other => Some(other.map_or("Unknown", AccountResult::schema_name)),
+    }
 }
 
 /// `Throttled`, or the schema's name of the reason.

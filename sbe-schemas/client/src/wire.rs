@@ -127,6 +127,13 @@ impl Report {
         let is_it = self.template == M::TEMPLATE_ID && M::SCHEMA_ID == oe::SCHEMA_ID;
         M::ref_from_prefix(&self.body).ok().map(|(message, _)| message).filter(|_| is_it)
     }
+
+    /// The same, for changing them.
+    #[doc(hidden)]
+    pub fn get_mut<M: Message>(&mut self) -> Option<&mut M> {
+        self.get::<M>()?;
+        M::mut_from_prefix(&mut self.body).ok().map(|(message, _)| message)
+    }
 }
 
 #[cfg(test)]

@@ -63,6 +63,9 @@ fn write_codes(out: &mut String, codes: &Codes<'_>) {
     line!(out, "\n");
     comment(out, "#", &codes.def.doc);
     line!(out, "class {}({base}):", codes.def.name);
+    if codes.def.name == "Conditions" {
+        line!(out, "    NONE = 0");
+    }
     for choice in codes.choices {
         comment(out, "    #", &choice.doc);
         line!(out, "    {} = {}", screaming(&choice.name), codes.value(choice));
@@ -83,6 +86,13 @@ fn write_class(out: &mut String, level: &Level, base: &str, template: Option<u16
     for group in &level.groups {
         let entry = &group.level.name;
         line!(out, "    {}: tuple[{entry}, ...] = _codec.group({entry})", snake(&group.name));
+    }
+    // `Order` and `Report` have this name for the same value.
+    if own_fields(level).into_iter().any(|field| field.name == "orderQty") {
+        line!(
+            out,
+            "\n    @property\n    def quantity(self) -> Decimal:\n        return self.order_qty"
+        );
     }
     Ok(())
 }

@@ -125,6 +125,7 @@ class CancelCause(_codec.OpenEnum):
 
 # Conditions of an order: ExecInst (18) and venue terms
 class Conditions(enum.IntFlag):
+    NONE = 0
     # 18=6: rejected if it would trade at once
     POST_ONLY = 1
     # One tick behind the other side instead
@@ -497,6 +498,10 @@ class NewOrder(Request):
     # OrderCapacity (528), an ASCII letter; 0: not said
     capacity: int = _codec.unsigned(125, 1)
 
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
+
 
 # The same in 59 bytes on the wire: ClOrdID is the number in decimal, the account the session's own
 @dataclass(frozen=True)
@@ -516,6 +521,10 @@ class NewOrderShort(Request):
     time_in_force: TimeInForce = _codec.code(45, TimeInForce)
     # Conditions of an order: ExecInst (18) and venue terms
     conditions: Conditions = _codec.code(46, Conditions)
+
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
 
 
 @dataclass(frozen=True)
@@ -544,6 +553,10 @@ class CancelReplace(Request):
     stop_px: Decimal | None = _codec.optional_decimal(119)
     # A price or a quantity that may be absent
     display_qty: Decimal | None = _codec.optional_decimal(127)
+
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
 
 
 @dataclass(frozen=True)
@@ -703,6 +716,10 @@ class NewOrderListOrders(_codec.Block):
     # Nanoseconds since 1970-01-01 UTC; 0: none
     expire_time: int = _codec.unsigned(72, 8)
 
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
+
 
 # Two or three orders that depend on each other (docs/rulebook.md, order lists). Each has reports of
 # its own
@@ -765,6 +782,10 @@ class ExecutionReportNew(Report):
     parties: PartyRoles = _codec.code(166, PartyRoles)
     firm: int = _codec.unsigned(167, 4)
 
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
+
 
 # Filled in part or in full: 150=F
 @dataclass(frozen=True)
@@ -818,6 +839,10 @@ class ExecutionReportTrade(Report):
     parties: PartyRoles = _codec.code(192, PartyRoles)
     firm: int = _codec.unsigned(193, 4)
 
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
+
 
 # Replaced: 150=5
 @dataclass(frozen=True)
@@ -865,6 +890,10 @@ class ExecutionReportReplaced(Report):
     parties: PartyRoles = _codec.code(210, PartyRoles)
     firm: int = _codec.unsigned(211, 4)
 
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
+
 
 # Canceled: 150=4
 @dataclass(frozen=True)
@@ -908,6 +937,10 @@ class ExecutionReportCanceled(Report):
     parties: PartyRoles = _codec.code(187, PartyRoles)
     firm: int = _codec.unsigned(188, 4)
 
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
+
 
 # Not accepted: 150=8
 @dataclass(frozen=True)
@@ -944,6 +977,10 @@ class ExecutionReportRejected(Report):
     firm: int = _codec.unsigned(135, 4)
     # That the order named; 0: none
     user: int = _codec.unsigned(139, 4)
+
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
 
 
 # The state of an order: 150=I
@@ -989,6 +1026,10 @@ class ExecutionReportStatus(Report):
     expire_time: int = _codec.unsigned(198, 8)
     # Conditions of an order: ExecInst (18) and venue terms
     conditions: Conditions = _codec.code(206, Conditions)
+
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
 
 
 # A status request for an order that is not known: 150=I, 39=8, 103=5
@@ -1089,6 +1130,10 @@ class ExecutionReportRestated(Report):
     # Those that the order named
     parties: PartyRoles = _codec.code(159, PartyRoles)
     firm: int = _codec.unsigned(160, 4)
+
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
 
 
 # OrderMassCancelReport (r), after the cancels
@@ -1249,6 +1294,10 @@ class ExecutionReportTradeBust(Report):
     # ExecID of the report of the trade
     exec_ref_id: int = _codec.unsigned(197, 8)
 
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
+
 
 # Its time was over: 150=C. The fields of ExecutionReportCanceled
 @dataclass(frozen=True)
@@ -1291,6 +1340,10 @@ class ExecutionReportExpired(Report):
     # Those that the order named
     parties: PartyRoles = _codec.code(187, PartyRoles)
     firm: int = _codec.unsigned(188, 4)
+
+    @property
+    def quantity(self) -> Decimal:
+        return self.order_qty
 
 
 # One answer to an AccountRequest for positions: an instrument in which the account has a position
