@@ -151,6 +151,10 @@ impl Arbiter {
         PacketOutcome::Fresh
     }
 
+    pub(super) fn latest_time(&self) -> u64 {
+        self.time_last
+    }
+
     pub(super) fn has_gap(&self) -> bool {
         self.expected.is_some_and(|expected| expected < self.published_to)
     }

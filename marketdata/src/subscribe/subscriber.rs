@@ -184,7 +184,28 @@ impl Subscriber {
         self.silence.get_or_insert_default().limit_ns = limit_ns;
     }
 
-    /// Whether the books are stale for that reason.
+    /// The last packet had waited this long before it was handled, so the silence began earlier.
+    pub fn backdate_last_packet(&mut self, waited_ns: u64) {
+        if let Some(SilenceWatch { deadline: Some(deadline), .. }) = &mut self.silence {
+            *deadline = deadline.saturating_sub(waited_ns);
+        }
+    }
+
+    /// A full buffer has dropped the newest packets. The books are stale until a later packet shows
+    /// what is missing.
+    pub fn on_overflow(&mut self, listen: &mut impl FnMut(FeedEvent<'_>)) {
+        let Self { arbiter, books, statistics, .. } = self;
+        let mut report = counted(statistics, listen);
+        arbiter.begin_doubt(&mut |arrival| books.on_arrival(arrival, &mut report));
+    }
+
+    /// The venue's time of the latest packet or heartbeat of the incremental channel; 0 before the
+    /// first.
+    pub fn time(&self) -> u64 {
+        self.arbiter.latest_time()
+    }
+
+    /// Whether the books are stale because of a silence.
     pub fn is_silent(&self) -> bool {
         self.silence.as_ref().is_some_and(|silence| silence.is_silent)
     }
