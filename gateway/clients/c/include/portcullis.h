@@ -52,7 +52,7 @@ typedef enum pc_feed_event_kind {
   PC_FEED_GAP = 6,
   // The venue has a new log: all instruments are forgotten.
   PC_FEED_RESET = 7,
-  // The venue has stopped sending, and no book is live.
+  // The venue has stopped sending or has never begun, and no book is live.
   PC_FEED_SILENT = 8,
   // It sends again. Each book has an event when it is live.
   PC_FEED_RESUMED = 9,
@@ -64,11 +64,13 @@ typedef enum pc_feed_event_kind {
   PC_FEED_BANDS = 12,
   // Books wait for a snapshot, and none has arrived for 5 s. Check the snapshot group.
   PC_FEED_NO_SNAPSHOT = 13,
+  // The reader's next event has waited for over a second. The books are current nevertheless.
+  PC_FEED_BEHIND = 14,
 } pc_feed_event_kind;
 
 // What a `pc_report` is about.
 typedef enum pc_report_kind {
-  // Any other report: decode `message`.
+  // Any other report: decode `message`. It has a `reason` if it rejects a quote or a query.
   PC_REPORT_OTHER = 0,
   // An order is accepted.
   PC_REPORT_NEW = 1,
@@ -141,6 +143,16 @@ typedef enum pc_line {
   PC_LINE_B = 1,
   PC_LINE_SNAPSHOT = 2,
 } pc_line;
+
+// What a reader gets, besides the events that have no instrument.
+typedef enum pc_interest {
+  // Every event.
+  PC_INTEREST_EVENTS = 1,
+  // One `PC_FEED_BOOK` for each instrument whose book, phase or definition has changed.
+  PC_INTEREST_BOOKS = 2,
+  // Trades and busts.
+  PC_INTEREST_TRADES = 3,
+} pc_interest;
 
 // What a query lists, and the message of its rows.
 typedef enum pc_query_kind {
@@ -316,6 +328,14 @@ typedef struct pc_bands {
   int64_t static_high;
 } pc_bands;
 
+// A change of a connection or feed, in words. The last 64 are kept.
+typedef struct pc_notice {
+  // Something is lost, late or rejected.
+  bool is_warning;
+  // One line.
+  char text[255];
+} pc_notice;
+
 // What continues a session after a restart of the program.
 typedef struct pc_memory {
   // 0: begin a new version of the session, with new numbers.
@@ -357,7 +377,8 @@ typedef struct pc_session_options {
 typedef struct pc_order {
   // 1 to 36 printable characters. Each request needs a new one.
   const char *cl_ord_id;
-  // For a replace or cancel: the order's current ClOrdID. NULL if `order_id` names it.
+  // For a replace or cancel: the ClOrdID of the order or of its last replace, even if that has
+  // failed. NULL if `order_id` names it.
   const char *orig_cl_ord_id;
   // NULL: the session's own.
   const char *account;
@@ -393,7 +414,7 @@ typedef struct pc_order {
 typedef struct pc_report {
   // What it is about.
   enum pc_report_kind kind;
-  // The number of a `pc_instrument`; 0 in rejects.
+  // The number of a `pc_instrument`; 0 in rejects, except those of quotes.
   uint32_t instrument;
   // Its number in the session; 0 for news of the connection.
   uint64_t number;
@@ -479,8 +500,8 @@ enum pc_status pc_feed_open(const struct pc_feed_options *options, struct pc_fee
 // Frees a feed; NULL is allowed.
 void pc_feed_close(struct pc_feed *feed);
 
-// Waits for the next event; with 0 it does not block. The books already include it and those that
-// follow in the same packet. After `PC_NOTHING`, a book may be in the middle of a change.
+// Waits for the next event; with 0 it does not block. The books have all that has arrived, so they
+// may be ahead of the event. After `PC_NOTHING`, a book may be in the middle of a change.
 enum pc_status pc_feed_poll(struct pc_feed *feed, uint32_t timeout_ms, struct pc_feed_event *event);
 
 // Passes a packet of a `pc_line` to a feed without sockets; then poll its events. `now_ns` is any
@@ -538,6 +559,39 @@ int32_t pc_feed_fd(const struct pc_feed *feed);
 // The longest wait for that descriptor before the next poll, in milliseconds.
 int32_t pc_feed_deadline_ms(const struct pc_feed *feed);
 
+// Applies all that has arrived, and takes no event. `PC_NOTHING`: after `timeout_ms` the books are
+// still in the middle of a change.
+enum pc_status pc_feed_work(struct pc_feed *feed, uint32_t timeout_ms);
+
+// `PC_NOTHING`: the books are in the middle of a change.
+enum pc_status pc_feed_is_whole(const struct pc_feed *feed);
+
+// As `pc_feed_deadline_ms`, but it does not count events that wait to be polled.
+int32_t pc_feed_work_deadline_ms(const struct pc_feed *feed);
+
+// The venue's time up to which the live books are current: nanoseconds since 1970 UTC.
+enum pc_status pc_feed_time(const struct pc_feed *feed, uint64_t *time);
+
+// Adds a reader with a `pc_interest`, which gets its own events from now on: those of `count`
+// symbols, or with 0 of all. `symbols` may then be NULL.
+enum pc_status pc_feed_open_reader(struct pc_feed *feed,
+                                   uint8_t interest,
+                                   const char *const *symbols,
+                                   size_t count,
+                                   uint64_t *reader);
+
+// Drops a reader and its events.
+enum pc_status pc_feed_close_reader(struct pc_feed *feed, uint64_t reader);
+
+// As `pc_feed_poll` without waiting, for any reader. That of `pc_feed_poll` is 0.
+enum pc_status pc_feed_read(struct pc_feed *feed, uint64_t reader, struct pc_feed_event *event);
+
+// The first reader from `from` on that has an event.
+enum pc_status pc_feed_next_ready_reader(const struct pc_feed *feed, uint64_t from, uint64_t *reader);
+
+// The next line for the program's log: a gap, a silence or a slow reader.
+enum pc_status pc_feed_next_notice(struct pc_feed *feed, struct pc_notice *notice);
+
 // The price step at this price; 0 for NULL.
 int64_t pc_instrument_tick_at(const struct pc_instrument *instrument, int64_t price);
 
@@ -545,10 +599,11 @@ int64_t pc_instrument_tick_at(const struct pc_instrument *instrument, int64_t pr
 enum pc_status pc_session_open(const struct pc_session_options *options, struct pc_session **session);
 
 // Ends the session gracefully once the venue has all requests, if need be after a reconnect.
-// Its last reports can still be polled.
+// Its last reports can still be polled. It also fails as `pc_session_wait_cancels` does.
 enum pc_status pc_session_logout(struct pc_session *session);
 
-// Frees a session; NULL is allowed. Without a logout, the venue sees a disconnect.
+// Frees a session; NULL is allowed. Without a logout, the venue sees a disconnect. It waits for
+// open cancels for up to 3 s, and writes to standard error if one does not succeed.
 void pc_session_close(struct pc_session *session);
 
 // Store this after handling a report. A session that is opened with it gets the next one.
@@ -621,6 +676,17 @@ enum pc_status pc_session_send(struct pc_session *session);
 
 // Begins or continues `pc_session_logout`. `PC_NOTHING`: the venue has not confirmed it yet.
 enum pc_status pc_session_wait_logout(struct pc_session *session, uint32_t timeout_ms);
+
+// Works until every cancel has its final response. `PC_NOTHING`: not yet. `PC_DISCONNECTED`: the
+// session has ended before that. `PC_REJECTED`: one has failed, and its reject is not polled yet.
+enum pc_status pc_session_wait_cancels(struct pc_session *session, uint32_t timeout_ms);
+
+// Stops following the cancels, so that `pc_session_close` does not wait. It fails as
+// `pc_session_wait_cancels` would after the session's end.
+enum pc_status pc_session_abandon_cancels(struct pc_session *session);
+
+// The next line for the program's log: a change of the connection, or a cancel in trouble.
+enum pc_status pc_session_next_notice(struct pc_session *session, struct pc_notice *notice);
 
 // Timeout and keep-alive 10 s, repeats within 5 s, no cancels.
 struct pc_session_options pc_session_options_default(void);

@@ -11,5 +11,6 @@
 mod boundary;
 mod feed;
 mod instrument;
+mod notices;
 mod orders;
 mod pool;

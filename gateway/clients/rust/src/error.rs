@@ -10,7 +10,7 @@ pub enum ErrorKind {
     Invalid,
     /// There is no connection, or no response in time. Poll, and try again.
     Disconnected,
-    /// The venue rejects the session or the query.
+    /// The venue rejects the session, the query or a cancel.
     Rejected,
     /// A call of the operating system has failed.
     System,
@@ -35,6 +35,10 @@ impl Error {
 
     pub(crate) fn disconnected(consequence: impl fmt::Display) -> Self {
         Self { kind: ErrorKind::Disconnected, cause: format!("no connection: {consequence}") }
+    }
+
+    pub(crate) fn unconfirmed(cause: String) -> Self {
+        Self { kind: ErrorKind::Disconnected, cause }
     }
 
     pub(crate) fn rejected(cause: impl fmt::Display) -> Self {

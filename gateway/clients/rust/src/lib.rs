@@ -7,22 +7,25 @@
 //!
 //! - `orders/`: the session across connections, failovers and resets
 //! - `network/`: its names, sockets, TLS and clocks, behind a trait that the simulator implements
-//! - `feed/`: lines, replay and events
-//! - `waiting.rs`: descriptors and deadlines
+//! - `feed/`: lines, replay, events and their readers
+//! - `waiting.rs`: descriptors and deadlines; `notices.rs`: lines for a log
 
 #![forbid(unsafe_code)]
 
 mod error;
 mod feed;
 mod network;
+mod notices;
 mod orders;
 mod waiting;
 
 pub use error::{Error, ErrorKind};
 pub use feed::events::MarketEvent;
+pub use feed::readers::{Interest, ReaderId};
 pub use feed::{Feed, FeedOptions};
 pub use network::system::SystemNetwork;
 pub use network::tls::TlsOptions;
+pub use notices::Notice;
 pub use orders::options::{Options, Secret};
 pub use orders::queries::{ListedInstrument, Query, QueryId};
 pub use orders::{Client, Event};

@@ -25,11 +25,18 @@ pub fn wait_for_any<const N: usize>(
     timeout: Duration,
 ) -> Result<(), Error> {
     let timeout = sources.iter().map(|source| source.next_deadline()).fold(timeout, Duration::min);
+    wait_for_descriptors(sources.map(|source| source.as_fd()), timeout)
+}
+
+pub(crate) fn wait_for_descriptors<const N: usize>(
+    descriptors: [BorrowedFd<'_>; N],
+    timeout: Duration,
+) -> Result<(), Error> {
     if timeout.is_zero() {
         return Ok(());
     }
     let mut descriptors =
-        sources.map(|source| PollFd::from_borrowed_fd(source.as_fd(), PollFlags::IN));
+        descriptors.map(|descriptor| PollFd::from_borrowed_fd(descriptor, PollFlags::IN));
     match rustix::event::poll(&mut descriptors, Timespec::try_from(timeout).ok().as_ref()) {
         Ok(_) | Err(rustix::io::Errno::INTR) => Ok(()),
         Err(error) => Err(Error::system("poll", error)),

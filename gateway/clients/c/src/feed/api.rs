@@ -11,13 +11,20 @@ use sbe_schemas::types::{Side, SideCode};
 use std::ffi::c_char;
 use std::mem::MaybeUninit;
 use std::os::fd::{AsFd, AsRawFd};
-use venue_client::{Feed, FeedOptions, Waitable};
+use venue_client::{Feed, FeedOptions, MarketEvent, Waitable};
 
 /// The books of one partition's feed.
 pub struct pc_feed {
-    feed: Feed,
+    pub(super) feed: Feed,
     /// Of the last event.
     details: pc_feed_details,
+}
+
+impl pc_feed {
+    pub(super) fn deliver(&mut self, event: &MarketEvent) -> pc_feed_event {
+        self.details = pc_feed_details::of(event);
+        pc_feed_event::of(event, self.feed.event_time())
+    }
 }
 
 /// Addresses are `HOST:PORT`, and NULL leaves one out. Without any line, call `pc_feed_put_packet`.
@@ -133,8 +140,8 @@ pub extern "C" fn pc_feed_close(feed: Option<Box<pc_feed>>) {
     guarded(move || Ok(feed.map(drop).is_some()));
 }
 
-/// Waits for the next event; with 0 it does not block. The books already include it and those that
-/// follow in the same packet. After `PC_NOTHING`, a book may be in the middle of a change.
+/// Waits for the next event; with 0 it does not block. The books have all that has arrived, so they
+/// may be ahead of the event. After `PC_NOTHING`, a book may be in the middle of a change.
 #[unsafe(no_mangle)]
 pub extern "C" fn pc_feed_poll(
     feed: Option<&mut pc_feed>,
@@ -145,8 +152,7 @@ pub extern "C" fn pc_feed_poll(
         let feed = required(feed, "feed")?;
         let event = required(event, "event")?;
         let Some(next) = feed.feed.poll(millis(timeout_ms))? else { return Ok(false) };
-        event.write(pc_feed_event::of(&next, feed.feed.event_time()));
-        feed.details = pc_feed_details::of(&next);
+        event.write(feed.deliver(&next));
         Ok(true)
     })
 }

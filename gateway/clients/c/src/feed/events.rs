@@ -23,7 +23,7 @@ pub enum pc_feed_event_kind {
     PC_FEED_GAP = 6,
     /// The venue has a new log: all instruments are forgotten.
     PC_FEED_RESET = 7,
-    /// The venue has stopped sending, and no book is live.
+    /// The venue has stopped sending or has never begun, and no book is live.
     PC_FEED_SILENT = 8,
     /// It sends again. Each book has an event when it is live.
     PC_FEED_RESUMED = 9,
@@ -35,6 +35,8 @@ pub enum pc_feed_event_kind {
     PC_FEED_BANDS = 12,
     /// Books wait for a snapshot, and none has arrived for 5 s. Check the snapshot group.
     PC_FEED_NO_SNAPSHOT = 13,
+    /// The reader's next event has waited for over a second. The books are current nevertheless.
+    PC_FEED_BEHIND = 14,
 }
 
 /// Fields that its kind lacks are 0.
@@ -119,6 +121,7 @@ impl pc_feed_event {
             MarketEvent::NoSnapshot => plain(Kind::PC_FEED_NO_SNAPSHOT, 0),
             MarketEvent::Silent => plain(Kind::PC_FEED_SILENT, 0),
             MarketEvent::Resumed => plain(Kind::PC_FEED_RESUMED, 0),
+            MarketEvent::Behind => plain(Kind::PC_FEED_BEHIND, 0),
             _ => unreachable!("every event has a kind"),
         }
     }

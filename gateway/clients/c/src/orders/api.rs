@@ -56,7 +56,7 @@ pub unsafe extern "C" fn pc_session_open(
 }
 
 /// Ends the session gracefully once the venue has all requests, if need be after a reconnect.
-/// Its last reports can still be polled.
+/// Its last reports can still be polled. It also fails as `pc_session_wait_cancels` does.
 #[unsafe(no_mangle)]
 pub extern "C" fn pc_session_logout(session: Option<&mut pc_session>) -> pc_status {
     guarded(|| {
@@ -66,7 +66,8 @@ pub extern "C" fn pc_session_logout(session: Option<&mut pc_session>) -> pc_stat
     })
 }
 
-/// Frees a session; NULL is allowed. Without a logout, the venue sees a disconnect.
+/// Frees a session; NULL is allowed. Without a logout, the venue sees a disconnect. It waits for
+/// open cancels for up to 3 s, and writes to standard error if one does not succeed.
 #[unsafe(no_mangle)]
 pub extern "C" fn pc_session_close(session: Option<Box<pc_session>>) {
     guarded(move || Ok(session.map(drop).is_some()));

@@ -3,6 +3,7 @@
 use super::api::pc_session;
 use super::options::{apply_connect_options, options_of, pc_connect_options, pc_session_options};
 use crate::boundary::{guarded, millis, pc_status, poll_timeout, required};
+use crate::notices::pc_notice;
 use std::mem::MaybeUninit;
 use std::os::fd::{AsFd, AsRawFd};
 use venue_client::Client;
@@ -95,5 +96,41 @@ pub extern "C" fn pc_session_wait_logout(
         let client = &mut required(session, "session")?.client;
         client.begin_logout();
         Ok(client.work_until(millis(timeout_ms), |client| client.is_logged_out())?)
+    })
+}
+
+/// Works until every cancel has its final response. `PC_NOTHING`: not yet. `PC_DISCONNECTED`: the
+/// session has ended before that. `PC_REJECTED`: one has failed, and its reject is not polled yet.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_session_wait_cancels(
+    session: Option<&mut pc_session>,
+    timeout_ms: u32,
+) -> pc_status {
+    guarded(|| {
+        let client = &mut required(session, "session")?.client;
+        Ok(client.work_until(millis(timeout_ms), |client| client.are_cancels_done())?)
+    })
+}
+
+/// Stops following the cancels, so that `pc_session_close` does not wait. It fails as
+/// `pc_session_wait_cancels` would after the session's end.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_session_abandon_cancels(session: Option<&mut pc_session>) -> pc_status {
+    guarded(|| {
+        required(session, "session")?.client.abandon_cancels()?;
+        Ok(true)
+    })
+}
+
+/// The next line for the program's log: a change of the connection, or a cancel in trouble.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_session_next_notice(
+    session: Option<&mut pc_session>,
+    notice: Option<&mut MaybeUninit<pc_notice>>,
+) -> pc_status {
+    guarded(|| {
+        let notice = required(notice, "notice")?;
+        let next = required(session, "session")?.client.take_notice();
+        Ok(next.map(|next| notice.write(pc_notice::of(&next))).is_some())
     })
 }

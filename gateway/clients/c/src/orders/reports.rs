@@ -1,10 +1,10 @@
 //! One flat structure for all reports, with the whole message for what it leaves out.
 
 use crate::boundary::{PC_NO_PRICE, terminated};
-use sbe_client::{Report, reject_reason};
+use sbe_client::Report;
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{EventFlags, ReportHead};
+use sbe_schemas::types::{EventFlags, ReportHead, Side};
 use std::ffi::c_char;
 use venue_client::Event;
 use zerocopy::IntoBytes;
@@ -13,7 +13,7 @@ use zerocopy::IntoBytes;
 #[repr(C)]
 #[derive(Clone, Copy)]
 pub enum pc_report_kind {
-    /// Any other report: decode `message`.
+    /// Any other report: decode `message`. It has a `reason` if it rejects a quote or a query.
     PC_REPORT_OTHER = 0,
     /// An order is accepted.
     PC_REPORT_NEW = 1,
@@ -57,7 +57,7 @@ pub enum pc_report_kind {
 pub struct pc_report {
     /// What it is about.
     pub kind: pc_report_kind,
-    /// The number of a `pc_instrument`; 0 in rejects.
+    /// The number of a `pc_instrument`; 0 in rejects, except those of quotes.
     pub instrument: u32,
     /// Its number in the session; 0 for news of the connection.
     pub number: u64,
@@ -156,6 +156,9 @@ impl pc_report {
         let mut flat = Self::empty(pc_report_kind::PC_REPORT_OTHER);
         flat.copy_message(report);
         flat.copy_fields(report);
+        if let Some(reason) = report.reject_reason() {
+            flat.reason = terminated(reason.as_bytes());
+        }
         flat
     }
 
@@ -190,7 +193,6 @@ impl pc_report {
             ($m:ident instrument) => { self.instrument = $m.instrument.get() };
             ($m:ident filled) => { self.filled_quantity = $m.cum_qty.get() };
             ($m:ident open) => { self.open_quantity = $m.leaves_qty.get() };
-            ($m:ident reason) => { self.reason = terminated($m.reason.known().map_or("Unknown", |it| it.schema_name()).as_bytes()) };
             ($m:ident cause) => { self.reason = terminated($m.cause.known().map_or("Unknown", |it| it.schema_name()).as_bytes()) };
             ($m:ident terms) => {
                 self.side = $m.side.0;
@@ -213,18 +215,26 @@ impl pc_report {
             ExecutionReportExpired => PC_REPORT_EXPIRED [name exec id instrument terms filled cause]
             ExecutionReportRestated => PC_REPORT_RESTATED [name exec id instrument terms filled open cause]
             ExecutionReportStatus => PC_REPORT_STATUS [name id instrument terms filled open]
-            ExecutionReportRejected => PC_REPORT_REJECTED [name exec terms reason]
-            CancelReject => PC_REPORT_CANCEL_REJECTED [name orig id reason]
+            ExecutionReportRejected => PC_REPORT_REJECTED [name exec terms]
+            CancelReject => PC_REPORT_CANCEL_REJECTED [name orig id]
             MassActionReport => PC_REPORT_MASS_ACTION [name instrument] {
-                count: m.affected.get().into(),
-                reason: terminated(m.reason.known().filter(|it| *it as u8 != 0).map_or("", |it| it.schema_name()).as_bytes())
+                count: m.affected.get().into()
             }
+            QuoteAck => PC_REPORT_OTHER [instrument] { side: only_rejected_side(m).map_or(0, Side::code) }
+            StatusUnknownOrder => PC_REPORT_OTHER [name]
             NotApplied => PC_REPORT_NOT_APPLIED [] { request: m.from_seq_no.get(), count: m.count.get() }
             BusinessReject => PC_REPORT_BUSINESS_REJECTED [] {
                 request: m.ref_seq_num.get(),
-                cl_ord_id: terminated(&m.ref_id),
-                reason: terminated(reject_reason(m).as_bytes())
+                cl_ord_id: terminated(&m.ref_id)
             }
         }
+    }
+}
+
+fn only_rejected_side(ack: &oe::QuoteAck) -> Option<Side> {
+    match (ack.bid_reason, ack.offer_reason) {
+        (1.., 0) => Some(Side::Buy),
+        (0, 1..) => Some(Side::Sell),
+        _ => None,
     }
 }

@@ -47,7 +47,8 @@ pub enum pc_time_in_force {
 pub struct pc_order {
     /// 1 to 36 printable characters. Each request needs a new one.
     pub cl_ord_id: *const c_char,
-    /// For a replace or cancel: the order's current ClOrdID. NULL if `order_id` names it.
+    /// For a replace or cancel: the ClOrdID of the order or of its last replace, even if that has
+    /// failed. NULL if `order_id` names it.
     pub orig_cl_ord_id: *const c_char,
     /// NULL: the session's own.
     pub account: *const c_char,

@@ -1,9 +1,8 @@
-//! Turns what a subscriber sees into the events of a trading program, and queues them.
+//! Turns what a subscriber sees into the events of a trading program. Next: `readers.rs`.
 
 use marketdata::{FeedEvent, PublicTrade, TradeReader};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
-use std::collections::VecDeque;
 
 /// What a [`Feed`](crate::Feed) has to tell. An instrument is named by its number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,24 +28,54 @@ pub enum MarketEvent {
     Gap,
     /// The venue has a new log: all instruments are forgotten.
     Reset,
-    /// The venue has stopped sending, and no book is live.
+    /// The venue has stopped sending or has never begun, and no book is live.
     Silent,
     /// It sends again. Each book has an event when it is live.
     Resumed,
     /// Books wait for a snapshot, and none has arrived for 5 s. Check the snapshot group.
     NoSnapshot,
+    /// The reader's next event has waited for over a second. The books are current nevertheless.
+    Behind,
+}
+
+impl MarketEvent {
+    /// The instrument's number; `None`: it concerns the whole feed.
+    pub fn instrument(&self) -> Option<u32> {
+        match self {
+            Self::Book(instrument) | Self::Instrument(instrument) => Some(*instrument),
+            Self::Trade(trade) => Some(trade.instrument),
+            Self::Bust(bust) => Some(bust.instrument.get()),
+            Self::Phase(status) => Some(status.instrument.get()),
+            Self::Bands(bands) => Some(bands.instrument.get()),
+            Self::Indicative(auction) => Some(auction.instrument.get()),
+            Self::AuctionResult(auction) => Some(auction.instrument.get()),
+            Self::Gap
+            | Self::Reset
+            | Self::Silent
+            | Self::Resumed
+            | Self::NoSnapshot
+            | Self::Behind => None,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct TimedEvent {
+    pub(super) event: MarketEvent,
+    /// The venue's time of the latest message.
+    pub(super) time: u64,
 }
 
 pub(super) struct Events {
-    /// Each with the venue's time of the latest message.
-    pub(super) queue: VecDeque<(MarketEvent, u64)>,
+    /// Those of one packet, until the readers get them.
+    pub(super) fresh: Vec<TimedEvent>,
     time: u64,
     trades: TradeReader,
 }
 
 impl Events {
     pub(super) fn new() -> Self {
-        Self { queue: VecDeque::with_capacity(4096), time: 0, trades: TradeReader::default() }
+        Self { fresh: Vec::with_capacity(4096), time: 0, trades: TradeReader::default() }
     }
 
     pub(super) fn on_event(&mut self, event: FeedEvent<'_>) {
@@ -78,10 +107,7 @@ impl Events {
         });
     }
 
-    /// Queues an event, unless it repeats the last one.
     pub(super) fn push(&mut self, event: MarketEvent) {
-        if self.queue.back().is_none_or(|(last, _)| *last != event) {
-            self.queue.push_back((event, self.time));
-        }
+        self.fresh.push(TimedEvent { event, time: self.time });
     }
 }

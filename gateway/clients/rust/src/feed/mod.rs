@@ -1,21 +1,34 @@
 //! The books and trades of one partition: `sockets.rs` and `replay.rs` ─► `marketdata::Subscriber`
-//! ─► `events.rs`.
+//! ─► `events.rs` ─► `readers.rs`. This file has what a program calls, and `receive.rs` the work.
+//!
+//! A book is state: every read applies all that has arrived. Only events wait for a slow reader.
 
+mod backlog;
 pub(crate) mod events;
+mod queue;
+pub(crate) mod readers;
+mod receive;
 mod replay;
 pub(crate) mod sockets;
 
-use crate::waiting::nanos;
-use crate::{Error, Waitable, wait_for_any};
+use crate::notices::{Notice, Notices};
+use crate::waiting::{nanos, wait_for_descriptors};
+use crate::{Error, Waitable};
 use events::{Events, MarketEvent};
-use marketdata::{Book, GapRequestLimits, Line, State, Subscriber, SubscriberLimits, Way};
-use sockets::{FeedSockets, Input};
+use marketdata::{Book, GapRequestLimits, Line, State, Subscriber, SubscriberLimits};
+use readers::{Interest, ReaderId, Readers};
+use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sockets::FeedSockets;
 use std::net::{Ipv4Addr, ToSocketAddrs};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::time::{Duration, Instant};
 
-/// Packets in a poll that finds no event, so that a large snapshot does not hold up the caller.
-const POLL_PACKETS_MAX: usize = 256;
+/// The unread events of one reader.
+const EVENTS_MAX: usize = 1 << 20;
+/// A read that has an event waiting leaves the sockets alone for this time.
+const RECEIVE_INTERVAL_NS: u64 = NS_PER_MS;
+/// The default wait for the first packet.
+const START_TIMEOUT_NS: u64 = 3 * NS_PER_S;
 
 /// Addresses are `HOST:PORT`. Without any line, call [`Feed::put_packet`].
 #[derive(Clone, Debug, Default)]
@@ -50,7 +63,13 @@ pub struct Feed {
     sockets: FeedSockets,
     subscriber: Subscriber,
     events: Events,
+    readers: Readers,
+    notices: Notices,
     event_time: u64,
+    /// When the sockets were last read.
+    received_at: u64,
+    /// Without any packet the feed is silent from this time on. `None`: it is, or it has had one.
+    start_deadline: Option<u64>,
     is_silent: bool,
     /// A feed that has not joined the snapshot group expects none.
     expects_snapshots: bool,
@@ -89,14 +108,21 @@ impl Feed {
             limits.ask = GapRequestLimits::BOTH;
         }
         let mut subscriber = Subscriber::new(limits);
-        if !sockets.is_offline() {
+        let is_offline = sockets.is_offline();
+        if !is_offline {
             subscriber.watch_for_silence(None);
         }
+        sockets.watch_backlogs().map_err(|error| Error::system("feed", error))?;
         Ok(Self {
             sockets,
             subscriber,
             events: Events::new(),
+            // The program sets the pace of an offline feed, and may pass a whole capture at once.
+            readers: Readers::new(if is_offline { usize::MAX } else { EVENTS_MAX }),
+            notices: Notices::default(),
             event_time: 0,
+            received_at: 0,
+            start_deadline: (!is_offline).then_some(START_TIMEOUT_NS),
             is_silent: false,
             expects_snapshots: options.snapshot.is_some(),
             lacks_snapshots: false,
@@ -108,30 +134,104 @@ impl Feed {
     /// least 3 s, and never for a feed without sockets.
     pub fn set_stale_after(&mut self, silence: Duration) {
         self.subscriber.watch_for_silence(Some(nanos(silence)));
+        self.start_deadline = self.start_deadline.and(Some(nanos(silence)));
     }
 
-    /// Waits for the next event; with zero it does not block. The books already include it, and
-    /// those that follow in the same packet.
+    /// Waits for the next event; with zero it does not block. The books have all that has arrived,
+    /// so they may be ahead of the event.
     ///
     /// # Errors
     /// An error of the operating system.
     pub fn poll(&mut self, timeout: Duration) -> Result<Option<MarketEvent>, Error> {
         let started = Instant::now();
         loop {
-            if !self.sockets.is_offline() {
-                self.receive().map_err(|error| Error::system("feed", error))?;
-            }
-            if self.has_event()
-                && let Some((event, time)) = self.events.queue.pop_front()
-            {
-                self.event_time = time;
+            if let Some(event) = self.read(ReaderId::MAIN)? {
                 return Ok(Some(event));
             }
-            match timeout.checked_sub(started.elapsed()) {
-                Some(rest) if !self.sockets.is_offline() => wait_for_any([self], rest)?,
-                _ => return Ok(None),
+            if !self.wait(started, timeout)? {
+                return Ok(None);
             }
         }
+    }
+
+    /// Applies all that has arrived, and takes no event. If the books are in the middle of a change,
+    /// it waits for its end for at most `timeout`. Returns [`Self::is_whole`].
+    ///
+    /// # Errors
+    /// An error of the operating system.
+    pub fn work(&mut self, timeout: Duration) -> Result<bool, Error> {
+        let started = Instant::now();
+        self.receive()?;
+        while !self.is_whole() && self.wait(started, timeout)? {
+            self.receive()?;
+        }
+        Ok(self.is_whole())
+    }
+
+    /// Whether the books may be read. In the middle of a change a book may be crossed, so events
+    /// wait for its end.
+    pub fn is_whole(&self) -> bool {
+        self.subscriber.is_between_events() || self.is_silent
+    }
+
+    /// Adds a reader, which gets its own events from now on: those of these symbols, or of all.
+    pub fn open_reader(&mut self, interest: Interest, symbols: &[&str]) -> ReaderId {
+        self.readers.open(interest, symbols)
+    }
+
+    /// Drops a reader and its events.
+    ///
+    /// # Errors
+    /// No such reader was opened.
+    pub fn close_reader(&mut self, reader: ReaderId) -> Result<(), Error> {
+        self.readers.close(reader)
+    }
+
+    /// As [`Self::poll`] without waiting, for any reader.
+    ///
+    /// # Errors
+    /// There is no such reader, or an error of the operating system.
+    pub fn read(&mut self, reader: ReaderId) -> Result<Option<MarketEvent>, Error> {
+        let now_ns = self.now_ns();
+        let has_event = !self.readers.use_queue(reader)?.is_empty() && self.is_whole();
+        if !has_event || now_ns >= self.received_at + RECEIVE_INTERVAL_NS {
+            self.receive()?;
+        }
+        if !self.is_whole() {
+            return Ok(None);
+        }
+        let Some(timed) = self.readers.use_queue(reader)?.pop(now_ns, &mut self.notices) else {
+            return Ok(None);
+        };
+        self.event_time = timed.time;
+        Ok(Some(timed.event))
+    }
+
+    /// The first reader from this one on that has an event.
+    pub fn next_ready_reader(&self, from: ReaderId) -> Option<ReaderId> {
+        if self.is_whole() { self.readers.next_with_event(from) } else { None }
+    }
+
+    /// The time until [`Self::work`] is due, unless the descriptor is readable earlier. Unlike
+    /// `next_deadline`, it does not count the events that wait for a poll.
+    pub fn next_work(&self) -> Duration {
+        if self.sockets.is_offline() {
+            return Duration::MAX;
+        }
+        let now_ns = self.now_ns();
+        let start_in_ns = self.start_deadline.map(|deadline| deadline.saturating_sub(now_ns));
+        let tick_in_ns = self.subscriber.next_tick_in(now_ns).or(start_in_ns);
+        tick_in_ns.map_or(Duration::MAX, Duration::from_nanos).min(self.sockets.next_deadline())
+    }
+
+    /// The next line for the program's log: a gap, a silence or a slow reader.
+    pub fn take_notice(&mut self) -> Option<Notice> {
+        self.notices.take()
+    }
+
+    /// The venue's time up to which the live books are current: nanoseconds since 1970 UTC.
+    pub fn time(&self) -> u64 {
+        self.subscriber.time()
     }
 
     /// The venue's time of the last event: nanoseconds since 1970 UTC.
@@ -140,7 +240,7 @@ impl Feed {
     }
 
     /// The book of an instrument, if it is complete and current. Read it after a poll has returned
-    /// an event: otherwise it may be in the middle of a change.
+    /// an event, or [`Self::work`] has returned true: otherwise it may be in the middle of a change.
     pub fn book(&self, instrument: u32) -> Option<&Book> {
         let instrument = self.subscriber.instrument(instrument)?;
         (instrument.state() == State::Live).then(|| instrument.book())
@@ -164,60 +264,22 @@ impl Feed {
             Some((line, packet)) => self.subscriber.on_packet(line, packet, now_ns, listen),
             None => self.subscriber.on_tick(now_ns, listen),
         }
-        self.report_silence();
+        self.publish_events(0);
         Ok(())
     }
 
-    /// Events wait until the venue's event is whole, because a book may be crossed before.
-    fn has_event(&self) -> bool {
-        !self.events.queue.is_empty() && (self.subscriber.is_between_events() || self.is_silent)
+    /// No time passes for the readers of an offline feed.
+    fn now_ns(&self) -> u64 {
+        if self.sockets.is_offline() { 0 } else { nanos(self.started.elapsed()) }
     }
 
-    /// Handles packets until there is an event.
-    fn receive(&mut self) -> std::io::Result<()> {
-        for _ in 0..POLL_PACKETS_MAX {
-            if self.has_event() {
-                break;
+    /// Waits until there is work. `false`: the time is over, or the feed is offline.
+    fn wait(&self, started: Instant, timeout: Duration) -> Result<bool, Error> {
+        match timeout.checked_sub(started.elapsed()) {
+            Some(rest) if !self.sockets.is_offline() => {
+                wait_for_descriptors([self.as_fd()], rest.min(self.next_work())).map(|()| true)
             }
-            let now_ns = nanos(self.started.elapsed());
-            let listen = &mut |event: marketdata::FeedEvent<'_>| self.events.on_event(event);
-            let input = self.sockets.next_input()?;
-            let is_drained = input.is_none();
-            match input {
-                Some(Input::Packet(line, packet) | Input::Response(_, line, packet)) => {
-                    self.subscriber.on_packet(line, packet, now_ns, listen)
-                }
-                Some(Input::TcpFailed(..)) => self.subscriber.on_unavailable(Way::Tcp),
-                None => {}
-            }
-            self.subscriber.on_tick(now_ns, listen);
-            self.report_silence();
-            if let Some(gap) = self.subscriber.take_gap_request()
-                && let Some((channel, epoch)) = self.subscriber.channel()
-                && self.sockets.request(1, gap, channel, epoch).is_err()
-            {
-                self.subscriber.on_unavailable(gap.way);
-            }
-            if is_drained {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    fn report_silence(&mut self) {
-        let lacks_snapshots = self.expects_snapshots && self.subscriber.lacks_snapshots();
-        if lacks_snapshots && !self.lacks_snapshots {
-            self.events.push(MarketEvent::NoSnapshot);
-        }
-        self.lacks_snapshots = lacks_snapshots;
-        if self.is_silent != self.subscriber.is_silent() {
-            self.is_silent = !self.is_silent;
-            self.events.push(if self.is_silent {
-                MarketEvent::Silent
-            } else {
-                MarketEvent::Resumed
-            });
+            _ => Ok(false),
         }
     }
 }
@@ -230,14 +292,9 @@ impl AsFd for Feed {
 
 impl Waitable for Feed {
     fn next_deadline(&self) -> Duration {
-        if self.has_event() {
-            return Duration::ZERO;
+        match self.next_ready_reader(ReaderId::MAIN) {
+            Some(ReaderId::MAIN) => Duration::ZERO,
+            _ => self.next_work(),
         }
-        let tick_ns = if self.sockets.is_offline() {
-            None
-        } else {
-            self.subscriber.next_tick_in(nanos(self.started.elapsed()))
-        };
-        tick_ns.map_or(Duration::MAX, Duration::from_nanos).min(self.sockets.next_deadline())
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! The kernel's buffers are often small, so packets are moved to a queue ahead of their turn.
 
+use super::backlog::{Backlog, BacklogWatch};
 use super::replay::Replay;
 use crate::network::names::Names;
 use crate::waiting::{Poller, is_not_ready};
@@ -32,10 +33,17 @@ pub enum Input<'a> {
     TcpFailed(u16, io::Error),
 }
 
+struct LineSocket {
+    line: Line,
+    socket: UdpSocket,
+    backlog: Option<BacklogWatch>,
+}
+
 /// The sockets; see the top of this file.
 pub struct FeedSockets {
     poller: Poller,
-    lines: Vec<(Line, UdpSocket)>,
+    lines: Vec<LineSocket>,
+    is_reading_backlog: bool,
     replays: BTreeMap<u16, Replay>,
     /// The line and the length of each packet in `queued_bytes`.
     queued: VecDeque<(Line, usize)>,
@@ -51,6 +59,7 @@ impl FeedSockets {
         Ok(Self {
             poller: Poller::new()?,
             lines: Vec::new(),
+            is_reading_backlog: false,
             replays: BTreeMap::new(),
             queued: VecDeque::with_capacity(QUEUE_PACKETS_MAX),
             queued_bytes: VecDeque::with_capacity(QUEUE_PACKETS_MAX * (PACKET_BYTES_MAX + 1)),
@@ -86,7 +95,7 @@ impl FeedSockets {
             }
         }
         self.poller.add(&socket)?;
-        self.lines.push((line, socket.into()));
+        self.lines.push(LineSocket { line, socket: socket.into(), backlog: None });
         Ok(())
     }
 
@@ -155,6 +164,30 @@ impl FeedSockets {
         Ok(Some(Input::Packet(line, &self.packet[..length])))
     }
 
+    /// Makes the kernel note the arrival times on lines A and B.
+    pub(super) fn watch_backlogs(&mut self) -> io::Result<()> {
+        for line in self.lines.iter_mut().filter(|line| line.line != Line::Snapshot) {
+            line.backlog = Some(BacklogWatch::new(&line.socket)?);
+        }
+        Ok(())
+    }
+
+    /// The packets until [`Self::end_backlog`] may have waited for long.
+    pub(super) fn begin_backlog(&mut self) {
+        self.is_reading_backlog = true;
+    }
+
+    pub(super) fn end_backlog(&mut self) -> Backlog {
+        self.is_reading_backlog = false;
+        let mut backlog = Backlog::default();
+        for line in &mut self.lines {
+            if let Some(watch) = &mut line.backlog {
+                watch.check(&line.socket, &mut backlog);
+            }
+        }
+        backlog
+    }
+
     fn has_input(&self) -> bool {
         !self.queued.is_empty() || self.replays.values().any(|replay| !replay.responses.is_empty())
     }
@@ -163,8 +196,14 @@ impl FeedSockets {
     fn read_lines(&mut self) -> io::Result<()> {
         while self.queued.len() + self.lines.len() <= QUEUE_PACKETS_MAX {
             let before = self.queued.len();
-            for (line, socket) in &self.lines {
-                if let Some(packet) = receive(socket, &mut self.packet)? {
+            for LineSocket { line, socket, backlog } in &mut self.lines {
+                let packet = match backlog {
+                    Some(watch) if self.is_reading_backlog => {
+                        watch.receive(socket, &mut self.packet)?
+                    }
+                    _ => receive(socket, &mut self.packet)?,
+                };
+                if let Some(packet) = packet {
                     self.queued.push_back((*line, packet.len()));
                     self.queued_bytes.extend(packet);
                 }

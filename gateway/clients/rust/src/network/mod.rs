@@ -8,6 +8,7 @@ pub(crate) mod tls;
 
 use std::io::{self, Read, Write};
 use std::net::SocketAddr;
+use std::time::Duration;
 
 /// One address of one of the venue's hosts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,7 +19,7 @@ pub struct Endpoint {
     pub address: SocketAddr,
 }
 
-/// Names, connections and clocks. No call blocks.
+/// Names, connections and clocks. Only `wait` blocks.
 pub trait Network {
     /// Its calls fail with `WouldBlock` until it is connected. Dropping it closes it.
     type Stream: Read + Write;
@@ -40,4 +41,17 @@ pub trait Network {
     /// # Errors
     /// The attempt has failed at once.
     fn connect(&mut self, endpoint: Endpoint) -> io::Result<Self::Stream>;
+
+    /// Whether a client that is dropped may still use its connections, and wait for them.
+    fn may_wait(&self) -> bool {
+        false
+    }
+
+    /// Waits until a connection is ready, for at most `timeout`.
+    ///
+    /// # Errors
+    /// An error of the operating system, or this network cannot wait.
+    fn wait(&self, _timeout: Duration) -> Result<(), crate::Error> {
+        Err(crate::Error::invalid("this network cannot wait"))
+    }
 }

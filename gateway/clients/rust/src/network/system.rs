@@ -4,10 +4,11 @@ use super::names::Names;
 use super::tcp::Tcp;
 use super::tls::TlsConnector;
 use super::{Endpoint, Network};
-use crate::waiting::{Poller, nanos};
+use crate::waiting::{Poller, nanos, wait_for_descriptors};
 use crate::{Error, Options};
 use std::io::{self, Read, Write};
-use std::time::{Instant, UNIX_EPOCH};
+use std::os::fd::AsFd;
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 /// What a [`Client`](crate::Client) runs on, outside of tests.
 pub struct SystemNetwork {
@@ -15,6 +16,7 @@ pub struct SystemNetwork {
     names: Names,
     tls: Option<TlsConnector>,
     started: Instant,
+    process_id: u32,
 }
 
 /// A connection with or without TLS.
@@ -29,6 +31,7 @@ impl SystemNetwork {
             names: Names::parse(&options.hosts, "hosts")?,
             tls: options.tls.as_ref().map(TlsConnector::new).transpose()?,
             started: Instant::now(),
+            process_id: std::process::id(),
         })
     }
 }
@@ -58,5 +61,14 @@ impl Network for SystemNetwork {
             Some(tls) => Box::new(tls.connect(self.names.name(endpoint.host), tcp)?),
             None => Box::new(tcp),
         })
+    }
+
+    /// A forked child would take its parent's reports.
+    fn may_wait(&self) -> bool {
+        std::process::id() == self.process_id
+    }
+
+    fn wait(&self, timeout: Duration) -> Result<(), Error> {
+        wait_for_descriptors([self.poller.as_fd()], timeout)
     }
 }

@@ -2,7 +2,8 @@
 
 use super::queries::Query;
 use super::{Client, Event};
-use crate::{Error, Options, SystemNetwork, Waitable, wait_for_any};
+use crate::network::Network;
+use crate::{Error, Options, SystemNetwork, Waitable};
 use sbe_client::Report;
 use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
@@ -62,7 +63,7 @@ impl Client {
                 return Ok(true);
             }
             let Some(rest) = timeout.checked_sub(started.elapsed()) else { return Ok(false) };
-            wait_for_any([&NextTurn(self)], rest)?;
+            self.network.wait(rest.min(self.next_turn()))?;
         }
     }
 
@@ -112,13 +113,26 @@ impl Client {
     /// [`Self::begin_logout`], and waits for its end. The last events can still be polled.
     ///
     /// # Errors
-    /// The venue has not confirmed it in time, so it may lack the last requests.
+    /// The venue has not confirmed it in time, so it may lack the last requests. Also as
+    /// [`Self::is_logged_out`].
     pub fn log_out(&mut self, timeout: Duration) -> Result<(), Error> {
         self.begin_logout();
         if self.work_until(timeout, |client| client.is_logged_out())? {
             Ok(())
         } else {
             Err(self.timeout_error("confirmation of the logout"))
+        }
+    }
+
+    /// Waits until every cancel has its final response. Events stay queued.
+    ///
+    /// # Errors
+    /// As [`Self::are_cancels_done`], or the time is over.
+    pub fn wait_for_cancels(&mut self, timeout: Duration) -> Result<(), Error> {
+        if self.work_until(timeout, |client| client.are_cancels_done())? {
+            Ok(())
+        } else {
+            Err(self.timeout_error("response"))
         }
     }
 
@@ -140,20 +154,5 @@ impl AsFd for Client {
 impl Waitable for Client {
     fn next_deadline(&self) -> Duration {
         if self.has_events() { Duration::ZERO } else { self.next_turn() }
-    }
-}
-
-/// A client whose queued events do not end a wait.
-struct NextTurn<'a>(&'a Client);
-
-impl AsFd for NextTurn<'_> {
-    fn as_fd(&self) -> BorrowedFd<'_> {
-        self.0.as_fd()
-    }
-}
-
-impl Waitable for NextTurn<'_> {
-    fn next_deadline(&self) -> Duration {
-        self.0.next_turn()
     }
 }

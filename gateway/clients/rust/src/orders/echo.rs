@@ -3,7 +3,7 @@
 use sbe_client::{Report, TypedReport};
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{AccountResult, MassActionType};
+use sbe_schemas::types::{AccountResult, OrdStatus};
 use std::io::Write;
 
 /// A ClOrdID or another id, padded with NUL.
@@ -40,12 +40,20 @@ pub(super) fn of_request(message: &[u8]) -> Option<Echo> {
     })
 }
 
-/// Whether a request only takes orders out of the market.
-pub(super) fn is_cancel(message: &[u8]) -> bool {
-    let action = block::<oe::MassAction>(message).and_then(|request| request.action.known());
-    matches!(action, Some(MassActionType::Cancel | MassActionType::Kill))
-        || block::<oe::Cancel>(message).is_some()
-        || block::<oe::QuoteCancel>(message).is_some()
+/// Calls `each` with the ClOrdID of every order that a request enters.
+pub(super) fn for_each_new_order(message: &[u8], mut each: impl FnMut(&Echo)) {
+    if let Some(order) = block::<oe::NewOrder>(message) {
+        each(&order.cl_ord_id);
+    } else if let Some(order) = block::<oe::NewOrderShort>(message) {
+        each(&of_number(order.cl_ord_id.get()));
+    } else if let Ok(list) = oe::NewOrderList::view(message) {
+        list.orders.iter().for_each(|order| each(&order.block.cl_ord_id));
+    }
+}
+
+/// Whether the order of a rejected cancel or replace is still in the market.
+pub(super) fn is_order_open(reject: &oe::CancelReject) -> bool {
+    matches!(reject.ord_status.known(), Some(OrdStatus::New | OrdStatus::PartiallyFilled))
 }
 
 /// The id of the request to which a report responds, and whether it ends the response.
@@ -87,6 +95,6 @@ pub(super) fn of_number(number: u64) -> Echo {
     echo
 }
 
-fn block<M: Message>(message: &[u8]) -> Option<&M> {
+pub(super) fn block<M: Message>(message: &[u8]) -> Option<&M> {
     M::decode(message).ok().map(|(block, ..)| block)
 }

@@ -1,11 +1,13 @@
 //! The requests that a lost connection may not have delivered, and whether the newest has its
 //! response. The venue takes requests in order, so one response confirms all before it.
 
+use super::REQUEST_BYTES_MAX;
 use super::echo::{self, Echo};
 use sbe_client::{ENCODING, Request, Width};
 use sbe_schemas::header::MessageHeader;
 use sbe_schemas::types::RequestHead;
 use std::collections::VecDeque;
+use std::ops::Range;
 use zerocopy::IntoBytes;
 
 /// Requests that are kept although they seem confirmed: a program may use one id twice.
@@ -42,6 +44,8 @@ pub(super) struct Kept {
     pub(super) number: u64,
     /// It is repeated before this steady time; `u64::MAX`: always.
     pub(super) expires_at: u64,
+    /// The bytes of all requests before it.
+    offset: usize,
     length: usize,
 }
 
@@ -73,7 +77,8 @@ impl History {
         {
             self.bytes.drain(..oldest.length);
         }
-        self.requests.push_back(Kept { number, expires_at, length: message.len() });
+        let offset = self.requests.back().map_or(0, |newest| newest.offset + newest.length);
+        self.requests.push_back(Kept { number, expires_at, offset, length: message.len() });
         self.bytes.extend(message);
         self.newest = echo::of_request(message).map(|echo| (number, echo));
         if self
@@ -105,6 +110,18 @@ impl History {
 
     pub(super) fn is_settled(&self) -> bool {
         self.requests.back().is_none_or(|newest| newest.number <= self.confirmed)
+    }
+
+    /// Calls `each` with the requests that have these numbers.
+    pub(super) fn for_each_in(&self, numbers: Range<u64>, mut each: impl FnMut(&[u8])) {
+        let first = self.requests.partition_point(|kept| kept.number < numbers.start);
+        let mut message = [0; REQUEST_BYTES_MAX];
+        for kept in self.requests.range(first..).take_while(|kept| kept.number < numbers.end) {
+            let start = kept.offset - self.requests[0].offset;
+            let bytes = self.bytes.range(start..start + kept.length);
+            message.iter_mut().zip(bytes).for_each(|(to, from)| *to = *from);
+            each(&message[..kept.length]);
+        }
     }
 
     /// The requests after a number, with their bytes.

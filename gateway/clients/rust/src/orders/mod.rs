@@ -1,26 +1,34 @@
 //! A session that outlives its connections. This file has what a program calls; it never blocks.
 //!
-//! - `turn.rs`: reads reports, and watches the deadlines of the connection
+//! - `turn.rs`: reads the connection, and watches its deadlines; `reports.rs`: handles a report
 //! - `recovery.rs`: what follows a logon: repeats, and the steps of a reset
 //! - `search.rs`: finds the leader; `connection.rs`: one connection
 //! - `history.rs`, `echo.rs`: open requests; `queries.rs`: responses that are lists
+//! - `cancels.rs`, `identity.rs`: make a cancel end its order; `leaving.rs`: logout and drop
 //! - `blocking.rs`: the calls with a timeout
 
 mod blocking;
+mod cancels;
 mod connection;
 mod echo;
 pub(crate) mod history;
+mod identity;
+mod leaving;
 pub(crate) mod options;
 pub(crate) mod queries;
 mod recovery;
+mod reports;
 mod search;
 mod turn;
 
 use crate::network::Network;
+use crate::notices::{Notice, Notices};
 use crate::waiting::nanos;
 use crate::{Error, SystemNetwork};
+use cancels::{Cancel, Cancels};
 use connection::{Connection, Now};
 use history::{Encoded, History};
+use identity::Identities;
 use options::Options;
 use queries::{ListedInstrument, Queries, Query, QueryId};
 use sbe_client::{Memory, Report, Request, Width};
@@ -76,6 +84,7 @@ struct Established<S> {
     reads_previous: bool,
     /// The last request that the venue had at the logon.
     last_taken: u64,
+    logged_on_at: u64,
     has_sent_terminate: bool,
     /// Since when a response is due.
     awaits_since: Option<u64>,
@@ -93,15 +102,21 @@ pub struct Client<N: Network = SystemNetwork> {
     /// Without a connection, or beside one that is silent.
     search: Option<Search<N::Stream>>,
     history: History,
+    identities: Identities,
+    cancels: Cancels,
+    /// The one with the newest reject.
+    failed_cancel: Option<Cancel>,
     queries: Queries,
     /// The client's own query for the instruments.
     listing: Option<QueryId>,
     events: VecDeque<Queued>,
+    events_polled: u64,
+    notices: Notices,
     frame: Vec<u8>,
     has_connected: bool,
     /// The program has got `Disconnected`, and not yet `Reconnected`.
     is_interrupted: bool,
-    is_logging_out: bool,
+    logout_begun_at: Option<u64>,
     /// `Ok`: the venue has confirmed the logout.
     end: Option<Result<(), Error>>,
 }
@@ -124,13 +139,18 @@ impl<N: Network> Client<N> {
             established: None,
             search: Some(Search::new(logon, now)),
             history: History::new(),
+            identities: Identities::new(),
+            cancels: Cancels::new(),
+            failed_cancel: None,
             queries: Queries::default(),
             listing: None,
             events: VecDeque::with_capacity(EVENTS_RESERVED),
+            events_polled: 0,
+            notices: Notices::default(),
             frame: Vec::with_capacity(2 * REQUEST_BYTES_MAX),
             has_connected: false,
             is_interrupted: false,
-            is_logging_out: false,
+            logout_begun_at: None,
             end: None,
         })
     }
@@ -140,13 +160,17 @@ impl<N: Network> Client<N> {
     /// # Errors
     /// After the last event: the venue rejects the session, or the session has logged out.
     pub fn try_poll(&mut self) -> Result<Option<Event>, Error> {
-        if self.events.is_empty() {
+        // A program that is behind with its events still needs its keep-alives and repeats.
+        if self.events.is_empty() || self.is_timer_due() {
             self.turn();
         } else {
             self.flush();
         }
         match self.events.pop_front() {
-            Some(queued) => Ok(Some(queued.event)),
+            Some(queued) => {
+                self.events_polled += 1;
+                Ok(Some(queued.event))
+            }
             None => self.check_not_ended().map(|()| None),
         }
     }
@@ -180,6 +204,7 @@ impl<N: Network> Client<N> {
     /// The error for a caller who stops waiting for `awaited`, with the state of each host.
     pub fn timeout_error(&self, awaited: &str) -> Error {
         let causes = self.search.iter().flat_map(Search::causes).chain(self.network.unresolved());
+        let causes = causes.chain(self.describe_open_cancels());
         let causes: String = causes.map(|cause| format!("; {cause}")).collect();
         let missing =
             if self.established.is_some() || self.has_connected { awaited } else { "leader" };
@@ -213,7 +238,7 @@ impl<N: Network> Client<N> {
     }
 
     /// Returns the number of a request that the next flush or poll sends. A cancel is accepted
-    /// without a connection too, and is repeated until the venue has it.
+    /// without a connection too, and is repeated until the venue has executed it.
     ///
     /// # Errors
     /// There is no connection, or the request is too long. It was not queued.
@@ -222,12 +247,14 @@ impl<N: Network> Client<N> {
         let mut frame = std::mem::take(&mut self.frame);
         frame.clear();
         request.append(RequestHead::ZERO, Width::Wide, &mut frame);
-        let message = &frame[WIDE_FRAME_BYTES..];
+        let message = &mut frame[WIDE_FRAME_BYTES..];
         let result = if message.len() > REQUEST_BYTES_MAX {
             Err(Error::invalid(format_args!("the request has more than {REQUEST_BYTES_MAX} bytes")))
-        } else if echo::is_cancel(message) {
-            Ok(self.queue_message(message, u64::MAX))
+        } else if let Some(cancel) = Cancel::of(message) {
+            Ok(self.queue_cancel(cancel, message))
         } else if self.is_connected() {
+            self.identities.on_request(self.memory.next_request, message);
+            self.cancels.on_other_request(message);
             Ok(self.queue_message(
                 message,
                 self.network.steady_ns() + nanos(self.options.repeat_within),
@@ -267,19 +294,15 @@ impl<N: Network> Client<N> {
         self.queries.abandon(id);
     }
 
-    /// Ends the session once the venue has all requests and the client all reports. That includes a
-    /// reconnect, if one is needed.
-    pub fn begin_logout(&mut self) {
-        self.is_logging_out = true;
-        self.turn();
+    /// The next line for the program's log: a change of the connection, or a cancel in trouble.
+    pub fn take_notice(&mut self) -> Option<Notice> {
+        self.notices.take()
     }
 
-    /// Whether the venue has confirmed the logout.
-    ///
-    /// # Errors
-    /// The venue rejects the session.
-    pub fn is_logged_out(&self) -> Result<bool, Error> {
-        self.end.clone().transpose().map(|end| end.is_some())
+    fn queue_cancel(&mut self, cancel: Cancel, message: &mut [u8]) -> u64 {
+        self.identities.on_request(self.memory.next_request, message);
+        self.cancels.on_sent(cancel, self.memory.next_request, message);
+        self.queue_message(message, u64::MAX)
     }
 
     fn queue_message(&mut self, message: &[u8], expires_at: u64) -> u64 {
@@ -297,7 +320,7 @@ impl<N: Network> Client<N> {
 
     fn check_takes_requests(&self) -> Result<(), Error> {
         self.check_not_ended()?;
-        if self.is_logging_out {
+        if self.logout_begun_at.is_some() {
             return Err(Error::disconnected("the session has logged out"));
         }
         // Only the first logon shows which numbers an earlier process has used.
@@ -308,10 +331,10 @@ impl<N: Network> Client<N> {
     }
 
     fn check_not_ended(&self) -> Result<(), Error> {
-        if self.is_logged_out()? {
-            Err(Error::disconnected("the session has logged out"))
-        } else {
-            Ok(())
+        match &self.end {
+            Some(Ok(())) => Err(Error::disconnected("the session has logged out")),
+            Some(Err(error)) => Err(error.clone()),
+            None => Ok(()),
         }
     }
 
@@ -324,6 +347,12 @@ impl<N: Network> Client<N> {
     }
 
     fn finish(&mut self, end: Result<(), Error>) {
+        match &end {
+            Ok(()) => self.notices.inform("logged out"),
+            Err(error) if self.has_connected => self.notices.warn(error.to_string()),
+            // The call that opens the session returns the error.
+            Err(_) => {}
+        }
         self.established = None;
         self.search = None;
         self.listing = None;

@@ -32,8 +32,8 @@ pub struct Options {
     pub width: Width,
     /// `None`: plain TCP.
     pub tls: Option<TlsOptions>,
-    /// After this much silence with a request open, the client tries the other hosts. It keeps its
-    /// connection until one of them accepts the session. Default: 250 ms.
+    /// After this much silence with a request open, the client asks the hosts who leads. That has
+    /// no effect on the session. Default: 250 ms.
     pub response_timeout: Duration,
     /// After a reconnect, younger requests that the venue lacks are sent again. Cancels and queries
     /// are at any age. Default: 5 s.

@@ -3,6 +3,9 @@
 //! ```text
 //! Establish ─ Finished ─────► Negotiate the next version ─┬► read the previous ─► Establish
 //!           └ Unnegotiated ─► ask for the current version ┘
+//!
+//! ask who leads ─ the session has no connection there ─► Establish
+//!               └ it has, and ours stays silent ───────► take it over
 //! ```
 //! The version after a reset is always the one before plus 1. So a program that restarts with its
 //! old memory in the middle of a reset finds its way again.
@@ -14,7 +17,15 @@ use super::search::{Found, Logon, Search, rejection};
 use super::{Client, Established, Event};
 use crate::Error;
 use crate::network::Network;
+use crate::waiting::nanos;
 use sbe_client::Memory;
+use sbe_schemas::internal::NS_PER_S;
+
+/// The response timeouts for which a connection may stay silent after its leader has responded on
+/// another.
+const TAKEOVER_TIMEOUTS: u64 = 4;
+/// The pause after a takeover has failed, as it does before rules 18.
+const ASK_AGAIN_NS: u64 = NS_PER_S / 2;
 
 impl<N: Network> Client<N> {
     pub(super) fn continue_search(&mut self, now: Now) {
@@ -23,6 +34,30 @@ impl<N: Network> Client<N> {
             return;
         };
         let logon = search.logon;
+        if let Some(established) = &self.established {
+            match (logon, &found) {
+                (_, Found::StillBound) => {
+                    let takeover =
+                        Logon::TakeOver(established.connection.session.establish_timestamp());
+                    let pause_ns =
+                        nanos(self.options.response_timeout).saturating_mul(TAKEOVER_TIMEOUTS);
+                    *search =
+                        search.followed_by(takeover, now.steady.saturating_add(pause_ns), now);
+                    return;
+                }
+                (Logon::TakeOver(_), Found::Established { .. }) => {
+                    self.notices.warn("a silent connection is replaced");
+                    self.established = None;
+                }
+                (Logon::TakeOver(_), _) => {
+                    *search =
+                        search.followed_by(Logon::AskWhoLeads, now.steady + ASK_AGAIN_NS, now);
+                    return;
+                }
+                _ => {}
+            }
+        }
+        let ended = self.search.take().expect("it has just found something");
         self.disconnect("no response".into(), now);
         self.search = None;
         let next_version = self.memory.version_id.saturating_add(1);
@@ -30,6 +65,7 @@ impl<N: Network> Client<N> {
             (_, Found::Established { connection, last_taken }) => {
                 return self.on_established(logon, connection, last_taken, now);
             }
+            (Logon::AskWhoLeads | Logon::TakeOver(_), _) => Logon::Establish,
             // An earlier attempt has negotiated it.
             (Logon::Begin(wanted), Found::Version(version)) if version == wanted => {
                 self.memory.version_id = version;
@@ -49,7 +85,7 @@ impl<N: Network> Client<N> {
             (_, Found::Rejected(error)) => return self.finish(Err(error)),
             _ => return self.finish(Err(rejection("Unnegotiated"))),
         };
-        self.search = Some(Search::new(next_logon, now));
+        self.search = Some(ended.followed_by(next_logon, now.steady, now));
     }
 
     fn on_established(
@@ -71,12 +107,14 @@ impl<N: Network> Client<N> {
         self.history.on_established(last_taken);
         let reads_previous = logon == Logon::ReadPrevious;
         if !reads_previous {
+            self.notices.inform(format!("connected to {}", connection.endpoint.address));
             self.repeat_requests(&mut connection, last_taken, now);
         }
         self.established = Some(Established {
             connection,
             reads_previous,
             last_taken,
+            logged_on_at: now.steady,
             has_sent_terminate: false,
             awaits_since: None,
             may_have_input: true,
@@ -119,10 +157,13 @@ impl<N: Network> Client<N> {
         let mut history = std::mem::replace(&mut self.history, History::new());
         let (lasting, expired): (Vec<_>, Vec<_>) =
             history.after(last_taken).partition(|(kept, _)| kept.expires_at == u64::MAX);
-        for (kept, _) in expired {
+        for (kept, message) in expired {
+            self.identities.on_not_executed(message);
             self.push_event(Event::NotApplied(kept.number));
         }
+        self.notices.inform("a scheduled reset has restarted the sequence numbers");
         self.push_event(Event::Reset);
+        self.cancels.renumber(&Vec::from_iter(lasting.iter().map(|(kept, _)| kept.number)));
         self.memory = Memory { version_id: self.memory.version_id + 1, ..Memory::default() };
         for (_, message) in lasting {
             let number = self.queue_message(message, u64::MAX);

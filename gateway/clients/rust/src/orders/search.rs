@@ -36,6 +36,10 @@ pub(super) enum Logon {
     Negotiate(u64),
     /// Establishes the version of the memory as the previous one, to read its reports.
     ReadPrevious,
+    /// Beside a silent connection. It has no effect on the session.
+    AskWhoLeads,
+    /// Replaces the silent connection whose Establish had this timestamp.
+    TakeOver(u64),
 }
 
 /// The leader's response.
@@ -44,6 +48,10 @@ pub(super) enum Found<S> {
         connection: Box<Connection<S>>,
         last_taken: u64,
     },
+    /// The session still has a connection there. Only for `AskWhoLeads`.
+    StillBound,
+    /// The one attempt of a `TakeOver` has failed.
+    NotTakenOver,
     /// The venue's current version, after a Negotiate.
     Version(u64),
     /// A scheduled reset has ended the version.
@@ -67,6 +75,8 @@ struct HostState {
 
 pub(super) struct Search<S> {
     pub(super) logon: Logon,
+    /// The host that has responded last. It is tried first.
+    leader: Option<Endpoint>,
     begun_at: u64,
     /// Each with the time of its start.
     attempts: Vec<(u64, Connection<S>)>,
@@ -78,11 +88,23 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
     pub(super) fn new(logon: Logon, now: Now) -> Self {
         Self {
             logon,
+            leader: None,
             begun_at: now.steady,
             attempts: Vec::new(),
             hosts: BTreeMap::new(),
             timestamp_rejections: 0,
         }
+    }
+
+    /// The search that follows this one's result. It makes no attempt before `begins_at`.
+    pub(super) fn followed_by(&self, logon: Logon, begins_at: u64, now: Now) -> Self {
+        Self { leader: self.leader, begun_at: begins_at, ..Self::new(logon, now) }
+    }
+
+    /// Whether the session may already be on an attempt's connection. Closing that would be a
+    /// disconnect.
+    pub(super) fn is_taking_over(&self) -> bool {
+        matches!(self.logon, Logon::TakeOver(_)) && !self.attempts.is_empty()
     }
 
     /// Tries a host only from this time on.
@@ -112,12 +134,20 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
         memory: Memory,
         now: Now,
     ) -> Option<Found<S>> {
+        if now.steady < self.begun_at {
+            return None;
+        }
         for (started_at, connection) in std::mem::take(&mut self.attempts) {
-            if let Some(found) = self.advance(started_at, connection, now) {
+            if let Some(found) = self.advance(started_at, connection, options, now) {
                 return Some(found);
             }
         }
         let mut endpoints = network.endpoints();
+        if matches!(self.logon, Logon::TakeOver(_)) {
+            // Through another address of the same host, a second attempt would challenge the first.
+            endpoints = Vec::from_iter(self.leader);
+        }
+        endpoints.sort_by_key(|endpoint| Some(*endpoint) != self.leader);
         endpoints.sort_by_key(|endpoint| self.hosts.get(endpoint).map(|host| host.retry_at));
         for endpoint in endpoints {
             let must_wait = self.attempts.iter().any(|(started_at, connection)| {
@@ -135,7 +165,7 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
                     let mut connection =
                         Connection::new(endpoint, stream, options.session(memory), now);
                     self.write_logon(&mut connection, now);
-                    if let Some(found) = self.advance(now.steady, connection, now) {
+                    if let Some(found) = self.advance(now.steady, connection, options, now) {
                         return Some(found);
                     }
                 }
@@ -144,7 +174,8 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
                 }
             }
         }
-        None
+        let has_failed = matches!(self.logon, Logon::TakeOver(_)) && self.attempts.is_empty();
+        has_failed.then_some(Found::NotTakenOver)
     }
 
     fn write_logon(&self, connection: &mut Connection<S>, now: Now) {
@@ -155,6 +186,8 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
                 session.negotiate_version(now.utc, version, output)
             }
             Logon::ReadPrevious => session.open_previous(now.utc, output),
+            Logon::AskWhoLeads => session.negotiate_version(now.utc, 0, output),
+            Logon::TakeOver(timestamp) => session.take_over(now.utc, timestamp, output),
         }
     }
 
@@ -163,16 +196,27 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
         &mut self,
         started_at: u64,
         mut connection: Connection<S>,
+        options: &Options,
         now: Now,
     ) -> Option<Found<S>> {
-        let timeout_ns = if connection.has_sent { LOGON_TIMEOUT_NS } else { CONNECT_TIMEOUT_NS };
+        let timeout_ns = match self.logon {
+            _ if !connection.has_sent => CONNECT_TIMEOUT_NS,
+            // The attempt may be the session's connection by now.
+            Logon::TakeOver(_) => {
+                LOGON_TIMEOUT_NS.max(u64::from(options.wants.keepalive_ms) * NS_PER_MS)
+            }
+            _ => LOGON_TIMEOUT_NS,
+        };
         let sent_before = connection.has_sent;
         let failure = match self.exchange(&mut connection, now) {
             Ok(Some(Received::Established { last_taken })) => {
                 return Some(Found::Established { connection: Box::new(connection), last_taken });
             }
             Ok(Some(response)) => match self.judge(&response) {
-                Ok(found) => return Some(found),
+                Ok(found) => {
+                    self.leader = Some(connection.endpoint);
+                    return Some(found);
+                }
                 Err(failure) => failure,
             },
             Ok(None) if self.has_negotiated(&connection) => {
@@ -218,6 +262,17 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
         use Received::{EstablishRejected, NegotiateRejected};
         use {EstablishRejectReason as Establish, NegotiateRejectReason as Negotiate};
         match *response {
+            NegotiateRejected(Negotiate::AlreadyEstablished, _)
+                if self.logon == Logon::AskWhoLeads =>
+            {
+                Ok(Found::StillBound)
+            }
+            // The key or the clock may have changed since the logon, while the session is healthy.
+            NegotiateRejected(reason @ (Negotiate::Credentials | Negotiate::Timestamp), _)
+                if self.logon == Logon::AskWhoLeads =>
+            {
+                Err(Failure::RejectedForNow(reason.schema_name()))
+            }
             NegotiateRejected(Negotiate::AlreadyEstablished, _)
             | EstablishRejected(Establish::AlreadyEstablished) => {
                 Err(Failure::RejectedForNow("the session has another connection"))

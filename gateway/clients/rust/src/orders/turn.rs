@@ -1,20 +1,23 @@
-//! The work on an established connection: reports, keep-alives, deadlines and the logout.
+//! The work on an established connection: input, keep-alives, deadlines and the logout.
 //!
-//! A connection that owes a response is *suspect* after the response timeout. The client then
-//! searches beside it, so a slow leader costs nothing and a frozen one is left at once.
+//! A connection that owes a response is *suspect* after the response timeout. The client then asks
+//! beside it who leads, so a slow leader costs nothing and a frozen one is left at once.
 
 use super::connection::{Connection, Now};
+use super::leaving::CANCEL_WAIT_NS;
 use super::search::{Logon, Search, TICK_NS};
-use super::{Client, Established, Event, echo};
+use super::{Client, Established, Event};
 use crate::Error;
 use crate::network::Network;
 use crate::waiting::nanos;
-use sbe_client::{Received, Report, TypedReport};
+use sbe_client::Received;
 use sbe_schemas::internal::NS_PER_MS;
-use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{BusinessRejectReason, TerminateReason};
+use sbe_schemas::types::TerminateReason;
 use std::time::Duration;
 
+/// The longest interval of keep-alives during a search. Before rules 18, any second connection
+/// makes the venue close the first one unless that sends something within 2 s.
+const SEARCH_KEEPALIVE_NS: u64 = 250 * NS_PER_MS;
 /// A load balancer may have another host behind the suspect address. That is tried after so many
 /// further response timeouts, because a second logon burdens a leader that is only slow.
 const SAME_ADDRESS_TIMEOUTS: u64 = 3;
@@ -69,7 +72,7 @@ impl<N: Network> Client<N> {
                 now
             }
             _ if self.search.is_some() => now + TICK_NS,
-            Some(established) => self.suspect_at(established).min(self.keepalive_at(established)),
+            Some(established) => self.next_timer(established),
             None => u64::MAX,
         };
         Duration::from_nanos(due.saturating_sub(now))
@@ -79,8 +82,45 @@ impl<N: Network> Client<N> {
         u64::from(self.options.wants.keepalive_ms) * NS_PER_MS
     }
 
+    /// Keep-alives follow the shortest of the venue's timers.
     fn keepalive_at(&self, established: &Established<N::Stream>) -> u64 {
-        established.connection.sent_at + self.keepalive_ns() / 4 * 3
+        let mut interval_ns = self.keepalive_ns() / 4 * 3;
+        let dead_man_ns = u64::from(self.options.wants.dead_man_ms) * NS_PER_MS;
+        if dead_man_ns != 0 {
+            interval_ns = interval_ns.min(dead_man_ns / 3);
+        }
+        if self.search.is_some() && !established.has_sent_terminate {
+            interval_ns = interval_ns.min(SEARCH_KEEPALIVE_NS);
+        }
+        established.connection.sent_at + interval_ns
+    }
+
+    /// A logout waits for the open cancels, because they may need a repeat.
+    fn terminate_at(&self, established: &Established<N::Stream>) -> u64 {
+        if established.has_sent_terminate || !established.connection.session.is_caught_up() {
+            return u64::MAX;
+        }
+        match self.logout_begun_at {
+            _ if established.reads_previous => 0,
+            None => u64::MAX,
+            Some(_) if self.cancels.is_empty() => 0,
+            Some(begun_at) => begun_at.max(established.logged_on_at) + CANCEL_WAIT_NS,
+        }
+    }
+
+    fn repeat_at(&self, established: &Established<N::Stream>) -> u64 {
+        if established.has_sent_terminate { u64::MAX } else { self.cancels.repeat_at() }
+    }
+
+    fn next_timer(&self, established: &Established<N::Stream>) -> u64 {
+        let sending_at = self.keepalive_at(established).min(self.terminate_at(established));
+        sending_at.min(self.repeat_at(established)).min(self.suspect_at(established))
+    }
+
+    pub(super) fn is_timer_due(&self) -> bool {
+        self.established
+            .as_ref()
+            .is_none_or(|established| self.network.steady_ns() >= self.next_timer(established))
     }
 
     /// Without an open request, the venue owes its next keep-alive.
@@ -100,7 +140,7 @@ impl<N: Network> Client<N> {
         if established.may_have_input {
             // The leader lives. If it keeps the request, as for a partition that is down, further
             // logons would not help.
-            if self.search.take().is_some() {
+            if self.search.take_if(|search| !search.is_taking_over()).is_some() {
                 established.awaits_since = None;
             }
             self.handle_messages(now)?;
@@ -113,7 +153,7 @@ impl<N: Network> Client<N> {
             && let Some(message) = established.connection.next_message(now)?
         {
             match message {
-                Received::Report(report) => self.on_report(&report),
+                Received::Report(mut report) => self.on_report(&mut report, now),
                 Received::Terminated(reason) => {
                     // The confirmation decides about cancel on disconnect.
                     let _ = established.connection.flush(now.steady);
@@ -137,55 +177,6 @@ impl<N: Network> Client<N> {
         Ok(())
     }
 
-    fn on_report(&mut self, report: &Report) {
-        let number = report.head.msg_seq_num.get();
-        let established = self.established.as_ref().expect("a report has come from it");
-        let mut is_event = true;
-        match report.typed() {
-            TypedReport::NotApplied(gap) if gap.count.get() == 0 => {
-                self.queries.on_reports_lost(established.last_taken);
-                self.push_lost_report(number);
-                is_event = self.options.delivers_stand_ins;
-            }
-            TypedReport::NotApplied(gap) => {
-                self.history.confirm(gap.from_seq_no.get().saturating_add(gap.count.get() - 1))
-            }
-            TypedReport::BusinessReject(reject) if announces_loss(reject) => {
-                self.push_event(Event::ReportsLost { first: number, count: 0 });
-                is_event = self.options.delivers_stand_ins;
-            }
-            TypedReport::BusinessReject(reject) => {
-                self.history.confirm(reject.ref_seq_num.get());
-                is_event = !self.queries.take_reject(reject);
-            }
-            _ => {
-                if let Some((echo, is_last)) = echo::of_report(report) {
-                    if is_last {
-                        self.history.on_response(&echo);
-                    }
-                    is_event = !self.queries.take_row(
-                        report,
-                        &echo,
-                        is_last,
-                        &established.connection.session,
-                    );
-                }
-            }
-        }
-        if is_event {
-            self.push_event(Event::Report(*report));
-        }
-        self.memory.next_report = number + 1;
-    }
-
-    fn push_lost_report(&mut self, number: u64) {
-        let mut newest_first = self.events.iter_mut().rev().map(|queued| &mut queued.event);
-        match newest_first.find(|event| !is_stand_in(event)) {
-            Some(Event::ReportsLost { first, count }) if *first + *count == number => *count += 1,
-            _ => self.push_event(Event::ReportsLost { first: number, count: 1 }),
-        }
-    }
-
     fn check_deadlines(&mut self, now: Now) {
         self.check_listing();
         let Some(established) = &mut self.established else { return };
@@ -193,51 +184,73 @@ impl<N: Network> Client<N> {
             established.awaits_since = None;
         }
 
-        // The venue responds to a Terminate after all requests before it.
-        let Connection { session, output, .. } = &mut *established.connection;
-        let is_ending = self.is_logging_out || established.reads_previous;
-        if is_ending && session.is_caught_up() && !established.has_sent_terminate {
-            established.has_sent_terminate = true;
-            session.terminate(now.utc, output);
-        }
-
         let Some(established) = &self.established else { return };
-        let timeout_ns = nanos(self.options.response_timeout);
-        if now.steady > established.connection.received_at + timeout_ns.max(2 * self.keepalive_ns())
-        {
+        let silence_ns_max = nanos(self.options.response_timeout).max(2 * self.keepalive_ns());
+        if now.steady > established.connection.received_at + silence_ns_max {
             return self.disconnect("timeout".into(), now);
         }
-        if self.search.is_none() && now.steady >= self.suspect_at(established) {
-            let mut search = Search::new(established.logon(), now);
-            search.postpone(established.connection.endpoint, u64::MAX);
-            self.search = Some(search);
+        if now.steady >= self.repeat_at(established) {
+            self.repeat_cancels(now);
         }
+        self.search_if_suspect(now);
+        self.send_session_messages(now);
+    }
+
+    fn search_if_suspect(&mut self, now: Now) {
+        let Some(established) = &self.established else { return };
+        let suspect_at = self.suspect_at(established);
+        if now.steady < suspect_at {
+            return;
+        }
+        let endpoint = established.connection.endpoint;
+        let search = self.search.get_or_insert_with(|| {
+            let logon =
+                if established.reads_previous { Logon::ReadPrevious } else { Logon::AskWhoLeads };
+            let mut search = Search::new(logon, now);
+            search.postpone(endpoint, u64::MAX);
+            search
+        });
         let same_address_at =
-            self.suspect_at(established).saturating_add(SAME_ADDRESS_TIMEOUTS * timeout_ns);
+            suspect_at.saturating_add(SAME_ADDRESS_TIMEOUTS * nanos(self.options.response_timeout));
         // A logon would reopen a session that only lacks the confirmation of its logout.
-        let awaits_only_logout =
-            self.is_logging_out && established.has_sent_terminate && self.history.is_settled();
+        let awaits_only_logout = self.logout_begun_at.is_some()
+            && established.has_sent_terminate
+            && self.history.is_settled();
         if established.awaits_since.is_some()
             && !awaits_only_logout
             && now.steady >= same_address_at
-            && let Some(search) = &mut self.search
         {
-            search.admit(established.connection.endpoint);
+            search.admit(endpoint);
         }
-        if now.steady >= self.keepalive_at(established)
-            && let Some(established) = &mut self.established
-        {
-            let Connection { session, output, .. } = &mut *established.connection;
+    }
+
+    fn send_session_messages(&mut self, now: Now) {
+        let Some(established) = &self.established else { return };
+        let is_terminate_due = now.steady >= self.terminate_at(established);
+        let is_keepalive_due = now.steady >= self.keepalive_at(established);
+        let Some(established) = &mut self.established else { return };
+        let Connection { session, output, .. } = &mut *established.connection;
+        if is_terminate_due {
+            // The venue responds to a Terminate after all requests before it.
+            established.has_sent_terminate = true;
+            session.terminate(now.utc, output);
+        } else if is_keepalive_due {
             session.write_sequence(now.utc, output);
         }
     }
 
     pub(super) fn disconnect(&mut self, cause: String, now: Now) {
         let Some(established) = self.established.take() else { return };
+        self.search
+            .take_if(|search| search.logon != established.logon() && !search.is_taking_over());
         let search = self.search.get_or_insert_with(|| Search::new(established.logon(), now));
         // A venue that ends each connection at once must not be flooded with logons.
         search.postpone(established.connection.endpoint, now.steady + TICK_NS);
         if self.has_connected && !std::mem::replace(&mut self.is_interrupted, true) {
+            self.notices.warn(format!(
+                "disconnected from {}: {cause}",
+                established.connection.endpoint.address
+            ));
             self.push_event(Event::Disconnected(cause));
         }
     }
@@ -252,14 +265,4 @@ impl<S> Established<S> {
     fn logon(&self) -> Logon {
         if self.reads_previous { Logon::ReadPrevious } else { Logon::Establish }
     }
-}
-
-fn is_stand_in(event: &Event) -> bool {
-    let Event::Report(report) = event else { return false };
-    matches!(report.typed(), TypedReport::NotApplied(gap) if gap.count.get() == 0)
-}
-
-fn announces_loss(reject: &oe::BusinessReject) -> bool {
-    let reasons = [BusinessRejectReason::ReportsDropped, BusinessRejectReason::VenueRestored];
-    reasons.iter().any(|reason| reject.reason == reason.code())
 }

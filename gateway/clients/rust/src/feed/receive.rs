@@ -1,0 +1,122 @@
+//! Applies the packets that have arrived, and hands their events to the readers.
+
+use super::Feed;
+use super::events::MarketEvent;
+use super::sockets::Input;
+use crate::Error;
+use crate::waiting::nanos;
+use marketdata::Way;
+use sbe_schemas::internal::NS_PER_MS;
+
+/// After such a pause, the packets in the sockets may be old, and the newest may be dropped.
+const BACKLOG_AFTER_NS: u64 = 20 * NS_PER_MS;
+/// A feed that never pauses must not keep the caller. So a call ends once it has taken this much
+/// longer than the pause before it, in which the packets have collected.
+const OVERTIME_NS: u64 = 5 * NS_PER_MS;
+
+impl Feed {
+    pub(super) fn receive(&mut self) -> Result<(), Error> {
+        if self.sockets.is_offline() {
+            return Ok(());
+        }
+        let begun_at = self.now_ns();
+        let pause_ns = begun_at - self.received_at;
+        if pause_ns >= BACKLOG_AFTER_NS {
+            self.sockets.begin_backlog();
+        }
+
+        let mut now_ns = begun_at;
+        while self.apply_input(now_ns).map_err(|error| Error::system("feed", error))? {
+            self.publish_events(now_ns);
+            self.request_missing();
+            now_ns = self.now_ns();
+            if now_ns - begun_at > pause_ns + OVERTIME_NS && self.is_whole() {
+                break;
+            }
+        }
+
+        let backlog = self.sockets.end_backlog();
+        let listen = &mut |event: marketdata::FeedEvent<'_>| self.events.on_event(event);
+        if let Some(age) = backlog.age {
+            // The age is by a clock that can jump.
+            self.subscriber.backdate_last_packet(nanos(age).min(pause_ns));
+        }
+        if backlog.has_overflowed {
+            self.subscriber.on_overflow(listen);
+            self.notices.warn("the socket buffer has overflowed; read the feed more often, or raise net.core.rmem_max");
+        }
+        self.subscriber.on_tick(now_ns, listen);
+        self.start_deadline
+            .take_if(|deadline| now_ns >= *deadline || self.subscriber.channel().is_some());
+        self.publish_events(now_ns);
+        self.request_missing();
+        self.received_at = now_ns;
+        Ok(())
+    }
+
+    /// `false`: nothing has arrived.
+    fn apply_input(&mut self, now_ns: u64) -> std::io::Result<bool> {
+        let listen = &mut |event: marketdata::FeedEvent<'_>| self.events.on_event(event);
+        match self.sockets.next_input()? {
+            Some(Input::Packet(line, packet) | Input::Response(_, line, packet)) => {
+                self.subscriber.on_packet(line, packet, now_ns, listen)
+            }
+            Some(Input::TcpFailed(..)) => self.subscriber.on_unavailable(Way::Tcp),
+            None => return Ok(false),
+        }
+        Ok(true)
+    }
+
+    fn request_missing(&mut self) {
+        if let Some(gap) = self.subscriber.take_gap_request()
+            && let Some((channel, epoch)) = self.subscriber.channel()
+            && self.sockets.request(1, gap, channel, epoch).is_err()
+        {
+            self.subscriber.on_unavailable(gap.way);
+        }
+    }
+
+    pub(super) fn publish_events(&mut self, now_ns: u64) {
+        self.report_silence();
+        let has_started = self.subscriber.channel().is_some();
+        for timed in self.events.fresh.drain(..) {
+            self.readers.distribute(timed, &self.subscriber, now_ns);
+            match timed.event {
+                MarketEvent::Gap => {
+                    self.notices.warn("gap: messages are lost, and books recover from snapshots")
+                }
+                MarketEvent::Reset => {
+                    self.notices.warn("the venue has a new log, and all books begin anew")
+                }
+                MarketEvent::Silent if has_started => {
+                    self.notices.warn("the feed is silent, and no book is live")
+                }
+                MarketEvent::Silent => self
+                    .notices
+                    .warn("the feed is silent since its start; check the groups and the interface"),
+                MarketEvent::Resumed => self.notices.inform("the feed has resumed"),
+                MarketEvent::NoSnapshot => {
+                    self.notices.warn("books wait for a snapshot; check the snapshot group")
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn report_silence(&mut self) {
+        let lacks_snapshots = self.expects_snapshots && self.subscriber.lacks_snapshots();
+        if lacks_snapshots && !self.lacks_snapshots {
+            self.events.push(MarketEvent::NoSnapshot);
+        }
+        self.lacks_snapshots = lacks_snapshots;
+
+        let has_never_started = !self.sockets.is_offline()
+            && self.start_deadline.is_none()
+            && self.subscriber.channel().is_none();
+        let is_silent = self.subscriber.is_silent() || has_never_started;
+        if is_silent != self.is_silent {
+            self.events.push(if is_silent { MarketEvent::Silent } else { MarketEvent::Resumed });
+        }
+        self.is_silent = is_silent;
+    }
+}
