@@ -2,7 +2,10 @@
 //!
 //! `cargo run --example market_maker -- [HOSTS LINE_A LINE_B SNAPSHOT]`
 
-use std::time::Duration;
+use signal_hook::consts::{SIGINT, SIGTERM};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 use venue_client::sbe_schemas::header::Message;
 use venue_client::sbe_schemas::order_entry as oe;
 use venue_client::sbe_schemas::types::{Conditions, Decimal8, Decimal8Null, Side, SideCode};
@@ -12,6 +15,8 @@ use venue_client::{TypedReport, wait_for_any};
 const DEMO: [&str; 4] =
     ["127.0.0.1:9002", "239.255.42.1:9101", "239.255.42.2:9102", "239.255.42.3:9103"];
 const TIMEOUT: Duration = Duration::from_secs(60);
+/// The pause before a quote that the venue has rejected or cancelled is sent again.
+const RETRY: Duration = Duration::from_secs(1);
 const POSITION_LOTS_MAX: i64 = 100;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
@@ -22,11 +27,31 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let options = Options::new(&argument(0), "BINARY1", Secret::Hmac(b"binary1".into()));
     let mut client = Client::open(options, TIMEOUT)?;
     let acme = client.instrument("ACME").ok_or("the venue has no ACME")?.info;
-    let mut position = recover(&mut client, &acme)?;
+
+    let is_stopped = Arc::new(AtomicBool::new(false));
+    for signal in [SIGINT, SIGTERM] {
+        // A second signal ends the program at once.
+        signal_hook::flag::register_conditional_shutdown(signal, 1, is_stopped.clone())?;
+        signal_hook::flag::register(signal, is_stopped.clone())?;
+    }
+    let result = make_market(&mut client, &mut feed, &acme, &is_stopped);
+    // The logout waits for the cancel, and fails if a quote may have stayed.
+    let left = cancel_quotes(&mut client).and_then(|_| client.log_out(TIMEOUT));
+    Ok(result.and(left)?)
+}
+
+fn make_market(
+    client: &mut Client,
+    feed: &mut Feed,
+    acme: &oe::InstrumentInfo,
+    is_stopped: &AtomicBool,
+) -> Result<(), Error> {
+    let mut position = recover(client, acme)?;
     let mut wanted = [None, None];
     let mut quoted = None;
-    loop {
-        wait_for_any([&client, &feed], TIMEOUT)?;
+    let mut retry_at = None;
+    while !is_stopped.load(Ordering::Relaxed) {
+        wait_for_any([client, feed], RETRY / 4)?;
         while let Some(event) = client.try_poll()? {
             match event {
                 Event::Report(report) => match report.typed() {
@@ -37,31 +62,41 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
                         position -= signed(bust.side, bust.last_qty)
                     }
                     TypedReport::NotApplied(_) | TypedReport::ExecutionReportExpired(_) => {}
-                    _ => continue,
+                    other => {
+                        let is_cancelled = matches!(other, TypedReport::ExecutionReportCanceled(_));
+                        if is_cancelled || report.reject_reason().is_some() {
+                            retry_at.get_or_insert(Instant::now() + RETRY);
+                        }
+                        continue;
+                    }
                 },
-                Event::ReportsLost { .. } => position = recover(&mut client, &acme)?,
+                Event::ReportsLost { .. } => position = recover(client, acme)?,
                 _ => {}
             }
             println!("position {}", Decimal8::new(position));
             quoted = None; // A fill or a lost connection may have ended the quote.
         }
+        if retry_at.take_if(|due| Instant::now() >= *due).is_some() {
+            quoted = None;
+        }
         // A book that is not live has no prices, which pulls the quote.
         while feed.poll(Duration::ZERO)?.is_some() {
-            wanted = [Side::Buy, Side::Sell].map(|side| best_of_others(&feed, &acme, side));
+            wanted = [Side::Buy, Side::Sell].map(|side| best_of_others(feed, acme, side));
         }
         let lots = position / acme.lot_size.get();
         let bid = if lots < POSITION_LOTS_MAX { wanted[0] } else { None };
         let offer = if lots > -POSITION_LOTS_MAX { wanted[1] } else { None };
         if quoted != Some([bid, offer]) && client.is_connected() {
-            quote(&mut client, &acme, [bid, offer])?;
+            quote(client, acme, [bid, offer])?;
             quoted = Some([bid, offer]);
         }
     }
+    Ok(())
 }
 
 /// Pulls the quotes of an earlier run, and reads the position. It includes every fill so far.
 fn recover(client: &mut Client, acme: &oe::InstrumentInfo) -> Result<i64, Error> {
-    client.send(oe::QuoteCancel { quote_id: new_id().into(), ..Message::ZERO })?;
+    cancel_quotes(client)?;
     let positions = client.positions(TIMEOUT)?;
     while client.try_poll()?.is_some() {}
     let row = positions.iter().find(|row| row.instrument == acme.instrument);
@@ -94,6 +129,10 @@ fn quote(
         offer_qty: acme.lot_size,
     };
     client.send(MassQuote { block, quotes: &[entry] })
+}
+
+fn cancel_quotes(client: &mut Client) -> Result<u64, Error> {
+    client.send(oe::QuoteCancel { quote_id: new_id().into(), ..Message::ZERO })
 }
 
 fn signed(side: SideCode, qty: Decimal8) -> i64 {
