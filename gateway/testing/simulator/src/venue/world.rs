@@ -262,6 +262,8 @@ pub struct World<S: Store> {
     clients: Vec<Box<dyn Client>>,
     abusers: Vec<Abuser>,
     history: History,
+    /// The feed's packets, once a test has asked for them.
+    packets: Option<Vec<Vec<u8>>>,
     damaged: Option<String>,
 }
 
@@ -281,6 +283,7 @@ impl<S: Store> World<S> {
             clients: client::all(seed),
             abusers: if plan.abuse { abuser::all(seed) } else { Vec::new() },
             history: History::default(),
+            packets: None,
             damaged: None,
         }
     }
@@ -491,6 +494,9 @@ impl<S: Store> World<S> {
         self.history.read.append(&mut life.read.borrow_mut());
         for packet in life.publisher.lines().0.drain(..) {
             self.history.on_packet(&packet);
+            if let Some(packets) = &mut self.packets {
+                packets.push(packet);
+            }
         }
     }
 
@@ -578,6 +584,11 @@ impl<S: Store> World<S> {
         self.life.as_ref().map(|life| &life.net)
     }
 
+    /// The feed's packets since the last call.
+    pub fn take_packets(&mut self) -> Vec<Vec<u8>> {
+        self.packets.replace(Vec::new()).unwrap_or_default()
+    }
+
     /// Number of processes so far.
     pub fn lives(&self) -> usize {
         self.history.starts.len()
@@ -629,11 +640,15 @@ impl<S: Store> Life<S> {
                 (&config.venue.comp_id, (clients.remove(0), checker))
             }
         };
+        let rate_soft = match from {
+            ReferenceSource::Fixed(_) => 1_000_000,
+            ReferenceSource::File(config) => config.fix.rate_soft,
+        };
         let (events, mut readers) = event_ring(event_slots, 2, Event::new_zeroed());
         let (feed_reader, gateway_reader) = (readers.pop().unwrap(), readers.pop().unwrap());
         let mut rings = CommandReceivers::default();
         let mut gateway = Gateway::new(
-            settings(venue),
+            settings(venue, rate_soft),
             Box::new(transport),
             CONNECTIONS_MAX,
             rings.add(),
@@ -732,7 +747,7 @@ fn connect(setup: Setup, seed: u64, gateway: &mut Gateway) -> Node {
     node
 }
 
-fn settings(venue: &str) -> Settings {
+fn settings(venue: &str, rate_soft: u32) -> Settings {
     Settings {
         venue: venue.into(),
         number: 1,
@@ -741,7 +756,7 @@ fn settings(venue: &str) -> Settings {
             message_bytes_max: 4096,
             sending_time_tolerance_ns: 120_000_000_000,
             timestamp_tolerance_ns: 10_000_000_000,
-            rate_soft: 1_000_000,
+            rate_soft,
             rate_hard: 1_000_000,
         },
         slow_ns: 60_000_000_000,

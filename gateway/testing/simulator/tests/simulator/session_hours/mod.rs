@@ -5,6 +5,7 @@
 
 mod hosts;
 mod library;
+mod library_delays;
 mod members;
 mod previous_version;
 mod receipts;
