@@ -8,8 +8,9 @@ from . import messages
 from .async_feed import AsyncFeed
 from .async_session import AsyncSession
 from .errors import ClosedError, DisconnectedError, Error, InternalError, RejectedError, SystemCallError
-from .feed import Bands, Book, BookOrder, Event, EventKind, Feed, Level, Line, Statistics
+from .feed import Feed
 from .instrument import Instrument, InstrumentStatus, Side, TickBand
+from .market_data import Bands, Book, BookOrder, Event, EventKind, Level, Line, Statistics
 from .orders import (
     CancelOn,
     Conditions,
@@ -28,11 +29,13 @@ from .orders import (
     TimeInForce,
 )
 from .session import Session
+from .subscriptions import AsyncSubscription, Subscription
 from .tls import Tls
 
 __all__ = [
     "AsyncFeed",
     "AsyncSession",
+    "AsyncSubscription",
     "Bands",
     "Book",
     "BookOrder",
@@ -65,6 +68,7 @@ __all__ = [
     "Session",
     "Side",
     "Statistics",
+    "Subscription",
     "SystemCallError",
     "TickBand",
     "TimeInForce",

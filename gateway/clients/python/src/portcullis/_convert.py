@@ -10,6 +10,10 @@ import os
 import re
 from collections.abc import Sequence
 from decimal import Decimal
+from enum import IntEnum
+from typing import TypeVar
+
+E = TypeVar("E", bound=IntEnum)
 
 PLACES = 8
 FIXED_MAX = 2**63 - 1
@@ -67,6 +71,14 @@ def to_unsigned(value: int, bits: int, name: str) -> int:
     if not 0 <= value < 1 << bits:
         raise ValueError(f"{name} must be between 0 and 2**{bits} - 1")
     return int(value)
+
+
+def to_member(kind: type[E], value: int) -> E:
+    """The generated enums accept any number, for the reports of a newer venue. An argument must have a name."""
+    member = kind(value)
+    if member.name not in kind.__members__:
+        raise ValueError(f"{value!r} is not a valid {kind.__name__}")
+    return member
 
 
 def to_milliseconds(seconds: float, name: str) -> int:

@@ -15,20 +15,33 @@ from .errors import Error
 class Ownership:
     """A fork puts one byte into a pipe that both processes have. The one that reads it is the owner."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, is_exclusive: bool) -> None:
         self._token: int | None = None
         self._is_lost = False
-        _OWNERSHIPS.add(weakref.ref(self, _OWNERSHIPS.discard))
+        self._last_user = os.getpid()
+        if is_exclusive:
+            _OWNERSHIPS.add(weakref.ref(self, _OWNERSHIPS.discard))
 
     def __del__(self) -> None:
         if self._token is not None:
             os.close(self._token)
+
+    @property
+    def is_held(self) -> bool:
+        """Whether this process is the owner without a further claim."""
+        return self._token is None and not self._is_lost
+
+    @property
+    def is_last_user(self) -> bool:
+        """As far as this process knows."""
+        return self._last_user == os.getpid() and not self._is_lost
 
     def claim(self) -> None:
         token = self._token
         if token is not None:
             self._token = None
             self._is_lost = not os.read(token, 1)
+            self._last_user = os.getpid()
             os.close(token)
         if self._is_lost:
             raise Error("another process has used this session since a fork; open a session in each process")

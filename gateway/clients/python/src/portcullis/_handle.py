@@ -1,22 +1,23 @@
 """Owns a C session or feed, which only one thread at a time may use and none after it is freed.
 
-No call waits inside the library. Next: `_thread_waiter.py` and `_loop_waiter.py`, which wait for its descriptor.
+Calls return promptly. Next: `_thread_waiter.py` and `_loop_waiter.py`, which wait for its descriptor.
 """
 
 from __future__ import annotations
 
 import itertools
+import logging
 import math
 import threading
 import time
 import weakref
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterable
 from ctypes import Structure, c_void_p
 from dataclasses import dataclass
 
-from ._convert import to_milliseconds
+from ._convert import from_text, to_milliseconds
 from ._fork import Ownership
-from ._native import check, library
+from ._native import check, library, pc_notice
 from .errors import ClosedError
 
 # The `kind` of a buffer that holds no item.
@@ -24,6 +25,11 @@ EMPTY = -1
 # Every call may read the socket, so another caller's can complete a query, a flush or a logout
 # unnoticed. Those waits therefore check again after this time. Polls are woken instead.
 RECHECK_S = 0.01
+# The queue of `poll`. A session has no other.
+SHARED_READER = 0
+
+# Those of the given readers that may have an item.
+SelectReady = Callable[[Collection[int]], Iterable[int]]
 
 
 @dataclass(frozen=True)
@@ -34,12 +40,32 @@ class Functions:
     close: Callable[[c_void_p], None]
     fd: Callable[[c_void_p], int]
     deadline_ms: Callable[[c_void_p], int]
+    next_notice: Callable[..., int]
+    logger: logging.Logger
+
+
+def close_session(pointer: c_void_p) -> None:
+    # The library would wait for open cancels, even in a forked child. `_departure.py` does that instead.
+    library.pc_session_abandon_cancels(pointer)
+    library.pc_session_close(pointer)
 
 
 SESSION = Functions(
-    library.pc_session_start, library.pc_session_close, library.pc_session_fd, library.pc_session_deadline_ms
+    open=library.pc_session_start,
+    close=close_session,
+    fd=library.pc_session_fd,
+    deadline_ms=library.pc_session_deadline_ms,
+    next_notice=library.pc_session_next_notice,
+    logger=logging.getLogger("portcullis.session"),
 )
-FEED = Functions(library.pc_feed_open, library.pc_feed_close, library.pc_feed_fd, library.pc_feed_deadline_ms)
+FEED = Functions(
+    open=library.pc_feed_open,
+    close=library.pc_feed_close,
+    fd=library.pc_feed_fd,
+    deadline_ms=library.pc_feed_work_deadline_ms,
+    next_notice=library.pc_feed_next_notice,
+    logger=logging.getLogger("portcullis.feed"),
+)
 
 
 class Handle:
@@ -49,7 +75,8 @@ class Handle:
         self.lock = threading.RLock()
         self._functions = functions
         # A child may read its copy of a feed's books.
-        self._ownership = Ownership() if functions is SESSION else None
+        self.ownership = Ownership(is_exclusive=functions is SESSION)
+        self._notice = pc_notice()
         self._pointer = c_void_p()
         self._free = weakref.finalize(self, free, functions.close, self._pointer)
         self._free.atexit = False  # A daemon thread may still be inside the library then.
@@ -69,23 +96,42 @@ class Handle:
             self._claim()
             return check(function(self._pointer, *arguments))
 
-    def read(self, function: Callable[..., int], result: Structure) -> None:
-        """A call that changes nothing, so any process may make it after a fork."""
-        with self.lock:
-            self.check_open()
-            check(function(self._pointer, result))
-
-    def read_and_call(
-        self, read: Callable[..., int], result: Structure, function: Callable[..., int], *arguments: object
-    ) -> None:
-        """No signal handler runs between the two, because no bytecode does."""
-        first = itertools.starmap(read, [(self._pointer, result)])
-        second = itertools.starmap(function, [(self._pointer, *arguments)])
+    def work(self, function: Callable[..., int], *arguments: object) -> bool:
+        """A `call` that uses the network, and so may have something to log."""
         with self.lock:
             self._claim()
-            read_status, status = itertools.chain(first, second)
-            check(status)
-            check(read_status)
+            try:
+                return check(function(self._pointer, *arguments))
+            finally:
+                self.log_notices()
+
+    def call_locally(self, function: Callable[..., int], *arguments: object) -> None:
+        """A call without effect on the connection, so any process may make it after a fork."""
+        with self.lock:
+            self.check_open()
+            check(function(self._pointer, *arguments))
+
+    def call_both(
+        self,
+        first: Callable[..., int],
+        first_arguments: Iterable[object],
+        second: Callable[..., int],
+        second_arguments: Iterable[object],
+    ) -> None:
+        """No signal handler runs between the two, because no bytecode does."""
+        first_call = itertools.starmap(first, [(self._pointer, *first_arguments)])
+        second_call = itertools.starmap(second, [(self._pointer, *second_arguments)])
+        with self.lock:
+            self._claim()
+            first_status, second_status = itertools.chain(first_call, second_call)
+            check(second_status)
+            check(first_status)
+
+    def log_notices(self) -> None:
+        with self.lock:
+            while self._functions.next_notice(self._pointer, self._notice) == 0:
+                level = logging.WARNING if self._notice.is_warning else logging.INFO
+                self._functions.logger.log(level, "%s", from_text(self._notice.text))
 
     def fileno(self) -> int:
         with self.lock:
@@ -93,20 +139,21 @@ class Handle:
             self.check_open()
             return descriptor
 
-    def next_deadline(self) -> float:
-        """In seconds from now."""
+    def next_deadline(self, deadline_ms: Callable[[c_void_p], int] | None = None) -> float:
+        """In seconds from now. By default, queued items do not count."""
         with self.lock:
             self.check_open()
-            return self._functions.deadline_ms(self._pointer) / 1000
+            return (deadline_ms or self._functions.deadline_ms)(self._pointer) / 1000
 
     def close(self) -> None:
         with self.lock:
-            self._free()
+            # Calling the finalizer would do nothing in a late exit handler.
+            if self._free.detach():
+                free(self._functions.close, self._pointer)
 
     def _claim(self) -> None:
         self.check_open()
-        if self._ownership is not None:
-            self._ownership.claim()
+        self.ownership.claim()
 
 
 def free(close: Callable[[c_void_p], None], pointer: c_void_p) -> None:

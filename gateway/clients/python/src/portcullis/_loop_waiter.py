@@ -7,45 +7,53 @@ it. So a cancelled wait loses nothing.
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import math
 import time
 from collections.abc import Callable
 from typing import TypeVar
 
-from ._handle import RECHECK_S, Handle, deadline_after
+from ._handle import RECHECK_S, SHARED_READER, Handle, SelectReady, deadline_after
 from .errors import Error
 
 T = TypeVar("T")
 
 
 class LoopWaiter:
-    def __init__(self, handle: Handle, work: Callable[[], object] | None = None) -> None:
-        """From the first wait on, `work` runs whenever the handle is due. Without it, only tasks do its work."""
+    def __init__(self, handle: Handle, work: Callable[[], object], select_ready: SelectReady = tuple) -> None:
+        """From the first `watch` on, `work` runs whenever the handle is due."""
         self._handle = handle
         self._work = work
+        self._select_ready = select_ready
         self._descriptor = handle.fileno()
         # The loop that watches the descriptor.
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._timer: asyncio.TimerHandle | None = None
-        # In the order of their arrival. The value is whether the task polls.
-        self._sleepers: dict[asyncio.Future[None], bool] = {}
+        self._timer: asyncio.Handle | None = None
+        # uvloop's handle of a timer that is already due has no `when()`.
+        self._timer_due = 0.0
+        self._is_dispatch_scheduled = False
+        # By reader, in the order of their arrival.
+        self._pollers: dict[int, list[asyncio.Future[None]]] = {}
+        # The tasks in `wait_until`.
+        self._checkers: list[asyncio.Future[None]] = []
 
-    async def poll(self, take: Callable[[], T | None], timeout: float | None) -> T | None:
-        """Calls `take` until it has an item. `None`: the time is over."""
+    async def poll(
+        self, take: Callable[[], T | None], timeout: float | None, reader: Callable[[], int] = lambda: SHARED_READER
+    ) -> T | None:
+        """Calls `take` under the lock until it has an item, for which `reader` wakes it. `None`: the time is over."""
         deadline = deadline_after(timeout)
         # A backlog must not starve the other tasks.
         await asyncio.sleep(0)
         while True:
-            item = take()
+            with self._handle.lock:
+                item = take()
             self.watch()
             if item is not None:
-                # The same read may have brought further items.
-                self._wake_pollers()
                 return item
             left = deadline - time.monotonic()
             if left <= 0:
                 return None
-            await self._sleep(left, is_poll=True)
+            await self._wait_for_reader(reader(), left)
 
     async def wait_until(self, is_done: Callable[[], bool], timeout: float) -> bool:
         """Calls `is_done` until it is true. False: the time is over."""
@@ -56,18 +64,15 @@ class LoopWaiter:
                     return True
             finally:
                 self.watch()
-                self._wake_pollers()
+                self.wake_pollers()
             left = deadline - time.monotonic()
             if left <= 0:
                 return False
-            await self._sleep(min(left, RECHECK_S), is_poll=False)
+            await sleep_among(self._checkers, min(left, RECHECK_S))
 
     def check_loop(self) -> None:
         """Raises unless the caller may `watch`."""
-        try:
-            loop = asyncio.get_running_loop()
-        except RuntimeError:
-            loop = None
+        loop = running_loop()
         if loop is None or (self._loop is not None and self._loop is not loop and self._loop.is_running()):
             raise RuntimeError("call this on the session's event loop; other threads need loop.call_soon_threadsafe")
 
@@ -82,17 +87,41 @@ class LoopWaiter:
             self._loop = loop
         due = loop.time() + self._handle.next_deadline()
         if self._timer is not None:
-            if self._timer.when() <= due:
+            if self._timer_due <= due:
                 return
             self._timer.cancel()
         self._timer = loop.call_at(due, self._on_timer)
+        self._timer_due = due
+
+    def wake_pollers(self) -> None:
+        """Call this, in any thread, after whatever may have queued an item. One turn of the loop serves all calls."""
+        if self._loop is not None and not self._is_dispatch_scheduled:
+            self._is_dispatch_scheduled = True
+            self.call_soon(self._dispatch)
+
+    def wake_reader(self, reader: int) -> None:
+        wake(*self._pollers.get(reader, ()))
+
+    def call_soon(self, callback: Callable[[], None]) -> None:
+        """On the watching loop, from any thread."""
+        loop = self._loop
+        if loop is None:
+            return
+        if loop is running_loop():
+            loop.call_soon(callback)
+            return
+        with contextlib.suppress(RuntimeError):  # The loop is closed.
+            loop.call_soon_threadsafe(callback)
 
     def stop(self) -> None:
         """Call this just before the handle is closed, which frees its descriptor for other uses."""
         self._unwatch()
-        self._wake_all()
+        wake(*self._checkers)
+        for sleepers in self._pollers.values():
+            wake(*sleepers)
 
     def _unwatch(self) -> None:
+        self._is_dispatch_scheduled = False
         if self._loop is not None:
             self._loop.remove_reader(self._descriptor)
             self._loop = None
@@ -100,47 +129,61 @@ class LoopWaiter:
             self._timer.cancel()
             self._timer = None
 
-    async def _sleep(self, seconds: float, *, is_poll: bool) -> None:
-        loop = asyncio.get_running_loop()
-        sleeper: asyncio.Future[None] = loop.create_future()
-        timeout = None if seconds == math.inf else loop.call_later(seconds, wake, sleeper)
-        self._sleepers[sleeper] = is_poll
+    async def _wait_for_reader(self, reader: int, seconds: float) -> None:
+        sleepers = self._pollers.setdefault(reader, [])
         try:
-            await sleeper
+            await sleep_among(sleepers, seconds)
         finally:
-            del self._sleepers[sleeper]
-            if timeout is not None:
-                timeout.cancel()
+            if not sleepers:
+                del self._pollers[reader]
 
     def _on_timer(self) -> None:
         self._timer = None
         self._on_due()
 
     def _on_due(self) -> None:
-        self._wake_all()
-        if self._work is None:
-            # The descriptor stays readable until a task polls, which watches it again.
-            if not self._sleepers:
-                self._unwatch()
-            return
+        # This call dispatches, so `work` need not schedule that.
+        self._is_dispatch_scheduled = True
         try:
             self._work()
         except Error:
             # The loop reports it, once.
-            self._unwatch()
+            self.stop()
             raise
+        finally:
+            self._dispatch()
+        wake(*self._checkers)
+
+    def _dispatch(self) -> None:
+        self._is_dispatch_scheduled = False
+        if self._loop is not running_loop() or not self._handle.is_open:
+            return
+        for reader in self._select_ready(self._pollers):
+            self.wake_reader(reader)
         self.watch()
 
-    def _wake_all(self) -> None:
-        for sleeper in self._sleepers:
-            wake(sleeper)
 
-    def _wake_pollers(self) -> None:
-        for sleeper, is_poll in self._sleepers.items():
-            if is_poll:
-                wake(sleeper)
+def running_loop() -> asyncio.AbstractEventLoop | None:
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
 
 
-def wake(sleeper: asyncio.Future[None]) -> None:
-    if not sleeper.done():
-        sleeper.set_result(None)
+async def sleep_among(sleepers: list[asyncio.Future[None]], seconds: float) -> None:
+    loop = asyncio.get_running_loop()
+    sleeper: asyncio.Future[None] = loop.create_future()
+    timeout = None if seconds == math.inf else loop.call_later(seconds, wake, sleeper)
+    sleepers.append(sleeper)
+    try:
+        await sleeper
+    finally:
+        sleepers.remove(sleeper)
+        if timeout is not None:
+            timeout.cancel()
+
+
+def wake(*sleepers: asyncio.Future[None]) -> None:
+    for sleeper in sleepers:
+        if not sleeper.done() and not sleeper.get_loop().is_closed():
+            sleeper.set_result(None)

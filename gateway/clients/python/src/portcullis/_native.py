@@ -128,6 +128,13 @@ class pc_bands(Structure):
     ]
 
 
+class pc_notice(Structure):
+    _fields_ = [
+        ("is_warning", c_bool),
+        ("text", c_char * 255),
+    ]
+
+
 class pc_memory(Structure):
     _fields_ = [
         ("version", c_uint64),
@@ -217,7 +224,14 @@ class pc_report(Structure):
 # The arguments of the functions that return a `pc_status`.
 ARGUMENTS: dict[str, list[Any]] = {
     "pc_feed_open": [POINTER(pc_feed_options), POINTER(c_void_p)],
-    "pc_feed_poll": [c_void_p, c_uint32, POINTER(pc_feed_event)],
+    "pc_feed_work": [c_void_p, c_uint32],
+    "pc_feed_is_whole": [c_void_p],
+    "pc_feed_time": [c_void_p, POINTER(c_uint64)],
+    "pc_feed_open_reader": [c_void_p, c_uint8, POINTER(c_char_p), c_size_t, POINTER(c_uint64)],
+    "pc_feed_read": [c_void_p, c_uint64, POINTER(pc_feed_event)],
+    "pc_feed_close_reader": [c_void_p, c_uint64],
+    "pc_feed_next_ready_reader": [c_void_p, c_uint64, POINTER(c_uint64)],
+    "pc_feed_next_notice": [c_void_p, POINTER(pc_notice)],
     "pc_feed_put_packet": [c_void_p, c_uint8, c_char_p, c_size_t, c_uint64],
     "pc_feed_instrument": [c_void_p, c_char_p, POINTER(pc_instrument)],
     "pc_feed_next_instrument": [c_void_p, c_uint32, POINTER(pc_instrument)],
@@ -231,6 +245,9 @@ ARGUMENTS: dict[str, list[Any]] = {
     "pc_session_start": [POINTER(pc_session_options), POINTER(pc_connect_options), POINTER(c_void_p)],
     "pc_session_wait_ready": [c_void_p, c_uint32],
     "pc_session_wait_logout": [c_void_p, c_uint32],
+    "pc_session_wait_cancels": [c_void_p, c_uint32],
+    "pc_session_abandon_cancels": [c_void_p],
+    "pc_session_next_notice": [c_void_p, POINTER(pc_notice)],
     "pc_session_explain_timeout": [c_void_p],
     "pc_session_memory": [c_void_p, POINTER(pc_memory)],
     "pc_session_next_instrument": [c_void_p, c_uint32, POINTER(pc_instrument)],
@@ -261,8 +278,8 @@ def load() -> CDLL:
     for close in loaded.pc_feed_close, loaded.pc_session_close:
         close.argtypes = [c_void_p]
         close.restype = None
-    for name in "pc_feed_fd", "pc_feed_deadline_ms", "pc_session_fd", "pc_session_deadline_ms":
-        getattr(loaded, name).argtypes = [c_void_p]
+    for name in "feed_fd", "feed_deadline_ms", "feed_work_deadline_ms", "session_fd", "session_deadline_ms":
+        getattr(loaded, f"pc_{name}").argtypes = [c_void_p]
     loaded.pc_last_error.restype = c_char_p
     return loaded
 

@@ -39,7 +39,7 @@ class Query:
                 self._handle.call(library.pc_session_end_query, self._id)
 
     def is_complete(self) -> bool:
-        return self._handle.call(library.pc_session_wait_query, self._id, 0)
+        return self._handle.work(library.pc_session_wait_query, self._id, 0)
 
     def read_rows(self, row_type: type[T]) -> list[T]:
         raw = pc_report()

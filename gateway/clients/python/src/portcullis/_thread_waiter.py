@@ -10,41 +10,42 @@ import weakref
 from collections.abc import Callable
 from typing import TypeVar
 
-from ._handle import RECHECK_S, Handle, deadline_after
+from ._handle import RECHECK_S, SHARED_READER, Handle, SelectReady, deadline_after
 
 T = TypeVar("T")
 
 # A signal that arrives just before a sleep, or at another thread, does not end that sleep.
 SLEEP_MAX_S = 0.25
+# Deadlines are rounded to milliseconds.
+DEADLINE_TOLERANCE_S = 0.002
 PIPE_BYTES = 65536
 
 
 class ThreadWaiter:
-    def __init__(self, handle: Handle) -> None:
+    def __init__(self, handle: Handle, select_ready: SelectReady = tuple) -> None:
         self._handle = handle
-        # One for each thread that is in `poll`.
-        self._wakers: set[Waker] = set()
+        self._select_ready = select_ready
+        # The reader of each thread that sleeps in `poll`.
+        self._sleepers: dict[Waker, int] = {}
         self._spare_wakers: list[Waker] = []
 
-    def poll(self, take: Callable[[], T | None], timeout: float | None) -> T | None:
-        """Calls `take` under the lock until it has an item. `None`: the time is over."""
+    def poll(
+        self, take: Callable[[], T | None], timeout: float | None, reader: Callable[[], int] = lambda: SHARED_READER
+    ) -> T | None:
+        """Calls `take` under the lock until it has an item, for which `reader` wakes it. `None`: the time is over."""
         deadline = deadline_after(timeout)
-        with self._handle.lock:
-            item = self._take(take, None)
-            if item is not None or time.monotonic() >= deadline:
-                return item
-            waker = self._spare_wakers.pop() if self._spare_wakers else Waker()
-            self._wakers.add(waker)
-        try:
-            while item is None and time.monotonic() < deadline:
+        while True:
+            with self._handle.lock:
+                item = take()
+                if item is not None or time.monotonic() >= deadline:
+                    return item
+                waker = self._spare_wakers.pop() if self._spare_wakers else Waker()
+                self._sleepers[waker] = reader()
+            try:
                 self._sleep(min(deadline - time.monotonic(), SLEEP_MAX_S), waker)
-                with self._handle.lock:
-                    item = self._take(take, waker)
-            return item
-        finally:
-            # Without the lock: a Ctrl-C while waiting for it would lose the item.
-            self._wakers.discard(waker)
-            self._spare_wakers.append(waker)
+            finally:
+                del self._sleepers[waker]
+                self._spare_wakers.append(waker)
 
     def wait_until(self, is_done: Callable[[], bool], timeout: float) -> bool:
         """Calls `is_done` until it is true. False: the time is over."""
@@ -60,26 +61,34 @@ class ThreadWaiter:
                 return False
             self._sleep(min(left, RECHECK_S), None)
 
-    def wake_pollers(self, but: Waker | None = None) -> None:
+    def wake_pollers(self) -> None:
         """Call this after whatever may have queued an item, shortened the deadline or closed the handle."""
-        for waker in self._wakers.copy():
-            if waker is not but:
-                waker.wake()
+        if not self._sleepers:
+            return
+        with self._handle.lock:
+            sleepers = self._sleepers.copy()
+            ready = set(sleepers.values())
+            due = 0.0
+            if self._handle.is_open:
+                ready = set(self._select_ready(ready))
+                due = time.monotonic() + self._handle.next_deadline() + DEADLINE_TOLERANCE_S
+            for waker, reader in sleepers.items():
+                if reader in ready or due < waker.sleeps_until:
+                    waker.wake()
 
-    def _take(self, take: Callable[[], T | None], own: Waker | None) -> T | None:
-        item = take()
-        if item is not None and self._wakers:
-            # The same read may have brought further items.
-            self.wake_pollers(but=own)
-        return item
+    def wake_reader(self, reader: int) -> None:
+        for waker, awaited in self._sleepers.copy().items():
+            if awaited == reader:
+                waker.wake()
 
     def _sleep(self, seconds: float, waker: Waker | None) -> None:
         descriptors = select.poll()
         with self._handle.lock:
             descriptors.register(self._handle.fileno(), select.POLLIN)
             seconds = min(seconds, self._handle.next_deadline())
-        if waker is not None:
-            descriptors.register(waker.reader, select.POLLIN)
+            if waker is not None:
+                descriptors.register(waker.reader, select.POLLIN)
+                waker.sleeps_until = time.monotonic() + seconds
         ready = dict(descriptors.poll(max(seconds, 0) * 1000))
         if waker is not None and waker.reader in ready:
             waker.clear()
@@ -89,6 +98,7 @@ class Waker:
     """A pipe that ends one thread's sleep."""
 
     def __init__(self) -> None:
+        self.sleeps_until = 0.0
         self.reader, self._writer = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
         for descriptor in self.reader, self._writer:
             closing = weakref.finalize(self, os.close, descriptor)

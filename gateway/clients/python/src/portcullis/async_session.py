@@ -23,6 +23,8 @@ class AsyncSession(BaseSession):
     disconnect.
     """
 
+    _waiter: LoopWaiter
+
     async def __aenter__(self) -> AsyncSession:
         await self.logon()
         return self

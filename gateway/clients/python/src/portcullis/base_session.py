@@ -31,8 +31,10 @@ from ._convert import (
     to_unsigned,
 )
 from ._handle import EMPTY, SESSION, Handle
+from ._loop_waiter import LoopWaiter
 from ._native import library, pc_connect_options, pc_memory, pc_order, pc_report, pc_session_options
 from ._query import Query, QueryKind
+from ._thread_waiter import ThreadWaiter
 from .errors import DisconnectedError, Error, RejectedError
 from .instrument import Instrument, Side, _read_instruments, _side_of
 from .orders import (
@@ -61,6 +63,7 @@ class BaseSession:
 
     # Whether each lost report is also a `NOT_APPLIED` with a count of 0.
     _LOST_AS_NOT_APPLIED = False
+    _waiter: ThreadWaiter | LoopWaiter
 
     def __init__(
         self,
@@ -322,6 +325,8 @@ class BaseSession:
         if self._report.kind == ReportKind.RESET and not self._has_listed_instruments():
             return None
         report = self._decode()
+        # The same read may have brought further reports.
+        self._waiter.wake_pollers()
         self._report.kind = EMPTY
         return report
 
@@ -355,7 +360,7 @@ class BaseSession:
 
     def _read_memory(self) -> pc_memory:
         raw = pc_memory()
-        self._handle.read(library.pc_session_memory, raw)
+        self._handle.call_locally(library.pc_session_memory, raw)
         return raw
 
     def _name(self, cl_ord_id: str | None) -> str:
@@ -416,7 +421,7 @@ class BaseSession:
     def _send(self, flush: bool, function: Callable[..., int], *arguments: object) -> int:
         self._check_caller()
         before = pc_memory()
-        self._handle.read_and_call(library.pc_session_memory, before, function, *arguments)
+        self._handle.call_both(library.pc_session_memory, (before,), function, arguments)
         number: int = before.next_request
         self._on_queued(flush)
         return number

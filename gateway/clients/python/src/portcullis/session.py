@@ -24,6 +24,7 @@ class Session(BaseSession):
     """
 
     _LOST_AS_NOT_APPLIED = True
+    _waiter: ThreadWaiter
 
     def __enter__(self) -> Session:
         return self
