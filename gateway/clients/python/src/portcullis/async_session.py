@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from typing import TypeVar
 
 from . import messages
@@ -34,7 +35,11 @@ class AsyncSession(BaseSession):
             if kind is None and self._handle.is_open:
                 await self.logout()
         finally:
-            self.close()
+            # A coroutine that is being destroyed cannot await.
+            if isinstance(sys.exc_info()[1], GeneratorExit):
+                self.close()
+            else:
+                await self.aclose()
 
     def __aiter__(self) -> AsyncSession:
         return self
@@ -85,6 +90,14 @@ class AsyncSession(BaseSession):
         """Sends what is queued, and waits while the venue takes no more. A poll reports a lost connection."""
         await self._waiter.wait_until(self._is_flushed, self._timeout)
 
+    async def wait_for_cancels(self, timeout: float | None = None) -> None:
+        """Waits until no cancel is open, by default for the session's `timeout`. It takes no report.
+
+        `DisconnectedError`: one is unconfirmed. `RejectedError`: one has failed, in a report that was not polled.
+        """
+        seconds = self._timeout if timeout is None else timeout
+        self._check_in_time(await self._waiter.wait_until(self._are_cancels_done, seconds))
+
     async def logout(self) -> None:
         """Ends the session once the venue has all requests. Its last reports can still be read."""
         if self._has_tried_logout:
@@ -93,10 +106,26 @@ class AsyncSession(BaseSession):
         self._has_tried_logout = True
         self._check_in_time(is_confirmed)
 
+    async def aclose(self) -> None:
+        """Waits up to 3 s for open cancels, frees the session, and then raises as `wait_for_cancels` does.
+
+        Without a logout, the venue sees a disconnect. `memory` stays readable.
+        """
+        try:
+            await self._departure.wait_on_loop(self._waiter)
+        finally:
+            self._free()
+
     def close(self) -> None:
-        """Frees the session. Without a logout, the venue sees a disconnect. `memory` stays readable."""
+        """As `aclose`, but blocks the loop while cancels are open."""
+        try:
+            self._departure.wait()
+        finally:
+            self._free()
+
+    def _free(self) -> None:
         self._waiter.stop()
-        self._free()
+        super()._free()
 
     def _on_started(self) -> None:
         self._waiter = LoopWaiter(self._handle, self._work)

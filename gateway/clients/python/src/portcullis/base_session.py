@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import itertools
 import os
+import sys
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from decimal import Decimal
@@ -30,6 +31,7 @@ from ._convert import (
     to_text,
     to_unsigned,
 )
+from ._departure import Departure
 from ._handle import EMPTY, SESSION, Handle
 from ._loop_waiter import LoopWaiter
 from ._native import library, pc_connect_options, pc_memory, pc_order, pc_report, pc_session_options
@@ -126,6 +128,7 @@ class BaseSession:
         self._instruments: dict[str, Instrument] = {}
         self._symbols: dict[int, str] = {}
         self._handle = Handle(SESSION, options, connect)
+        self._departure = Departure(self, self._handle)
         self._on_started()
 
     @property
@@ -309,10 +312,22 @@ class BaseSession:
 
     def _is_logged_out(self) -> bool:
         try:
-            return self._handle.call(library.pc_session_wait_logout, 0)
+            return self._check_cancels(library.pc_session_wait_logout)
         except Error:
             self._has_tried_logout = True
             raise
+
+    def _are_cancels_done(self) -> bool:
+        return self._check_cancels(library.pc_session_wait_cancels)
+
+    def _check_cancels(self, wait: Callable[..., int]) -> bool:
+        """Closing does not repeat an error that this has raised."""
+        with self._handle.lock:
+            try:
+                return self._handle.work(wait, 0)
+            except (DisconnectedError, RejectedError) as error:
+                self._departure.conclude(may_raise=False, reported=str(error))
+                raise
 
     def _work(self) -> None:
         self._handle.call(library.pc_session_work)
@@ -347,9 +362,14 @@ class BaseSession:
             self._handle.call(library.pc_session_explain_timeout)
 
     def _free(self) -> None:
+        """Follows the wait for cancels. Raises their failure, unless that would hide another exception."""
         with self._handle.lock:
-            self._memory = self.memory
-            self._handle.close()
+            try:
+                self._memory = self.memory
+                self._departure.conclude(may_raise=sys.exc_info()[1] is None)
+            finally:
+                self._handle.close()
+                self._waiter.wake_pollers()
 
     # Conversions.
 

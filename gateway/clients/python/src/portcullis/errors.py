@@ -6,11 +6,11 @@ class Error(Exception):
 
 
 class DisconnectedError(Error, ConnectionError):
-    """There is no connection, and the request was not queued. Poll until the session reconnects."""
+    """There is no connection, and the request was not queued; or the venue has not responded in time."""
 
 
 class RejectedError(Error):
-    """The venue rejects the session, and another attempt would not help."""
+    """The venue rejects the session, a query or a cancel, and another attempt would not help."""
 
 
 class SystemCallError(Error, OSError):

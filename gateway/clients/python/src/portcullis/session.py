@@ -73,6 +73,14 @@ class Session(BaseSession):
         """Sends what is queued, and waits while the venue takes no more. A poll reports a lost connection."""
         self._waiter.wait_until(self._is_flushed, self._timeout)
 
+    def wait_for_cancels(self, timeout: float | None = None) -> None:
+        """Waits until no cancel is open, by default for the session's `timeout`. It takes no report.
+
+        `DisconnectedError`: one is unconfirmed. `RejectedError`: one has failed, in a report that was not polled.
+        """
+        seconds = self._timeout if timeout is None else timeout
+        self._check_in_time(self._waiter.wait_until(self._are_cancels_done, seconds))
+
     def logout(self) -> None:
         """Ends the session once the venue has all requests. Its last reports can still be read."""
         if self._has_tried_logout:
@@ -90,9 +98,14 @@ class Session(BaseSession):
         return self._handle.next_deadline()
 
     def close(self) -> None:
-        """Frees the session. Without a logout, the venue sees a disconnect. `memory` stays readable."""
-        self._free()
-        self._waiter.wake_pollers()
+        """Waits up to 3 s for open cancels, frees the session, and then raises as `wait_for_cancels` does.
+
+        Without a logout, the venue sees a disconnect. `memory` stays readable.
+        """
+        try:
+            self._departure.wait()
+        finally:
+            self._free()
 
     def _on_started(self) -> None:
         self._waiter = ThreadWaiter(self._handle)
