@@ -5,8 +5,10 @@ from __future__ import annotations
 import asyncio
 import unittest
 
+import uvloop
+from loops import on_both_loops
 from portcullis import AsyncSession, Memory, Report, ReportKind, Side
-from venue import TIMEOUT_S, Host, log_on, read_until, schedule_reset, wait_until
+from venue import Host, log_on, read_until, schedule_reset, wait_until
 
 FEW_KEPT = (r"^# messages_kept = \d+", "messages_kept = 1024")
 # Old reports are deleted after a snapshot.
@@ -25,22 +27,20 @@ class Recovery(unittest.TestCase):
             read_until(session, ReportKind.RESET)
             self.assertIn("NEW", session.instruments)
 
-    def test_an_async_session_reconnects_while_no_task_reads_it(self) -> None:
-        async def run() -> None:
-            session = log_on([host], 1, AsyncSession)
-            with host.running():
-                await session.logon()
-                session.new_order("ACME", Side.BUY, 1, 1)
-                self.assertEqual(len(await session.open_orders()), 1)
-            session.mass_cancel()
-            with host.running():
-                self.assertIn("ACME", host.operate("show", "orders"))
-                while "ACME" in host.operate("show", "orders"):
-                    await asyncio.sleep(0.05)
-                session.close()
-
+    @on_both_loops
+    async def test_an_async_session_reconnects_while_no_task_reads_it(self) -> None:
         host = Host()
-        asyncio.run(asyncio.wait_for(run(), TIMEOUT_S))
+        session = log_on([host], 1, AsyncSession)
+        with host.running():
+            await session.logon()
+            session.new_order("ACME", Side.BUY, 1, 1)
+            self.assertEqual(len(await session.open_orders()), 1)
+        session.mass_cancel()
+        with host.running():
+            self.assertIn("ACME", host.operate("show", "orders"))
+            while "ACME" in host.operate("show", "orders"):
+                await asyncio.sleep(0.05)
+            session.close()
 
     def test_only_the_blocking_session_repeats_lost_reports_as_not_applied(self) -> None:
         def read_blocking(memory: Memory) -> list[Report]:
@@ -65,7 +65,7 @@ class Recovery(unittest.TestCase):
                 for _ in range(ORDERS):
                     session.new_order("ACME", Side.BUY, 1, "1.0001", flush=False)
             wait_until(has_lost_reports, "the deletion of reports")
-            async_reports = asyncio.run(read_async(memory))
+            async_reports = asyncio.run(read_async(memory)) + uvloop.run(read_async(memory))
 
         lost = sum(report.count for report in reports if report.kind == ReportKind.LOST)
         kinds = [report.kind for report in reports]

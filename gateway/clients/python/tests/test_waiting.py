@@ -11,6 +11,7 @@ import signal
 import socket
 import sys
 import threading
+import time
 import unittest
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -18,6 +19,7 @@ from pathlib import Path
 from typing import TypeVar
 from unittest import mock
 
+from loops import on_both_loops
 from portcullis import (
     AsyncFeed,
     AsyncSession,
@@ -217,10 +219,8 @@ class Threads(unittest.TestCase):
             self.assertIsNotNone(next(books)[1])
 
 
-class Asyncio(unittest.IsolatedAsyncioTestCase):
-    async def asyncSetUp(self) -> None:
-        asyncio.get_running_loop().set_debug(False)
-
+class Asyncio(unittest.TestCase):
+    @on_both_loops
     async def test_cancelled_waits_lose_no_report(self) -> None:
         async with log_on(HOSTS, 1, AsyncSession) as session:
             for turns in range(60):
@@ -238,6 +238,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
             await session.logout()
             self.assertEqual([report async for report in session], [])
 
+    @on_both_loops
     async def test_requests_and_queries_proceed_beside_a_poll(self) -> None:
         async with log_on(HOSTS, 1, AsyncSession) as session:
             poll = asyncio.ensure_future(session.poll())
@@ -251,19 +252,20 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
             with self.assertRaises(ClosedError):
                 await in_time(poll)
 
+    @on_both_loops
     async def test_an_unread_session_stays_connected_without_a_busy_loop(self) -> None:
         async with log_on(HOSTS, 1, AsyncSession, keepalive=1, response_timeout=TIMEOUT_S) as session:
             async with AsyncFeed(*GROUPS, interface="127.0.0.1") as feed:
                 await in_time(feed.poll())
                 session.new_order("ACME", Side.BUY, 1, OFF_TICK)
-                selector = asyncio.get_running_loop()._selector
-                with mock.patch.object(selector, "select", wraps=selector.select) as turn:
-                    await asyncio.sleep(3)  # The venue ends a session after 2.4 keep-alive intervals.
-                self.assertLess(turn.call_count, 100)
+                before = time.process_time()
+                await asyncio.sleep(3)  # The venue ends a session after 2.4 keep-alive intervals.
+                self.assertLess(time.process_time() - before, 0.5)
             await session.balances()
             self.assertEqual((await session.poll(0)).kind, ReportKind.REJECTED)
             self.assertIsNone(await session.poll(0))
 
+    @on_both_loops
     async def test_a_request_from_another_thread_raises_and_is_not_sent(self) -> None:
         def send() -> None:
             session.new_order("ACME", Side.BUY, 1, OFF_TICK)
@@ -278,12 +280,14 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
                     await asyncio.to_thread(work)
             self.assertEqual(session.memory, before)
 
+    @on_both_loops
     async def test_a_failed_logon_closes_the_session(self) -> None:
         session = log_on(HOSTS, 3, AsyncSession, hmac_key="another key")
         with self.assertRaisesRegex(RejectedError, "Credentials"):
             await session.logon()
         self.assertRaises(ClosedError, session.mass_cancel)
 
+    @on_both_loops
     async def test_books_follow_orders_and_silence_after_a_cancelled_wait(self) -> None:
         async def next_bids() -> list[int] | None:
             _, book = await in_time(books.__anext__())
