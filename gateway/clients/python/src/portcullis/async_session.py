@@ -136,7 +136,7 @@ class AsyncSession(BaseSession):
 
     def _on_queued(self, flush: bool) -> None:
         if flush:
-            self._handle.call(library.pc_session_send)
+            self._handle.work(library.pc_session_send)
         self._waiter.watch()
 
     async def _query(

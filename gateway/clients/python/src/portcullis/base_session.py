@@ -24,6 +24,7 @@ from ._convert import (
     to_decimal,
     to_fixed,
     to_hosts,
+    to_member,
     to_milliseconds,
     to_optional_decimal,
     to_path,
@@ -177,7 +178,7 @@ class BaseSession:
         raw.min_quantity = to_fixed(min_quantity, "min_quantity")
         raw.expire_time = to_unsigned(expire_time, 64, "expire_time")
         raw.conditions = to_unsigned(conditions, 8, "conditions")
-        raw.self_trade = SelfTrade(self_trade)
+        raw.self_trade = to_member(SelfTrade, self_trade)
         return dataclasses.replace(order, request=self._send(flush, library.pc_session_new_order, raw))
 
     def replace(
@@ -239,8 +240,8 @@ class BaseSession:
         request = messages.NewOrderList(
             account=account or "",
             instrument=self._number(symbol),
-            list_type=messages.ListType(ListType(list_type)),
-            self_trade=messages.SelfTrade(SelfTrade(self_trade)),
+            list_type=to_member(ListType, list_type),
+            self_trade=to_member(SelfTrade, self_trade),
             orders=tuple(entries),
         )
         number = self.send(request, flush=flush)
@@ -260,8 +261,8 @@ class BaseSession:
         request = messages.MassQuote(
             quote_id=self._quote_id(quote_id),
             account=account or "",
-            self_trade=messages.SelfTrade(SelfTrade(self_trade)),
-            conditions=messages.Conditions(to_unsigned(conditions, 8, "conditions")),
+            self_trade=to_member(SelfTrade, self_trade),
+            conditions=Conditions(to_unsigned(conditions, 8, "conditions")),
             quotes=tuple(self._quote_entry(quote) for quote in quotes),
         )
         return QuoteRequest(request.quote_id, self.send(request, flush=flush))
@@ -298,17 +299,17 @@ class BaseSession:
 
     def _is_ready(self) -> bool:
         with self._handle.lock:
-            if not self._handle.call(library.pc_session_wait_ready, 0):
+            if not self._handle.work(library.pc_session_wait_ready, 0):
                 return False
             self._copy_instruments()
             return True
 
     def _is_flushed(self) -> bool:
-        if self._handle.call(library.pc_session_send):
+        if self._handle.work(library.pc_session_send):
             return True
         # The venue may wait for its reports to be read, or may be frozen.
         self._work()
-        return self._handle.call(library.pc_session_send)
+        return self._handle.work(library.pc_session_send)
 
     def _is_logged_out(self) -> bool:
         try:
@@ -330,12 +331,12 @@ class BaseSession:
                 raise
 
     def _work(self) -> None:
-        self._handle.call(library.pc_session_work)
+        self._handle.work(library.pc_session_work)
 
     def _take_report(self) -> Report | None:
         """A report whose arrival coincides with Ctrl-C stays in its buffer for the next poll."""
         self._handle.check_open()
-        if self._report.kind == EMPTY and not self._handle.call(library.pc_session_poll, 0, self._report):
+        if self._report.kind == EMPTY and not self._handle.work(library.pc_session_poll, 0, self._report):
             return None
         if self._report.kind == ReportKind.RESET and not self._has_listed_instruments():
             return None
@@ -414,11 +415,11 @@ class BaseSession:
         return Order(
             cl_ord_id=order.cl_ord_id,
             symbol=self.symbol_of(order.instrument),
-            side=Side(order.side),
+            side=order.side,
             quantity=order.order_qty,
             price=order.price,
-            order_type=OrderType(order.ord_type),
-            time_in_force=TimeInForce(order.time_in_force),
+            order_type=order.ord_type,
+            time_in_force=order.time_in_force,
             stop_price=order.stop_px,
             display_quantity=order.display_qty,
             order_id=order.order_id,
@@ -429,9 +430,9 @@ class BaseSession:
         return pc_order(
             cl_ord_id=to_text(cl_ord_id, "cl_ord_id"),
             instrument=self._number(order.symbol),
-            side=Side(order.side),
-            order_type=OrderType(order.order_type),
-            time_in_force=TimeInForce(order.time_in_force),
+            side=to_member(Side, order.side),
+            order_type=to_member(OrderType, order.order_type),
+            time_in_force=to_member(TimeInForce, order.time_in_force),
             quantity=to_fixed(order.quantity, "quantity"),
             price=to_price(order.price, "price"),
             stop_price=to_price(order.stop_price, "stop_price"),
@@ -495,11 +496,11 @@ def _order_of(terms: ListOrder, symbol: str, cl_ord_id: str) -> Order:
     order = Order(
         cl_ord_id=cl_ord_id,
         symbol=symbol,
-        side=Side(terms.side),
+        side=to_member(Side, terms.side),
         quantity=to_decimal(terms.quantity, "quantity"),
         price=to_optional_decimal(terms.price, "price"),
-        order_type=OrderType(terms.order_type),
-        time_in_force=TimeInForce(terms.time_in_force),
+        order_type=to_member(OrderType, terms.order_type),
+        time_in_force=to_member(TimeInForce, terms.time_in_force),
         stop_price=to_optional_decimal(terms.stop_price, "stop_price"),
         display_quantity=to_optional_decimal(terms.display_quantity, "display_quantity"),
     )
@@ -511,10 +512,10 @@ def _order_of(terms: ListOrder, symbol: str, cl_ord_id: str) -> Order:
 def _list_entry(order: Order, terms: ListOrder) -> messages.NewOrderListOrders:
     return messages.NewOrderListOrders(
         cl_ord_id=order.cl_ord_id,
-        side=messages.Side(order.side),
-        ord_type=messages.OrdType(order.order_type),
-        time_in_force=messages.TimeInForce(order.time_in_force),
-        conditions=messages.Conditions(to_unsigned(terms.conditions, 8, "conditions")),
+        side=order.side,
+        ord_type=order.order_type,
+        time_in_force=order.time_in_force,
+        conditions=Conditions(to_unsigned(terms.conditions, 8, "conditions")),
         price=order.price,
         order_qty=order.quantity,
         stop_px=order.stop_price,

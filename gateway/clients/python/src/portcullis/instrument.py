@@ -10,11 +10,7 @@ from enum import IntEnum
 from ._convert import from_fixed, from_text, to_fixed
 from ._handle import Handle
 from ._native import pc_instrument
-
-
-class Side(IntEnum):
-    BUY = 1
-    SELL = 2
+from .messages import Side as Side
 
 
 def _side_of(code: int) -> Side | None:

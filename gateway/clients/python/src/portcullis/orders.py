@@ -4,52 +4,17 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from decimal import Decimal
-from enum import IntEnum, IntFlag
+from enum import IntEnum
 from functools import cached_property
 
 from . import messages
-from .instrument import Side
+from .messages import Conditions as Conditions
+from .messages import ListType as ListType
+from .messages import SelfTrade as SelfTrade
+from .messages import Side as Side
+from .messages import TimeInForce as TimeInForce
 
-
-class OrderType(IntEnum):
-    MARKET = 1
-    LIMIT = 2
-    STOP = 3
-    STOP_LIMIT = 4
-    MARKET_TO_LIMIT = 5
-    MARKET_IF_TOUCHED = 6
-    LIMIT_IF_TOUCHED = 7
-
-
-class TimeInForce(IntEnum):
-    DAY = 0
-    GOOD_TILL_CANCEL = 1
-    AT_THE_OPENING = 2
-    IMMEDIATE_OR_CANCEL = 3
-    FILL_OR_KILL = 4
-    GOOD_TILL_DATE = 6
-    AT_THE_CLOSE = 7
-
-
-class Conditions(IntFlag):
-    NONE = 0
-    POST_ONLY = 1
-    POST_ONLY_SLIDE = 2
-    ALL_OR_NONE = 4
-    HIDDEN = 8
-    BY_AMOUNT = 16
-    TRAILING = 32
-    TRAILING_BPS = 64
-    BY_QUOTE = 128
-
-
-class SelfTrade(IntEnum):
-    SESSION_DEFAULT = 0
-    ALLOW = 1
-    CANCEL_NEWEST = 2
-    CANCEL_OLDEST = 3
-    CANCEL_BOTH = 4
-    DECREMENT = 5
+OrderType = messages.OrdType
 
 
 class CancelOn(IntEnum):
@@ -59,11 +24,6 @@ class CancelOn(IntEnum):
     DISCONNECT = 1
     LOGOUT = 2
     DISCONNECT_OR_LOGOUT = 3
-
-
-class ListType(IntEnum):
-    ONE_CANCELS_OTHER = 1
-    ONE_TRIGGERS_OTHER = 2
 
 
 class Liquidity(IntEnum):
@@ -179,6 +139,7 @@ class Report:
 
     `requests` has the numbers of the requests that are `BUSINESS_REJECTED` or `NOT_APPLIED`, `count` the
     number of orders of a `MASS_ACTION`, and `message` the whole SBE message with its header.
+    Every reject has a `reason`, also a `QuoteAck` with a rejected side, whose kind is `OTHER`.
     """
 
     kind: ReportKind
