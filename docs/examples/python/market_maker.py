@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import signal
 import sys
 from decimal import Decimal
 
@@ -15,17 +16,10 @@ from portcullis import AsyncFeed, AsyncSession, Conditions, DisconnectedError, L
 DEMO = ["127.0.0.1:9002", "239.255.42.1:9101", "239.255.42.2:9102", "239.255.42.3:9103"]
 TIMEOUT_S = 60
 POSITION_LOTS_MAX = 100
-# After these, the quote may have ended.
-REQUOTE_AFTER = {
-    ReportKind.TRADE,
-    ReportKind.BUST,
-    ReportKind.EXPIRED,
-    ReportKind.NOT_APPLIED,
-    ReportKind.DISCONNECTED,
-    ReportKind.RECONNECTED,
-    ReportKind.LOST,
-    ReportKind.RESET,
-}
+RETRY_S = 0.5
+# After these, or any report with a reason, the quote may be missing. An immediate retry could fail again.
+RETRY_AFTER = {ReportKind.CANCELED, ReportKind.EXPIRED, ReportKind.MASS_ACTION, ReportKind.NOT_APPLIED}
+REQUOTE_AFTER = {ReportKind.TRADE, ReportKind.BUST, ReportKind.RECONNECTED, ReportKind.LOST, ReportKind.RESET}
 
 
 class MarketMaker:
@@ -37,6 +31,16 @@ class MarketMaker:
         self.best_bid: Decimal | None = None
         self.best_offer: Decimal | None = None
         self.quoted: Quote | None = None
+        self.needs_retry = False
+
+    async def run(self, feed: AsyncFeed) -> None:
+        tasks = [asyncio.create_task(job) for job in (self.follow_reports(), self.follow_book(feed), self.retry())]
+        try:
+            await asyncio.gather(*tasks)
+        finally:
+            for task in tasks:
+                task.cancel()
+            self.session.cancel_quotes()  # Leaving the session waits for this.
 
     async def follow_reports(self) -> None:
         await self.recover()
@@ -50,6 +54,8 @@ class MarketMaker:
                 await self.recover()
             if report.kind in REQUOTE_AFTER:
                 self.requote()
+            elif report.kind in RETRY_AFTER or report.reason:
+                self.needs_retry = True
 
     async def follow_book(self, feed: AsyncFeed) -> None:
         async for _, book in feed.books("ACME", depth=10):
@@ -57,6 +63,13 @@ class MarketMaker:
             self.best_bid = self.best_of_others(book.bids if book else ())
             self.best_offer = self.best_of_others(book.asks if book else ())
             self.quote()
+
+    async def retry(self) -> None:
+        while True:
+            await asyncio.sleep(RETRY_S)
+            if self.needs_retry:
+                self.needs_retry = False
+                self.requote()
 
     async def recover(self) -> None:
         """Pulls the quotes of an earlier run, and reads the position. It includes every fill so far."""
@@ -97,10 +110,12 @@ def signed_quantity(fill: Report) -> Decimal:
 async def main(hosts: str, line_a: str, line_b: str, snapshot: str) -> None:
     async with AsyncFeed(line_a, line_b, snapshot, interface="127.0.0.1") as feed:
         async with AsyncSession(hosts, "BINARY1", hmac_key="binary1", timeout=TIMEOUT_S) as session:
-            maker = MarketMaker(session)
-            await asyncio.gather(maker.follow_reports(), maker.follow_book(feed))
+            maker = asyncio.create_task(MarketMaker(session).run(feed))
+            asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, maker.cancel)
+            await maker
 
 
 if __name__ == "__main__":
     arguments = sys.argv[1:]
-    asyncio.run(main(*arguments, *DEMO[len(arguments) :]))
+    with contextlib.suppress(KeyboardInterrupt, asyncio.CancelledError):
+        asyncio.run(main(*arguments, *DEMO[len(arguments) :]))

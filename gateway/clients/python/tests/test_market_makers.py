@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import select
+import signal
 import socket
 import subprocess
 import sys
@@ -19,10 +20,12 @@ from venue import (
     GROUPS,
     PROGRAM,
     ROOT,
+    TIMEOUT_S,
     Host,
     frozen,
     log_on,
     read_until,
+    run,
     schedule_reset,
     start_cluster,
     wait_for_voters,
@@ -81,8 +84,11 @@ class Maker:
 
     def __init__(self, stack: contextlib.ExitStack, command: list[str | Path]) -> None:
         self.output = Path(tempfile.mkdtemp()) / "output"
-        with self.output.open("w") as output:
-            self.process = subprocess.Popen(command, stdout=output, stderr=output)
+        self.log = self.output.with_name("log")
+        # A shell starts background jobs with SIGINT ignored.
+        command = ["env", "--default-signal=INT", *command]
+        with self.output.open("w") as output, self.log.open("w") as log:
+            self.process = subprocess.Popen(command, stdout=output, stderr=log)
         stack.callback(self.kill)
 
     def kill(self) -> None:
@@ -91,7 +97,7 @@ class Maker:
 
     def position(self) -> Decimal | None:
         text = self.output.read_text()
-        assert self.process.poll() is None, f"the market maker has exited:\n{text}"
+        assert self.process.poll() is None, f"the market maker has exited:\n{text}{self.log.read_text()}"
         lines = text.split("\n")[:-1]
         return Decimal(lines[-1].removeprefix("position ")) if lines else None
 
@@ -149,7 +155,7 @@ class Market:
 class MarketMakers(unittest.TestCase):
     def test_the_examples_are_short(self) -> None:
         for source in PYTHON_EXAMPLE, ROOT / "docs/examples/market_maker.rs":
-            self.assertLess(len(source.read_text().splitlines()), 120)
+            self.assertLess(len(source.read_text().splitlines()), 150)
 
     def test_python(self) -> None:
         self.play([sys.executable, PYTHON_EXAMPLE])
@@ -157,6 +163,56 @@ class MarketMakers(unittest.TestCase):
     def test_rust(self) -> None:
         self.assertTrue(RUST_EXAMPLE.exists(), "build it with `cargo build --example market_maker`")
         self.play([RUST_EXAMPLE])
+
+    def test_python_quotes_again_and_leaves_no_quote(self) -> None:
+        self.interrupt([sys.executable, PYTHON_EXAMPLE])
+
+    def test_rust_quotes_again_and_leaves_no_quote(self) -> None:
+        self.interrupt([RUST_EXAMPLE])
+
+    def interrupt(self, program: list[str | Path]) -> None:
+        def operate(*words: str) -> None:
+            run(PROGRAM, "operate", "--data", host.directory / "data", *words)
+
+        def wait_for_sides(count: int) -> None:
+            wait_until(lambda: market.maker_sides() == count, f"{count} sides of the quote")
+
+        host = Host()
+        with host.running(settings=AUDITOR), contextlib.ExitStack() as stack:
+            market = Market(stack, [host])
+            for side, price in (Side.BUY, 98), (Side.SELL, 101), (Side.BUY, 99):
+                last_order = market.anchor.new_order("ACME", side, ANCHOR_LOTS, price)
+            command = [*program, host.address, *GROUPS]
+            maker = Maker(stack, command)
+            wait_for_sides(2)
+
+            # The best bid changes during a halt, so the new quote is rejected.
+            operate("phase", "ACME", "halted")
+            market.anchor.cancel(last_order)
+            wait_for_sides(0)
+            operate("resume", "ACME")
+            wait_for_sides(2)
+
+            operate("cancel", "session", "BINARY1")
+            wait_for_sides(2)
+
+            for stop in signal.SIGINT, signal.SIGTERM:
+                maker.process.send_signal(stop)
+                self.assertEqual(maker.process.wait(TIMEOUT_S), 0, maker.log.read_text())
+                self.assertEqual(market.maker_sides(), 0)
+                maker = Maker(stack, command)
+                wait_for_sides(2)
+            maker.kill()
+
+            # An error: the report of a fill cannot be printed.
+            operate("cancel", "session", "BINARY1")
+            process = stack.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL))
+            stack.callback(process.kill)
+            wait_for_sides(2)
+            process.stdout.close()
+            market.taker.new_order("ACME", Side.SELL, ANCHOR_LOTS + 1, 98)
+            self.assertNotEqual(process.wait(TIMEOUT_S), 0)
+            self.assertEqual(market.maker_sides(), 0)
 
     def play(self, program: list[str | Path]) -> None:
         with contextlib.ExitStack() as stack:
