@@ -32,7 +32,7 @@ Parameters:
     Description: The same of a second region
   RequestLimit:
     Type: Number
-    Default: 100000
+    Default: 10000000
     MinValue: 100
     Description: Requests from one address in five minutes, above which the firewall blocks them
   Shield:

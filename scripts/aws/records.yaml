@@ -50,6 +50,11 @@ Parameters:
     Default: ""
     AllowedPattern: "(arn:[a-z-]+:kms:.*)?"
     Description: Key of that secret, from the same stack
+  SharedTopics:
+    Type: String
+    Default: inherited
+    AllowedValues: [inherited, "no", "yes"]
+    Description: Whether a partition with Kafka topics of its own, from release 0.2.0, also writes to the venue's. By default only if it did under 0.3.0
   Queries:
     Type: String
     Default: ""
@@ -80,6 +85,7 @@ Conditions:
   HasKafkaLogin: !Not [!Equals [!Ref KafkaLogin, ""]]
   HasKafkaLoginKey: !Not [!Equals [!Ref KafkaLoginKey, ""]]
   HasQueries: !Not [!Equals [!Ref Queries, ""]]
+  InheritsSharedTopics: !Equals [!Ref SharedTopics, inherited]
   IsGraviton: !Equals [!Ref Architecture, arm64]
 
 Resources:
@@ -328,7 +334,7 @@ Resources:
               CACHE=${Cache.PrimaryEndPoint.Address}
               ARCHIVE=${Archive}
               KAFKA=${Kafka}
-              KAFKA_LOGIN=${KafkaLogin}${Further}
+              KAFKA_LOGIN=${KafkaLogin}${Further}${Topics}
               END
               for _ in {1..20}; do
                 aws s3 cp --region ${AWS::Region} s3://${Files}/hosts/first-boot /root/first-boot && break
@@ -337,6 +343,7 @@ Resources:
               exec bash /root/first-boot
             - Hosts: { "Fn::ImportValue": !Sub "${Venue}-hosts" }
               Further: !If [HasPartition2, !Sub "\nPARTITION_HOSTS=${HostsOf2} ${HostsOf3} ${HostsOf4}", ""]
+              Topics: !If [InheritsSharedTopics, "", !Sub "\nSHARED_TOPICS=${SharedTopics}"]
               ReadKey: { "Fn::ImportValue": !Sub "${Venue}-read-key" }
   # A group of one: a lost recorder is replaced, and goes on where its stores are. An update stops the old one first.
   Recorder:

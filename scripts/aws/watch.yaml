@@ -82,6 +82,39 @@ Resources:
       AlarmActions: [!Ref Alarms]
       OKActions: [!Ref Alarms]
 
+  # --- Every kind of problem that has no alarm of its own below. The hosts apply the delays (agent/problems.py).
+
+  ProblemPage:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      AlarmDescription: A problem needs an operator now. The dashboard names its kind, and docs/troubleshooting.md its remedy
+      Namespace: portcullis
+      Dimensions: [{ Name: venue, Value: !Ref Venue }, { Name: severity, Value: page }]
+      MetricName: portcullis_problems
+      Statistic: Maximum
+      Period: 60
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions: [!Ref Alarms]
+      OKActions: [!Ref Alarms]
+  ProblemWarning:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      AlarmDescription: A problem needs an operator soon. The dashboard names its kind, and docs/troubleshooting.md its remedy
+      Namespace: portcullis
+      Dimensions: [{ Name: venue, Value: !Ref Venue }, { Name: severity, Value: warning }]
+      MetricName: portcullis_problems
+      Statistic: Maximum
+      Period: 60
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions: [!Ref Alarms]
+      OKActions: [!Ref Alarms]
+
   # --- The exchange. A host that is down sends nothing, so missing data breaches where that matters.
 
   NobodyCanTrade:
@@ -676,6 +709,8 @@ Resources:
         Fn::Sub:
           - |
             {"widgets": [
+              {"type": "metric", "width": 24, "height": 6, "properties": {"title": "Problems", "region": "${AWS::Region}", "period": 60, "legend": {"position": "right"}, "metrics": [
+                [{"id": "kinds", "expression": "SEARCH('{portcullis,kind,source,venue} MetricName=\"portcullis_problem\" venue=\"${Venue}\"', 'Maximum', 60)"}]]}},
               {"type": "metric", "width": 8, "height": 6, "properties": {"title": "Commit and match, p99 in seconds", "region": "${AWS::Region}", "period": 60, "metrics": [
                 ["portcullis", "portcullis_commit_and_match_seconds_p99", "venue", "${Venue}", {"stat": "Maximum"}]]}},
               {"type": "metric", "width": 8, "height": 6, "properties": {"title": "Leader, and further failures tolerated", "region": "${AWS::Region}", "period": 60, "metrics": [

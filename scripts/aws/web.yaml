@@ -102,7 +102,7 @@ Parameters:
     Description: Two fixed anycast addresses from Global Accelerator, instead of the edge stack
   RequestLimit:
     Type: Number
-    Default: 100000
+    Default: 10000000
     MinValue: 100
     Description: Requests from one address in five minutes, above which the firewall blocks them. With Edge=yes, that stack's limit applies
   Shield:

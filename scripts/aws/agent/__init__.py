@@ -13,7 +13,7 @@
     follower.py       role: the copy in the second region
     sandbox.py        role: the host of `deploy try`
     bench.py          role: a host of `deploy bench`
-    metrics.py        CloudWatch metrics
+    metrics.py        CloudWatch metrics. problems.py: which problems raise an alarm, and when
     journal.py        the system journal to CloudWatch Logs
     trade.py          the test trade of `deploy verify`
 """

@@ -10,14 +10,18 @@ import re
 import sys
 import time
 import urllib.request
+from collections import Counter
 from collections.abc import Callable, Iterable
 from ipaddress import ip_address, ip_network
 
 from . import records
 from .configuration import READY_PORT
+from .problems import SEVERITIES, Problem, Timers
 from .system import Failure, operate, run, settings, start_helper
 
 INTERVAL_S = 20
+LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
+Datum = dict[str, object]
 Samples = list[tuple[str, dict[str, str], float]]
 Worst = Callable[[Iterable[float]], float]
 
@@ -53,7 +57,7 @@ RECORDS: dict[str, Worst] = {
 
 def parse(text: str) -> Samples:
     found = re.findall(r"^(\w+)(?:\{(.*)\})? (\S+)$", text, re.MULTILINE)
-    return [(name, dict(re.findall(r'(\w+)="([^"]*)"', labels)), float(value)) for name, labels, value in found]
+    return [(name, dict(LABEL.findall(labels)), float(value)) for name, labels, value in found]
 
 
 def series(samples: Samples, metric: str, label: str = "", **only: str) -> dict[str, float]:
@@ -119,8 +123,26 @@ def of_links(samples: Samples) -> dict[str, float]:
     }
 
 
-def dimensions(metric: str, known: dict[str, str]) -> list[dict[str, str]]:
-    found = {"venue": known["VENUE"]}
+def of_problems(samples: Samples, timers: Timers, now_s: float, known: dict[str, str]) -> list[Datum]:
+    """A count for the alarm of each severity, and one for each current kind, which the dashboard shows."""
+    current = [
+        Problem(labels["kind"], labels["severity"], labels.get("subject", ""))
+        for name, labels, _ in samples
+        if name == "portcullis_problem" and labels["severity"] in SEVERITIES
+    ]
+    overdue = Counter(problem.severity for problem in timers.overdue(current, now_s))
+    data = [datum("portcullis_problems", overdue[severity], known, severity=severity) for severity in SEVERITIES]
+    source = "recorder" if known["ROLE"] == "records" else f"partition {known.get('PARTITION', 1)}"
+    kinds = Counter(problem.kind for problem in current)
+    return data + [datum("portcullis_problem", count, known, kind=kind, source=source) for kind, count in kinds.items()]
+
+
+def datum(metric: str, value: float, known: dict[str, str], **further: str) -> Datum:
+    return {"MetricName": metric, "Value": value, "Dimensions": dimensions(metric, known, **further)}
+
+
+def dimensions(metric: str, known: dict[str, str], **further: str) -> list[dict[str, str]]:
+    found = {"venue": known["VENUE"]} | further
     if "PARTITION" in known and metric in OF_ONE_CLUSTER:
         found["partition"] = known["PARTITION"]
     return [{"Name": name, "Value": value} for name, value in found.items()]
@@ -137,23 +159,25 @@ def publish_for_ever() -> None:
     """Publishes nothing while the service is down: the alarms for that treat missing data as breaching."""
     known = settings()
     earlier: Samples = []
+    timers = Timers()
     while True:
+        samples: Samples = []
         try:
             samples = scrape()
+            data = of_problems(samples, timers, time.monotonic(), known)
             values = worst(samples, RECORDS)
             if known["ROLE"] == "exchange":
                 values = of_exchange(
                     samples, earlier, known["RANGE"], lambda: operate("cluster")["cluster"]["sequence"]
                 )
             earlier = samples
-            data = [
-                {"MetricName": name, "Value": value, "Dimensions": dimensions(name, known)}
-                for name, value in values.items()
-            ]
+            data += [datum(name, value, known) for name, value in values.items()]
             put = ["cloudwatch", "put-metric-data", "--namespace", "portcullis", "--metric-data", json.dumps(data)]
             run("aws", "--region", known["AWS_DEFAULT_REGION"], *put, timeout_s=30)
         except (OSError, Failure) as error:
             print(f"no metrics: {error}", file=sys.stderr)
+            if not samples:  # The time in which the service is down does not count towards a delay.
+                timers.clear()
         time.sleep(INTERVAL_S)
 
 

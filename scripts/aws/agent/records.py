@@ -8,12 +8,14 @@ from typing import Any
 
 from .configuration import LOG_PORT, Table, to_toml
 from .release import Release
-from .system import Failure, check_running, require, retry, run, secret, settings, wait, write, write_unit
+from .system import Failure, check_running, download, require, retry, run, secret, settings, wait, write, write_unit
 
 UNIT = "portcullis-records"
 CREDENTIALS = f"file:/run/credentials/{UNIT}.service"
 AUTHORITIES = "/etc/ssl/rds.pem"
 PORT, DATABASE_PORT, CACHE_PORT = 9007, 5432, 6379
+INHERITED_SHARED_TOPICS = "hosts/shared-topics"
+"""`yes` or `no`, in the files bucket, where it outlives this host. `deploy` writes it once."""
 READER = """
 SELECT 'CREATE ROLE reader' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'reader') \\gexec
 \\getenv password READER_PASSWORD
@@ -48,7 +50,14 @@ def install(release: Release) -> None:
     write("/etc/portcullis/keys/database", address(f":{secret(known['DATABASE_LOGIN'])}"), 0o600)
     if known["KAFKA_LOGIN"]:
         write("/etc/portcullis/keys/kafka", json.loads(secret(known["KAFKA_LOGIN"]))["password"], 0o600)
-    write("/etc/portcullis/records.toml", to_toml(configuration(known, shared_topics=accepts_shared_topics())))
+    shared_topics = wants_shared_topics(known) and accepts_shared_topics()
+    write("/etc/portcullis/records.toml", to_toml(configuration(known, shared_topics)))
+
+
+def wants_shared_topics(known: dict[str, str]) -> bool:
+    if not known["KAFKA"]:
+        return False
+    return (known.get("SHARED_TOPICS") or download(INHERITED_SHARED_TOPICS).strip()) == "yes"
 
 
 def accepts_shared_topics() -> bool:
@@ -132,5 +141,18 @@ def recorded(trade_id: int, symbol: str, partition: int = 1) -> dict[str, Any]:
     """What the database itself says about a trade, and what the recorder says about its stores."""
     table = "trades" if partition == 1 else f"p{partition}.trades"
     rows = run(*psql(), env=login(), stdin=f"SELECT symbol FROM {table} WHERE trade_id = {trade_id};")
-    shares_topics = any(store.get("shared_topics") for store in installed_configuration()["store"])
-    return {"hasTrade": rows.split() == [symbol], "stores": json.loads(get("status")), "sharedTopics": shares_topics}
+    stores = json.loads(get("status"))
+    return {"hasTrade": rows.split() == [symbol], "stores": stores, "sharedTopics": shares_topics(stores, partition)}
+
+
+def has_shared_topics(recorder: Table) -> bool:
+    return any(store.get("shared_topics") for store in recorder["store"])
+
+
+def shares_topics(stores: list[dict[str, Any]], partition: int) -> bool:
+    """Whether a further partition is known to write to the venue's topics."""
+    name = f"kafka-p{partition}"
+    for store in stores:
+        if store["store"] == name and "problems" in store:  # Release 0.3.0 has no list.
+            return all(problem["subject"] != f"{name}: topics" for problem in store["problems"])
+    return has_shared_topics(installed_configuration())

@@ -2,14 +2,16 @@
 
 import contextlib
 import tempfile
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
+from agent.records import INHERITED_SHARED_TOPICS, has_shared_topics
 from agent.system import Failure
 
-from . import stacks
-from .cli import Aws, say
-from .hosts import NAMES
+from . import partitions, stacks
+from .cli import Aws, AwsFailure, say
+from .hosts import NAMES, of_group
 from .stacks import Stack
 
 
@@ -30,6 +32,32 @@ def core(aws: Aws, stack: Stack) -> dict[str, str]:
         file.write_text(text.replace(retained, attachment).replace(attachment, retained))
         stacks.apply(aws, "core", {"Venue": aws.venue}, file)
     return {f"DiskOf{name.upper()}": stack.parameters["Size"] for name in NAMES}
+
+
+def keep_shared_topics(aws: Aws) -> None:
+    """The agent of 0.3.0 always set `shared_topics`, and that of 0.2.0 never. Today's continues what it finds here."""
+    if not aws.has_object(INHERITED_SHARED_TOPICS):
+        aws.write_object(INHERITED_SHARED_TOPICS, "yes" if recorder_shares_topics(aws) else "no")
+
+
+def recorder_shares_topics(aws: Aws) -> bool:
+    stack = stacks.existing(aws, "records")
+    if not stack or not stack.parameters.get("Kafka"):
+        return False
+    if stack.parameters.get("HostsOf2", partitions.NO_HOSTS) == partitions.NO_HOSTS:
+        return False  # A partition that is added later has no topics of its own.
+    try:
+        text = of_group(aws, "records", "Recorder").run(["cat", "/etc/portcullis/records.toml"])
+        return has_shared_topics(tomllib.loads(text))
+    except AwsFailure:
+        raise
+    except Failure as failure:
+        # A lost recorder must not block a repair. This lifecycle rule came with release 0.3.0.
+        template = aws.json("cloudformation", "get-template", "--stack-name", f"{aws.venue}-records")["TemplateBody"]
+        is_shared = "Id: log-partition-2" in template
+        say(f"warning: {failure}\n  By the release of its stack, shared_topics is {'on' if is_shared else 'off'}.")
+        say("  `deploy records SharedTopics=…` changes that")
+        return is_shared
 
 
 def check_edge(edge: Stack) -> None:

@@ -19,7 +19,7 @@ from agent.configuration import SECRET, Place, Table, secret_fields, to_toml
 from agent.partitions import count, for_host
 from agent.system import Failure, run, write
 
-from . import partitions, secrets, stacks, venue_file
+from . import earlier, partitions, secrets, stacks, venue_file
 from .cli import Aws, say
 from .stacks import FOLDER
 
@@ -102,6 +102,8 @@ def create_bucket(aws: Aws) -> None:
 
 def upload_programs(aws: Aws, folder: str = "hosts") -> None:
     """What hosts and containers run. They must match the templates, so each stack that needs them uploads them."""
+    if folder == "hosts":
+        earlier.keep_shared_topics(aws)
     places = [f"{programs().name}/hosts", f"s3://{aws.bucket}/{folder}"]
     aws.text("s3", "cp", "--only-show-errors", "--recursive", *places)
 

@@ -236,7 +236,7 @@ class Verification:
         def problem() -> str:
             found = self.recorded(recorder, number)
             if number > 1 and not found.get("sharedTopics"):
-                fix = "publish a package newer than 0.2.0, and run `deploy upgrade`"
+                fix = "upgrade from 0.2.0, let no consumer read both topics, and deploy records SharedTopics=yes"
                 raise Failure(f"the recorder lacks shared_topics, so the pipes miss this partition\n  fix: {fix}")
             store = next((one for one in found["stores"] if one["store"] == name), None)
             if store is None:

@@ -266,7 +266,8 @@ class Deployment:
     def check_metrics(self):
         """Each alarm and each chart gets its metric."""
         watch = stacks(read(), {"Records": "yes", "SecondRegion": "yes"})["watch"]
-        wanted = set(re.findall(r"portcullis_\w+", str(watch.resources()))) - {"portcullis_test"}
+        wanted = set(re.findall(r"portcullis_\w+", str(watch.resources())))
+        wanted -= {"portcullis_test", "portcullis_problem"}  # A healthy venue has neither.
         with contextlib.suppress(TimeoutError):
             wait("metrics", lambda: wanted <= self.machines.metrics.keys(), 120)
         assert wanted <= self.machines.metrics.keys(), f"nobody publishes {wanted - self.machines.metrics.keys()}"

@@ -101,6 +101,8 @@ class Model:
         match shlex.split(script.split(" && ")[-1]):
             case ["echo", word]:
                 return 0, word, ""
+            case ["cat", "/etc/portcullis/records.toml"]:
+                return 0, "[[store]]\n" + "shared_topics = true\n" * self.shares_topics, ""
             case [_, "operate", *_] if instance.name in self.crashed:
                 return 1, "", "no venue runs in this data directory"
             case [_, "operate", *_, "cluster"]:

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from agent import configuration, metrics, partitions, records
+from agent import configuration, metrics, partitions, problems, records
 from templates import FOLDER, Template
 
 Stacks = dict[str, Template]
@@ -404,7 +404,7 @@ def firewall(stacks: Stacks) -> Iterator[str]:
                     yield f"{name}: a client can avoid {rule['Name']}"
                 limits.append((name, int(statement["Limit"])))
     for name, limit in limits:
-        if limit < (promised := unsigned_requests_in_five_minutes()):
+        if limit < (promised := unsigned_requests_in_five_minutes() + signed_requests_in_five_minutes()):
             yield f"{name}: blocks above {limit} requests, but the manual allows {promised}"
 
 
@@ -429,6 +429,12 @@ def unsigned_requests_in_five_minutes() -> int:
     pattern = r"requests without a weight.*?\| ([\d ]+) in ten seconds"
     (weightless,) = re.findall(pattern, (PROJECT / "docs/web-operation.md").read_text())
     return 5 * int(weight.replace(" ", "")) + 30 * int(weightless.replace(" ", ""))
+
+
+def signed_requests_in_five_minutes() -> int:
+    """The orders that the manual allows one key, and a cancel for each."""
+    (orders,) = re.findall(r"new orders \| API key \| ([\d ]+) in ten seconds", (PROJECT / "docs/web.md").read_text())
+    return 2 * 30 * int(orders.replace(" ", ""))
 
 
 def placement(stacks: Stacks) -> Iterator[str]:
@@ -570,6 +576,10 @@ def coverage(stacks: Stacks) -> Iterator[str]:
             yield f"watch: no alarm for {metric}"
     if not any(one["MetricName"] == "portcullis_disk_used_percent" and one["Threshold"] < 100 for one in found):
         yield "watch: no alarm before a full disk refuses orders"
+    watched = [(one["MetricName"], one["Dimensions"]) for one in found]
+    for datum in metrics.of_problems([], problems.Timers(), 0, {"VENUE": "portcullis", "ROLE": "exchange"}):
+        if watched.count((datum["MetricName"], datum["Dimensions"])) != 1:
+            yield f"watch: not exactly one alarm for {datum}"
     for metric in wanted - silent:
         yield f"watch: no alarm if {metric} is missing"
     try:

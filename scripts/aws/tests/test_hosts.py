@@ -18,7 +18,7 @@ from collections import defaultdict
 from pathlib import Path
 from unittest import mock
 
-from agent import exchange, journal, metrics, records, tuning, volume
+from agent import exchange, journal, metrics, problems, records, tuning, volume
 from agent.configuration import Place, for_host, to_toml
 from agent.system import Failure
 from cfnlint.decode.cfn_yaml import loads
@@ -122,7 +122,7 @@ class Configuration(unittest.TestCase):
         self.assertEqual(kafka["kafka"], "b-1:9096,b-2:9096")
         self.assertEqual(kafka["kafka_settings"]["security.protocol"], "sasl_ssl")
 
-    def test_only_a_recorder_that_knows_shared_topics_gets_the_key(self) -> None:
+    def test_only_a_recorder_that_knows_shared_topics_gets_the_key_and_only_on_request(self) -> None:
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         known = defaultdict(str, DAYS="40", KAFKA="b-1:9094", ETC=str(work))
         replacements = {
@@ -134,12 +134,25 @@ class Configuration(unittest.TestCase):
         }
         self.enterContext(mock.patch.multiple(records, **replacements))
         self.enterContext(mock.patch.dict(os.environ, PATH=f"{work}:/usr/bin:/bin"))
-        for error, expected in {"missing field `name`": True, "unknown field `shared_topics`": False}.items():
+        for error, inherited, parameter, expected in [
+            ("missing field `name`", "no", "", False),
+            ("missing field `name`", "yes", "", True),
+            ("missing field `name`", "no", "yes", True),
+            ("missing field `name`", "yes", "no", False),
+            ("unknown field `shared_topics`", "yes", "yes", False),
+        ]:
+            known["SHARED_TOPICS"] = parameter
             (work / "portcullis-records").write_text(f"#!/bin/sh\necho '{error}' >&2\nexit 1\n")
             (work / "portcullis-records").chmod(0o755)
-            records.install(mock.Mock())
+            with mock.patch.object(records, "download", return_value=inherited):
+                records.install(mock.Mock())
             self.assertEqual("shared_topics" in records.installed_configuration()["store"][-1], expected)
             self.assertEqual(records.recorded(1, "A")["sharedTopics"], expected)
+
+    def test_a_partition_without_topics_of_its_own_needs_no_shared_topics(self) -> None:
+        stores = [{"store": "kafka-p2", "problems": [{"subject": "kafka-p2: topics"}]}]
+        stores.append({"store": "kafka-p3", "problems": []})
+        self.assertEqual([records.shares_topics(stores, number) for number in (2, 3)], [False, True])
 
 
 class FirstBoot(unittest.TestCase):
@@ -173,6 +186,45 @@ class FirstBoot(unittest.TestCase):
         calls, _ = self.boot("apt-get*")
         self.assertIn("s3://files/boot-logs/i-1.log", calls[-2])
         self.assertRegex(calls[-1], "signal-resource .* FAILURE")
+
+
+class Problems(unittest.TestCase):
+    def published(self, *scrapes: str | OSError) -> list[dict[str, float]]:
+        """What the agent sends for scrapes that are a minute apart, by the dimensions after `venue`."""
+        run = mock.Mock()
+        clock = mock.Mock()
+        clock.monotonic = lambda: 60 * clock.sleep.call_count
+        scrape = mock.Mock(side_effect=[metrics.parse(one) if isinstance(one, str) else one for one in scrapes])
+        known = defaultdict(str, ROLE="exchange", PARTITION="2")
+        with mock.patch.multiple(metrics, run=run, time=clock, scrape=scrape, settings=lambda: known):
+            with self.assertRaises(StopIteration), contextlib.redirect_stderr(io.StringIO()):
+                metrics.publish_for_ever()
+        sent = [json.loads(call.args[-1]) for call in run.call_args_list]
+        return [{", ".join(it["Value"] for it in one["Dimensions"][1:]): one["Value"] for one in data} for data in sent]
+
+    def line(self, kind: str, severity: str = "page", subject: str = "") -> str:
+        return f'portcullis_problem{{kind="{kind}",severity="{severity}",subject="{subject}"}} 1\n'
+
+    def test_each_kind_counts_after_its_delay_and_clears(self) -> None:
+        for kind, delay_s in problems.DELAYS_S.items():
+            minutes = range(0, (delay_s or 0) + 120, 60)
+            expected = [delay_s is not None and now_s >= delay_s for now_s in minutes]
+            sent = self.published(*[self.line(kind)] * len(minutes), "")
+            self.assertEqual([one["page"] for one in sent], [*expected, 0], kind)
+
+    def test_a_delay_begins_again_after_a_gap_or_an_outage(self) -> None:
+        halt = self.line("RecoveryLasts")
+        sent = self.published(halt, halt, "", halt, OSError(), halt, halt, halt)
+        self.assertEqual([one["page"] for one in sent], [0, 0, 0, 0, 0, 0, 1])
+
+    def test_a_kind_with_its_own_alarm_is_only_shown(self) -> None:
+        for kind in ("DiskLow", "DiskNearlyFull", "LinkDown", "RecorderHasLostTheVenue", "HostIsDown"):
+            last = self.published(*[self.line(kind)] * 5)[-1]
+            self.assertEqual(last, {"page": 0, "warning": 0, f"{kind}, partition 2": 1})
+
+    def test_a_kind_of_a_later_release_counts_unless_it_is_advice(self) -> None:
+        text = self.line("New", "warning", r"\"a") + self.line("New", "warning", r"\"b") + self.line("Tip", "advice")
+        self.assertEqual(self.published(text), [{"page": 0, "warning": 2, "New, partition 2": 2}])
 
 
 class Metrics(unittest.TestCase):
