@@ -1,5 +1,8 @@
-# Prometheus alerts for a venue, or three hosts, of the job "portcullis". docs/monitoring.md has the metrics.
-# With several partitions, give each target the label `partition`.
+# Prometheus alerts for the jobs "portcullis", "portcullis-records" and "portcullis-web". See docs/monitoring.md.
+# With several partitions, give each target of the venue the label `partition`.
+#
+# The first three groups check from outside what no process can report itself. The last has an alert for each kind of
+# `portcullis_problem`. It is silent for programs of release 0.3.0 or earlier, which lack that metric.
 groups:
   - name: portcullis
     rules:
@@ -18,38 +21,6 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} does not respond."
-      - alert: JournalStalled
-        expr: portcullis_journal_stalled == 1
-        labels: { severity: page }
-        annotations:
-          summary: "The log of {{ $labels.instance }} commits nothing although commands wait."
-      - alert: ShadowEngineBehind
-        # The lag rises during each snapshot, so only its lowest value counts.
-        expr: min_over_time(portcullis_derived_data_behind_commands[2m]) > 100000
-        for: 1m
-        labels: { severity: page }
-        annotations:
-          summary: "The shadow engine of {{ $labels.instance }} falls behind, so resends and a restart take longer."
-      - alert: DiskLow
-        expr: portcullis_disk_low == 1
-        labels: { severity: page }
-        annotations:
-          summary: "{{ $labels.instance }} has a nearly full disk; as leader it rejects new orders."
-      - alert: CapacityNearlyFull
-        # All hosts of a partition have the same tables, so one alert for each is enough.
-        expr: >
-          max by (job, partition, capacity)
-            (portcullis_capacity_used{capacity!="disk_bytes"} / portcullis_capacity_limit) > 0.8
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "The venue uses {{ $value | humanizePercentage }} of its capacity for {{ $labels.capacity }}{{ with $labels.partition }} in partition {{ . }}{{ end }}."
-      - alert: DiskNearlyFull
-        expr: portcullis_capacity_used{capacity="disk_bytes"} > 0.8 * portcullis_capacity_limit
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} uses more than 80 % of the disk space outside its reserve."
       - alert: OrdersAreSlow
         expr: >
           histogram_quantile(0.99,
@@ -58,127 +29,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "One request in a hundred waits more than 10 ms for log and matching on {{ $labels.instance }}."
-      - alert: FeedPacketsUnsent
-        expr: increase(portcullis_feed_unsent_packets_total[5m]) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} could not send packets of the feed."
-      - alert: ClockStepped
-        expr: abs(portcullis_clock_difference_seconds) > 0.1
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "The clock of {{ $labels.instance }} was set: the log's time differs from it."
-      - alert: EngineStalled
-        expr: portcullis_engine_stalled == 1
-        labels: { severity: page }
-        annotations:
-          summary: "The engine of {{ $labels.instance }} is stalled."
-      - alert: RedundancyLost
-        expr: max by (job, partition) (portcullis_cluster_failure_tolerance and portcullis_cluster_leads == 1) < 1
-        for: 2m
-        labels: { severity: page }
-        annotations:
-          summary: "The cluster{{ with $labels.partition }} in partition {{ . }}{{ end }} loses its quorum if one more host fails."
-      - alert: HostNotParticipating
-        expr: portcullis_cluster_participates == 0
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} is running, but does not count towards the quorum."
       - alert: TwoLeaders
         expr: sum by (job, partition) (portcullis_cluster_leads) > 1
         for: 1m
         labels: { severity: page }
         annotations:
           summary: "More than one host reports that it is the leader{{ with $labels.partition }} in partition {{ . }}{{ end }}."
-      - alert: HostUnfitToLead
-        expr: max by (job, partition, host, reason) (portcullis_cluster_member_unfit) == 1
-        for: 1m
-        labels: { severity: page }
-        annotations:
-          summary: "Host {{ $labels.host }} is unfit to lead{{ with $labels.partition }} in partition {{ . }}{{ end }}: {{ $labels.reason }}."
-      - alert: ClockSkew
-        # The median over all observers names the host that is wrong.
-        expr: abs(quantile by (job, partition, host) (0.5, portcullis_cluster_member_clock_offset_seconds)) > 0.25
-        for: 2m
-        labels: { severity: warning }
-        annotations:
-          summary: "The clock of host {{ $labels.host }}{{ with $labels.partition }} in partition {{ . }}{{ end }} is more than 250 ms from the majority's."
-      - alert: ConfigurationDrift
-        expr: portcullis_configuration_drift == 1
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: "The configuration file of {{ $labels.instance }} has unapplied edits or lacks a key."
-      - alert: AuctionExtended
-        # Only an auction that waits for the operator needs a person.
-        expr: >-
-          max by (job, partition) (portcullis_auctions_extended) > 0
-          unless max by (job, partition) (portcullis_auctions_wait_for_operator) == 0
-        labels: { severity: page }
-        annotations:
-          summary: "An auction price is outside its range. See `show instruments`, and release it with `uncross`."
-      - alert: RecoveryLasts
-        # Keep `for` above venue.reopen_ms.
-        expr: max by (job, partition, cause) (portcullis_recovery) == 1
-        for: 2m
-        labels: { severity: page }
-        annotations:
-          summary: "The recovery ({{ $labels.cause }}){{ with $labels.partition }} in partition {{ . }}{{ end }} has not ended: only cancels are accepted."
-      - alert: ApprovalOverdue
-        # Keep this below venue.approval_hours, after which the command expires.
-        expr: max by (job, partition) (portcullis_approvals_oldest_seconds) > 24 * 3600
-        labels: { severity: warning }
-        annotations:
-          summary: "A command{{ with $labels.partition }} in partition {{ . }}{{ end }} has waited for a second key for more than a day."
-      - alert: LogRetentionHalfFull
-        expr: portcullis_log_consumer_retained_bytes > portcullis_log_consumer_retained_bytes_max / 2
-        labels: { severity: page }
-        annotations:
-          summary: "{{ $labels.instance }} will soon delete commands that {{ $labels.consumer }} lacks."
-      - alert: LogConsumerLost
-        expr: min by (partition, consumer) (portcullis_log_consumer_lost) == 1
-        for: 1m
-        labels: { severity: page }
-        annotations:
-          summary: "No host{{ with $labels.partition }} in partition {{ . }}{{ end }} has the commands that {{ $labels.consumer }} lacks."
-      - alert: OrderInterfaceIsDown
-        # No `for`: a leader transfers leadership after 3 s, so the gauge may be 0 for only one scrape.
-        expr: min_over_time(portcullis_xdp_link_up[5m]) == 0
-        labels: { severity: page }
-        annotations:
-          summary: "The AF_XDP interface of {{ $labels.instance }} has been down in the last 5 minutes."
-      - alert: OrderTrafficMissesXdp
-        expr: increase(portcullis_xdp_stray_segments_total[5m]) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: "Segments for the order ports of {{ $labels.instance }} miss the XDP program and are dropped."
-  # Only the host that accepts clients counts: a follower's state can be out of date.
-  - name: portcullis-links
-    rules:
-      - alert: LinkDown
-        expr: min by (job, partition, peer) (portcullis_link_up and on (job, instance) portcullis_ready == 1) == 0
-        for: 15s
-        labels: { severity: page }
-        annotations:
-          summary: "The link from partition {{ $labels.partition }} to {{ $labels.peer }} is down."
-      - alert: LinkQueueFilling
-        # At half of the limit, new orders are rejected.
-        expr: >
-          max by (job, partition, peer) (portcullis_link_queue_bytes / portcullis_link_queue_bytes_max
-            and on (job, instance) portcullis_ready == 1) > 0.25
-        labels: { severity: page }
-        annotations:
-          summary: "The queue from partition {{ $labels.partition }} to {{ $labels.peer }} is {{ $value | humanizePercentage }} full."
-      - alert: LinkLags
-        expr: >
-          max by (job, partition, peer) (portcullis_link_lag_seconds and portcullis_link_up == 1
-            and on (job, instance) portcullis_ready == 1) > 1
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "Partition {{ $labels.peer }} lags behind the link from {{ $labels.partition }} by more than a second."
   - name: portcullis-records
     rules:
       - alert: RecorderIsDown
@@ -187,39 +43,6 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The recorder {{ $labels.instance }} does not respond."
-      - alert: RecorderHasLostTheVenue
-        expr: portcullis_records_venue_up == 0
-        for: 1m
-        labels: { severity: page }
-        annotations:
-          summary: "{{ $labels.instance }} does not get the venue's log."
-      - alert: LogIsNotRetained
-        expr: portcullis_records_retained == 0 and portcullis_records_venue_up == 1
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "The venue does not retain its log for {{ $labels.instance }}."
-      - alert: StoreIsFailing
-        expr: portcullis_records_up == 0
-        for: 1m
-        labels: { severity: page }
-        annotations:
-          summary: "Store {{ $labels.store }} accepts no writes."
-      - alert: StoreLags
-        expr: portcullis_records_lag_seconds > 300
-        labels: { severity: warning }
-        annotations:
-          summary: "Store {{ $labels.store }} lags by more than five minutes."
-      - alert: BalancesDiffer
-        expr: portcullis_records_differences > 0
-        labels: { severity: page }
-        annotations:
-          summary: "Store {{ $labels.store }} has other balances than the venue."
-      - alert: DeadLetters
-        expr: portcullis_records_dead_letters > 0
-        labels: { severity: page }
-        annotations:
-          summary: "Store {{ $labels.store }} has rejected rows."
   - name: portcullis-web
     rules:
       - alert: WebIsDown
@@ -228,12 +51,6 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The web gateway {{ $labels.instance }} is down or not ready."
-      - alert: WebLacksPartition
-        expr: portcullis_web_partition_up == 0
-        for: 1m
-        labels: { severity: page }
-        annotations:
-          summary: "The web gateway {{ $labels.instance }} cannot serve partition {{ $labels.partition }}."
       - alert: WebRequestsFail
         expr: >-
           sum by (instance) (rate(portcullis_web_requests_total{api!="other",status=~"5.."}[5m]))
@@ -249,19 +66,657 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The p99 of {{ $labels.api }} at {{ $labels.instance }} is above 500 ms."
-      - alert: WebEvictsConnections
-        expr: increase(portcullis_web_evictions_total[5m]) > 0
+  # Keep the `for` of RecoveryLasts above venue.reopen_ms.
+  - name: portcullis-problems
+    rules:
+      # Generated by scripts/tools/problem-rules from gateway/platform/problems/src/kinds.rs.
+      - alert: CertificateExpires
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="CertificateExpires"})
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has reached its limit of {{ $labels.limit }}."
-      - alert: WebCannotReadRecords
-        expr: portcullis_web_records_up == 0
+          summary: >-
+            A TLS certificate expires within 14 days.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='CertificateExpires',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Replace the files. No restart is needed."
+      - alert: CertificateExpiresSoon
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="CertificateExpiresSoon"})
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            It expires within three days and the last tenth of its life, or has expired.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='CertificateExpiresSoon',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Replace the files now: afterwards no client connects, and no host restarts."
+      - alert: ReloadFails
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="ReloadFails"})
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} cannot serve older history."
-      - alert: RequestLogLosesLines
-        expr: increase(portcullis_web_request_log_lost_total[5m]) > 0
+          summary: >-
+            A changed certificate, key or accounts file is not in effect.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='ReloadFails',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Correct the file as the text says. Until then the earlier content stays in use."
+      - alert: RecoveryLasts
+        expr: >-
+          count by (job, partition, cause) (label_replace(portcullis_problem{kind="RecoveryLasts"}, "cause", "$1", "subject", "(.*?)"))
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            A partition is in recovery, and accepts only cancels.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.cause }} Cause: {{ . }}.{{ end }}
+          remedy: "End the cause. After `operator`, run `portcullis operate reopen`."
+      - alert: AuctionExtended
+        expr: >-
+          count by (job, partition) (portcullis_problem{kind="AuctionExtended"})
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            An auction's price is outside its range, and the auction waits for the operator.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='AuctionExtended',subject!='',job=%q,partition=%q})"
+            $labels.job $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the price with `portcullis operate show instruments`, and release it with `uncross SYMBOL`."
+      - alert: ApprovalOverdue
+        expr: >-
+          count by (job, partition) (portcullis_problem{kind="ApprovalOverdue"})
         labels: { severity: warning }
         annotations:
-          summary: "The request log of {{ $labels.instance }} is incomplete."
+          summary: >-
+            A command has waited for a second key for more than a day.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='ApprovalOverdue',subject!='',job=%q,partition=%q})"
+            $labels.job $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Approve or reject it before it expires: `portcullis operate show approvals`."
+      - alert: CapacityNearlyFull
+        expr: >-
+          count by (job, partition, capacity) (label_replace(portcullis_problem{kind="CapacityNearlyFull"}, "capacity", "$1", "subject", "(.*?)"))
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            More than 80 % of a capacity is used.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.capacity }} Capacity: {{ . }}.{{ end }}
+          remedy: "Raise it with `portcullis operate set limits`, or `connections_max` in the file."
+      - alert: JournalStalled
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="JournalStalled"})
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The log commits nothing although commands wait.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='JournalStalled',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the disk and the quorum."
+      - alert: EngineStalled
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="EngineStalled"})
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The engine's thread does not turn.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='EngineStalled',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check that it has a core. If the log names a batch, keep a copy of the data directory and report it."
+      - alert: ShadowEngineBehind
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="ShadowEngineBehind"})
+        for: 3m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The shadow engine lacks more than 100 000 commands, so resends and a restart take longer.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='ShadowEngineBehind',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Give it a free core and a faster disk, or lower the load."
+      - alert: DiskLow
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="DiskLow"})
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            Less than `host.disk_reserve_mib` is free. A leader rejects new orders.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='DiskLow',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Free disk space, but delete nothing in the data directory."
+      - alert: DiskNearlyFull
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="DiskNearlyFull"})
+        for: 1m
+        labels: { severity: warning, capacity: disk_bytes }
+        annotations:
+          summary: >-
+            More than 80 % of the disk outside the reserve is used.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='DiskNearlyFull',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Enlarge the disk, or keep less history."
+      - alert: FileAccessFails
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="FileAccessFails"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Snapshots, the message log or other files beside the log cannot be written or read.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='FileAccessFails',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the disk's space, speed and permissions."
+      - alert: ClockStepped
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="ClockStepped"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The host's clock was set, and differs from the log's time by more than 0.1 s.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='ClockStepped',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the time synchronisation. The log's time converges by 1 s every 16 s."
+      - alert: ConfigurationDrift
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="ConfigurationDrift"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The host has unapplied edits or changes, or lacks a key.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='ConfigurationDrift',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "See `portcullis operate drift`."
+      - alert: FeedPacketsUnsent
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="FeedPacketsUnsent"})
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Packets of the feed could not be sent in the last five minutes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='FeedPacketsUnsent',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the feed's interface, and raise `net.core.wmem_max`."
+      - alert: FeedReaderTooSlow
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="FeedReaderTooSlow"})
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The thread for FIX market data or for replays has missed packets in the last five minutes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='FeedReaderTooSlow',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Give it a free core."
+      - alert: LogonsEvicted
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="LogonsEvicted"})
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Connections were closed in the last five minutes, because too many had not logged on.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='LogonsEvicted',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Find their addresses with `ss -tn`. Set `connections_per_address_max`, or raise `connections_max`."
+      - alert: OrderInterfaceIsDown
+        expr: >-
+          count without (kind, severity, subject) (max_over_time(portcullis_problem{kind="OrderInterfaceIsDown"}[5m]))
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The AF_XDP interface is down, or was in the last five minutes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='OrderInterfaceIsDown',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check its link and its address."
+      - alert: OrderTrafficMissesXdp
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="OrderTrafficMissesXdp"})
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Segments for the order ports have missed the XDP program in the last five minutes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='OrderTrafficMissesXdp',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Let clients connect through that interface only, without VLAN tags or fragments."
+      - alert: TracesLost
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="TracesLost"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The collector does not accept traces.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='TracesLost',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check that it receives OTLP over HTTP at `host.traces`."
+      - alert: RedundancyLost
+        expr: >-
+          count by (job, partition) (portcullis_problem{kind="RedundancyLost"})
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The cluster loses its quorum if one more host fails.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='RedundancyLost',subject!='',job=%q,partition=%q})"
+            $labels.job $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Repair or replace the host that `portcullis operate cluster` names."
+      - alert: HostNotParticipating
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="HostNotParticipating"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The host runs, but does not count towards the quorum.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='HostNotParticipating',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Wait until it has caught up. Otherwise its log says what it waits for."
+      - alert: HostUnfitToLead
+        expr: >-
+          count by (job, partition, host, reason) (label_replace(label_replace(portcullis_problem{kind="HostUnfitToLead"}, "host", "$1", "subject", "(.*?): (.*?)"), "reason", "$2", "subject", "(.*?): (.*?)"))
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            A member's disk or engine has stalled, or its clock is wrong.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.host }} Host: {{ . }}.{{ end }}
+            {{- with $labels.reason }} Reason: {{ . }}.{{ end }}
+          remedy: "Repair that host."
+      - alert: ClockSkew
+        expr: >-
+          count by (job, partition, host) (label_replace(portcullis_problem{kind="ClockSkew"}, "host", "$1", "subject", "(.*?)"))
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A member's clock is more than 250 ms from the majority's.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.host }} Host: {{ . }}.{{ end }}
+          remedy: "Check its time synchronisation."
+      - alert: HostCannotServe
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="HostCannotServe"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A host's settings keep it out of the cluster, or it could not listen as the leader.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='HostCannotServe',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Correct its file as the text says, and restart it."
+      - alert: LogRetentionHalfFull
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="LogRetentionHalfFull"}, "consumer", "$1", "subject", "(.*?)"))
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The log that is kept for a consumer is above half of its limit.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.consumer }} Consumer: {{ . }}.{{ end }}
+          remedy: "Let it catch up, or raise `log_stream.retention_mib`. If it is gone: `portcullis operate consumers remove NAME`."
+      - alert: LogConsumerLost
+        expr: >-
+          count by (partition, consumer) (label_replace(portcullis_problem{kind="LogConsumerLost"}, "consumer", "$1", "subject", "(.*?)")) >= count by (partition, consumer) (portcullis_log_consumer_lost)
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The host no longer has the commands that a consumer lacks.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.consumer }} Consumer: {{ . }}.{{ end }}
+          remedy: "Let it follow another host, refill it from the archive, or run `portcullis-records skip-gap`."
+      - alert: LinkDown
+        expr: >-
+          count by (job, partition, peer) (label_replace(portcullis_problem{kind="LinkDown"}, "peer", "$1", "subject", "(.*?)"))
+        for: 15s
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The link to another partition is down.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.peer }} Peer: {{ . }}.{{ end }}
+          remedy: "Start that partition. Its log says why it does not link."
+      - alert: LinkQueueFilling
+        expr: >-
+          count by (job, partition, peer) (label_replace(portcullis_problem{kind="LinkQueueFilling"}, "peer", "$1", "subject", "(.*?)"))
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            A link's queue is more than a quarter full. At half, new orders are rejected.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.peer }} Peer: {{ . }}.{{ end }}
+          remedy: "Bring the other partition back, or raise `limits.link_queue_mib`."
+      - alert: LinkLags
+        expr: >-
+          count by (job, partition, peer) (label_replace(portcullis_problem{kind="LinkLags"}, "peer", "$1", "subject", "(.*?)"))
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Another partition lags behind the link by more than a second.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.peer }} Peer: {{ . }}.{{ end }}
+          remedy: "Check its load, its disk and the network."
+      - alert: RecorderHasLostTheVenue
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="RecorderHasLostTheVenue"})
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The recorder does not get the venue's log.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='RecorderHasLostTheVenue',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the venue, `venue.hosts` and the key, and follow the text."
+      - alert: LogIsNotRetained
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="LogIsNotRetained"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The venue does not retain its log for the recorder.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='LogIsNotRetained',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Give each recorder its own `name`, and a key that may acknowledge."
+      - alert: PartitionIsNotRecorded
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="PartitionIsNotRecorded"})
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The venue has more partitions than the recorder's file.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='PartitionIsNotRecorded',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Add a `[[partition]]` table for each further one, and restart the recorder."
+      - alert: StoreIsFailing
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="StoreIsFailing"}, "store", "$1", "subject", "(.*?)"))
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            A store accepts no writes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.store }} Store: {{ . }}.{{ end }}
+          remedy: "Remove the cause in the text. The recorder tries again by itself."
+      - alert: StoreLags
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="StoreLags"}, "store", "$1", "subject", "(.*?)"))
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A store lags by more than five minutes beyond its write interval.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.store }} Store: {{ . }}.{{ end }}
+          remedy: "Check the store's load and the network to it."
+      - alert: BalancesDiffer
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="BalancesDiffer"}, "store", "$1", "subject", "(.*?)"))
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            A store has other balances than the venue.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.store }} Store: {{ . }}.{{ end }}
+          remedy: "Retry its dead letters. Without any, restore a backup from before the change, or fill an empty database."
+      - alert: DeadLetters
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="DeadLetters"}, "store", "$1", "subject", "(.*?)"))
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            A store has rejected rows.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.store }} Store: {{ . }}.{{ end }}
+          remedy: "Remove the cause, and run `portcullis-records retry`."
+      - alert: RetentionFails
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="RetentionFails"}, "store", "$1", "subject", "(.*?)"))
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            `keep_days` deletes nothing, or the next days' table partitions cannot be created.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.store }} Store: {{ . }}.{{ end }}
+          remedy: "Remove the cause in the text, such as a foreign key. The next attempt is in an hour, or after a restart."
+      - alert: HousekeepingIsPostponed
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="HousekeepingIsPostponed"})
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Views, earlier rows or the day's work wait for a lock, or for a user's object.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='HousekeepingIsPostponed',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "End the long transaction, or change the object in the text."
+      - alert: ViewBypassesPolicy
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="ViewBypassesPolicy"}, "store", "$1", "subject", "(.*?)"))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A view shows its readers rows that a row policy hides.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.store }} Store: {{ . }}.{{ end }}
+          remedy: "Run `ALTER VIEW name SET (security_invoker = true)`, or set it to `false` if they may see all rows."
+      - alert: SubscriberIsStalled
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="SubscriberIsStalled"}, "store", "$1", "subject", "(.*?)"))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            An upgrade has changed published tables, and a logical subscriber has not passed that.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.store }} Store: {{ . }}.{{ end }}
+          remedy: "Create the new tables and columns in the subscriber, and refresh its subscription."
+      - alert: WebLacksPartition
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="WebLacksPartition"}, "partition", "$1", "subject", "(.*?)"))
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            The web gateway cannot serve a partition.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+          remedy: "Check that partition, and its addresses in `--partition` and `--accounts`."
+      - alert: WebOmitsPartition
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="WebOmitsPartition"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The venue has partitions that the web gateway shows as closed.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='WebOmitsPartition',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Add `--partition` for each, and restart the web gateway."
+      - alert: WebCannotReadRecords
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="WebCannotReadRecords"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The web gateway cannot serve older history.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='WebCannotReadRecords',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check `--records`, and that the recorder writes to that database."
+      - alert: WebNearlyFull
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="WebNearlyFull"}, "limit", "$1", "subject", "(.*?)"))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            More than 80 % of the connections, the buffers or the order queue are used.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.limit }} Limit: {{ . }}.{{ end }}
+          remedy: "Add an instance, or raise the limit."
+      - alert: WebEvictsConnections
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="WebEvictsConnections"}, "limit", "$1", "subject", "(.*?)"))
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Connections were closed at a limit in the last five minutes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.limit }} Limit: {{ . }}.{{ end }}
+          remedy: "Add an instance, or raise the limit."
+      - alert: RequestLogLosesLines
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="RequestLogLosesLines"})
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The request log has lost lines in the last five minutes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='RequestLogLosesLines',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the space and the speed of its disk."
+      - alert: ApiKeyIsUnusable
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="ApiKeyIsUnusable"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            An API key cannot be decrypted, or its session does not exist.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='ApiKeyIsUnusable',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check `--secrets-key` and send SIGHUP, or correct the key."
+      # End of the generated part.

@@ -2,71 +2,6 @@
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:
-  - name: an auction is extended, and is then released
-    interval: 1m
-    input_series:
-      - series: 'portcullis_auctions_extended{job="portcullis",instance="a"}'
-        values: 0 1 0
-      - series: 'portcullis_auctions_wait_for_operator{job="portcullis",instance="a"}'
-        values: 1 1 1
-    alert_rule_test:
-      - alertname: AuctionExtended
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis }
-            exp_annotations:
-              summary: "An auction price is outside its range. See `show instruments`, and release it with `uncross`."
-      - alertname: AuctionExtended
-        eval_time: 2m
-        exp_alerts: []
-  - name: an extension that ends by itself pages nobody
-    interval: 1m
-    input_series:
-      - series: 'portcullis_auctions_extended{job="portcullis",instance="a"}'
-        values: 0 1 0
-      - series: 'portcullis_auctions_wait_for_operator{job="portcullis",instance="a"}'
-        values: 0 0 0
-    alert_rule_test:
-      - alertname: AuctionExtended
-        eval_time: 1m
-        exp_alerts: []
-  - name: one cause of a recovery ends in time, and the other lasts until the operator reopens
-    interval: 1m
-    input_series:
-      - series: 'portcullis_recovery{job="portcullis",instance="a",partition="2",cause="outage"}'
-        values: 0 1 0 0 0
-      - series: 'portcullis_recovery{job="portcullis",instance="a",partition="2",cause="operator"}'
-        values: 0 1 1 1 0
-    alert_rule_test:
-      - alertname: RecoveryLasts
-        eval_time: 1m
-        exp_alerts: []
-      - alertname: RecoveryLasts
-        eval_time: 3m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, partition: "2", cause: operator }
-            exp_annotations:
-              summary: "The recovery (operator) in partition 2 has not ended: only cancels are accepted."
-      - alertname: RecoveryLasts
-        eval_time: 4m
-        exp_alerts: []
-  - name: an approval waits for a day, and is then decided
-    interval: 1m
-    input_series:
-      - series: 'portcullis_approvals_oldest_seconds{job="portcullis",instance="a"}'
-        values: 86280+60x4 0x2
-    alert_rule_test:
-      - alertname: ApprovalOverdue
-        eval_time: 2m
-        exp_alerts: []
-      - alertname: ApprovalOverdue
-        eval_time: 3m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis }
-            exp_annotations: { summary: "A command has waited for a second key for more than a day." }
-      - alertname: ApprovalOverdue
-        eval_time: 6m
-        exp_alerts: []
   - name: three hosts, of which one leads, until it dies
     interval: 15s
     input_series:
@@ -76,8 +11,6 @@ tests:
         values: 0x16
       - series: 'up{job="portcullis",instance="a"}'
         values: 1x8 0x8
-      - series: 'portcullis_disk_low{job="portcullis",instance="b"}'
-        values: 0x8 1x8
     alert_rule_test:
       - alertname: NobodyCanTrade
         eval_time: 2m
@@ -92,48 +25,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: portcullis, instance: a }
             exp_annotations: { summary: a does not respond. }
-      - alertname: DiskLow
-        eval_time: 4m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, instance: b }
-            exp_annotations: { summary: b has a nearly full disk; as leader it rejects new orders. }
-  - name: capacities at 80 %, and then above
-    interval: 1m
-    input_series:
-      - series: 'portcullis_capacity_used{job="portcullis",instance="a",capacity="accounts"}'
-        values: 800x4 810x5
-      - series: 'portcullis_capacity_limit{job="portcullis",instance="a",capacity="accounts"}'
-        values: 1000x10
-      - series: 'portcullis_capacity_used{job="portcullis",instance="b",capacity="accounts"}'
-        values: 800x4 810x5
-      - series: 'portcullis_capacity_limit{job="portcullis",instance="b",capacity="accounts"}'
-        values: 1000x10
-      - series: 'portcullis_capacity_used{job="portcullis",instance="a",capacity="orders"}'
-        values: 810x10
-      - series: 'portcullis_capacity_limit{job="portcullis",instance="a",capacity="orders"}'
-        values: 2000x10
-      - series: 'portcullis_capacity_used{job="portcullis",instance="b",capacity="disk_bytes"}'
-        values: 80x4 81x5
-      - series: 'portcullis_capacity_limit{job="portcullis",instance="b",capacity="disk_bytes"}'
-        values: 100x10
-    alert_rule_test:
-      - alertname: CapacityNearlyFull
-        eval_time: 4m
-        exp_alerts: []
-      - alertname: DiskNearlyFull
-        eval_time: 4m
-        exp_alerts: []
-      - alertname: CapacityNearlyFull
-        eval_time: 8m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, capacity: accounts }
-            exp_annotations: { summary: The venue uses 81% of its capacity for accounts. }
-      - alertname: DiskNearlyFull
-        eval_time: 8m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, instance: b, capacity: disk_bytes }
-            exp_annotations: { summary: b uses more than 80 % of the disk space outside its reserve. }
-  - name: slow orders, and packets that are lost
+  - name: slow orders
     interval: 1m
     input_series:
       - series: 'portcullis_request_stage_seconds_bucket{instance="a",stage="commit_and_match",le="0.008"}'
@@ -142,8 +34,6 @@ tests:
         values: 0+100x15
       - series: 'portcullis_request_stage_seconds_bucket{instance="a",stage="commit_and_match",le="+Inf"}'
         values: 0+100x15
-      - series: 'portcullis_feed_unsent_packets_total{instance="a"}'
-        values: 5x15
     alert_rule_test:
       - alertname: OrdersAreSlow
         eval_time: 12m
@@ -151,87 +41,22 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: One request in a hundred waits more than 10 ms for log and matching on a.
-      - alertname: FeedPacketsUnsent
-        eval_time: 12m
-        exp_alerts: []
-  - name: cluster faults, first for one scrape and then for good
+  - name: two leaders, first for one scrape and then for good
     interval: 1m
     input_series:
-      - series: 'portcullis_engine_stalled{job="portcullis",instance="a"}'
-        values: 0 1 0x7 1x30
-      - series: 'portcullis_cluster_failure_tolerance{job="portcullis",instance="a"}'
-        values: 1 0 1x7 0x30
-      - series: 'portcullis_cluster_failure_tolerance{job="portcullis",instance="b"}'
-        values: 0x40
       - series: 'portcullis_cluster_leads{job="portcullis",instance="a"}'
         values: 1x40
-      - series: 'portcullis_cluster_participates{job="portcullis",instance="c"}'
-        values: 1 0 1x7 0x30
       - series: 'portcullis_cluster_leads{job="portcullis",instance="b"}'
         values: 0x40
       - series: 'portcullis_cluster_leads{job="portcullis",instance="c"}'
         values: 0 1 0x7 1x30
-      - series: 'portcullis_cluster_member_unfit{job="portcullis",instance="a",host="c",reason="disk stalled"}'
-        values: 0 1 0x7 1x30
-      - series: 'portcullis_cluster_member_unfit{job="portcullis",instance="b",host="c",reason="disk stalled"}'
-        values: 0 1 0x7 1x30
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="a",host="a"}'
-        values: 0x40
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="b",host="a"}'
-        values: 0x40
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="c",host="a"}'
-        values: 0x9 0.5x30
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="a",host="c"}'
-        values: 0x9 -0.5x30
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="b",host="c"}'
-        values: 0x9 -0.5x30
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="c",host="c"}'
-        values: 0x40
-      - series: 'portcullis_configuration_drift{job="portcullis",instance="b"}'
-        values: 0 1 0x7 1x30
     alert_rule_test:
-      - { alertname: EngineStalled, eval_time: 5m, exp_alerts: [] }
-      - alertname: EngineStalled
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, instance: a }
-            exp_annotations: { summary: "The engine of a is stalled." }
-      - { alertname: RedundancyLost, eval_time: 90s, exp_alerts: [] }
-      - alertname: RedundancyLost
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis }
-            exp_annotations: { summary: "The cluster loses its quorum if one more host fails." }
-      - { alertname: HostNotParticipating, eval_time: 90s, exp_alerts: [] }
-      - alertname: HostNotParticipating
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, instance: c }
-            exp_annotations: { summary: "c is running, but does not count towards the quorum." }
       - { alertname: TwoLeaders, eval_time: 90s, exp_alerts: [] }
       - alertname: TwoLeaders
         eval_time: 30m
         exp_alerts:
           - exp_labels: { severity: page, job: portcullis }
             exp_annotations: { summary: "More than one host reports that it is the leader." }
-      - { alertname: HostUnfitToLead, eval_time: 90s, exp_alerts: [] }
-      - alertname: HostUnfitToLead
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, host: c, reason: disk stalled }
-            exp_annotations: { summary: "Host c is unfit to lead: disk stalled." }
-      - { alertname: ClockSkew, eval_time: 90s, exp_alerts: [] }
-      - alertname: ClockSkew
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, host: c }
-            exp_annotations: { summary: "The clock of host c is more than 250 ms from the majority's." }
-      - { alertname: ConfigurationDrift, eval_time: 90s, exp_alerts: [] }
-      - alertname: ConfigurationDrift
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, instance: b }
-            exp_annotations: { summary: "The configuration file of b has unapplied edits or lacks a key." }
   - name: a healthy partition does not hide the faults of another
     interval: 1m
     input_series:
@@ -249,34 +74,6 @@ tests:
         values: 1x10
       - series: 'portcullis_cluster_leads{job="portcullis",instance="b2",partition="2"}'
         values: 0x5 1x4
-      - series: 'portcullis_cluster_failure_tolerance{job="portcullis",instance="a1",partition="1"}'
-        values: 1x10
-      - series: 'portcullis_cluster_failure_tolerance{job="portcullis",instance="a2",partition="2"}'
-        values: 0x10
-      - series: 'portcullis_capacity_used{job="portcullis",instance="a1",partition="1",capacity="orders"}'
-        values: 10x10
-      - series: 'portcullis_capacity_used{job="portcullis",instance="a2",partition="2",capacity="orders"}'
-        values: 90x10
-      - series: 'portcullis_capacity_limit{job="portcullis",instance="a1",partition="1",capacity="orders"}'
-        values: 100x10
-      - series: 'portcullis_capacity_limit{job="portcullis",instance="a2",partition="2",capacity="orders"}'
-        values: 100x10
-      - series: 'portcullis_cluster_member_unfit{job="portcullis",instance="a1",partition="1",host="b",reason="disk stalled"}'
-        values: 0x10
-      - series: 'portcullis_cluster_member_unfit{job="portcullis",instance="a2",partition="2",host="b",reason="disk stalled"}'
-        values: 1x10
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="a1",partition="1",host="b"}'
-        values: 0x10
-      - series: 'portcullis_cluster_member_clock_offset_seconds{job="portcullis",instance="a2",partition="2",host="b"}'
-        values: 0.4x10
-      - series: 'portcullis_approvals_oldest_seconds{job="portcullis",instance="a1",partition="1"}'
-        values: 0x10
-      - series: 'portcullis_approvals_oldest_seconds{job="portcullis",instance="a2",partition="2"}'
-        values: 90000x10
-      - series: 'portcullis_log_consumer_lost{job="portcullis",instance="a1",partition="1",consumer="records"}'
-        values: 0x10
-      - series: 'portcullis_log_consumer_lost{job="portcullis",instance="a2",partition="2",consumer="records"}'
-        values: 1x10
     alert_rule_test:
       - { alertname: NobodyCanTrade, eval_time: 5m, exp_alerts: [] }
       - alertname: NobodyCanTrade
@@ -290,73 +87,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: portcullis, partition: "2" }
             exp_annotations: { summary: "More than one host reports that it is the leader in partition 2." }
-      - alertname: RedundancyLost
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, partition: "2" }
-            exp_annotations: { summary: "The cluster in partition 2 loses its quorum if one more host fails." }
-      - alertname: CapacityNearlyFull
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, partition: "2", capacity: orders }
-            exp_annotations: { summary: "The venue uses 90% of its capacity for orders in partition 2." }
-      - alertname: HostUnfitToLead
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, partition: "2", host: b, reason: disk stalled }
-            exp_annotations: { summary: "Host b is unfit to lead in partition 2: disk stalled." }
-      - alertname: ClockSkew
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, partition: "2", host: b }
-            exp_annotations: { summary: "The clock of host b in partition 2 is more than 250 ms from the majority's." }
-      - alertname: ApprovalOverdue
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, partition: "2" }
-            exp_annotations: { summary: "A command in partition 2 has waited for a second key for more than a day." }
-      - alertname: LogConsumerLost
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: { severity: page, partition: "2", consumer: records }
-            exp_annotations: { summary: "No host in partition 2 has the commands that records lacks." }
-  - name: a link lags and then fails, and a follower is out of date
-    interval: 1m
-    input_series:
-      - series: 'portcullis_ready{job="portcullis",instance="a2",partition="2"}'
-        values: 1x10
-      - series: 'portcullis_ready{job="portcullis",instance="b2",partition="2"}'
-        values: 0x10
-      - series: 'portcullis_link_up{job="portcullis",instance="a2",partition="2",peer="1"}'
-        values: 1x5 0x4
-      - series: 'portcullis_link_up{job="portcullis",instance="b2",partition="2",peer="1"}'
-        values: 0x10
-      - series: 'portcullis_link_lag_seconds{job="portcullis",instance="a2",partition="2",peer="1"}'
-        values: 0x2 3x7
-      - series: 'portcullis_link_queue_bytes{job="portcullis",instance="a2",partition="2",peer="1"}'
-        values: 25x6 30x3
-      - series: 'portcullis_link_queue_bytes_max{job="portcullis",instance="a2",partition="2",peer="1"}'
-        values: 100x10
-    alert_rule_test:
-      - { alertname: LinkLags, eval_time: 2m, exp_alerts: [] }
-      - alertname: LinkLags
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: portcullis, partition: "2", peer: "1" }
-            exp_annotations: { summary: "Partition 1 lags behind the link from 2 by more than a second." }
-      - { alertname: LinkLags, eval_time: 8m, exp_alerts: [] }
-      - { alertname: LinkDown, eval_time: 5m, exp_alerts: [] }
-      - alertname: LinkDown
-        eval_time: 8m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, partition: "2", peer: "1" }
-            exp_annotations: { summary: "The link from partition 2 to 1 is down." }
-      - { alertname: LinkQueueFilling, eval_time: 5m, exp_alerts: [] }
-      - alertname: LinkQueueFilling
-        eval_time: 8m
-        exp_alerts:
-          - exp_labels: { severity: page, job: portcullis, partition: "2", peer: "1" }
-            exp_annotations: { summary: "The queue from partition 2 to 1 is 30% full." }
   - name: no target is scraped
     alert_rule_test:
       - alertname: NobodyCanTrade
@@ -364,85 +94,19 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page }
             exp_annotations: { summary: "No host accepts clients." }
-  - name: the records
+  - name: the recorder is down
     interval: 1m
     input_series:
-      - series: 'portcullis_log_consumer_retained_bytes{instance="a",consumer="records"}'
-        values: 0+20x9
-      - series: 'portcullis_log_consumer_retained_bytes_max{instance="a",consumer="records"}'
-        values: 200x9
-      - series: 'portcullis_log_consumer_lost{instance="a",consumer="records"}'
-        values: 0x5 1x3
-      - series: 'portcullis_log_consumer_lost{instance="b",consumer="records"}'
-        values: 1x9
       - series: 'up{job="portcullis-records",instance="r"}'
         values: 0x9
-      - series: 'portcullis_records_venue_up{instance="r"}'
-        values: 0x9
-      - series: 'portcullis_records_venue_up{instance="s"}'
-        values: 1x9
-      - series: 'portcullis_records_retained{instance="r"}'
-        values: 0x9
-      - series: 'portcullis_records_retained{instance="s"}'
-        values: 0x9
-      - series: 'portcullis_records_up{store="pg"}'
-        values: 0x9
-      - series: 'portcullis_records_lag_seconds{store="pg"}'
-        values: 0+60x9
-      - series: 'portcullis_records_differences{store="pg"}'
-        values: 1x9
-      - series: 'portcullis_records_dead_letters{store="pg"}'
-        values: 1x9
     alert_rule_test:
-      - alertname: LogConsumerLost
-        eval_time: 5m
-        exp_alerts: []
-      - alertname: LogConsumerLost
-        eval_time: 8m
-        exp_alerts:
-          - exp_labels: { severity: page, consumer: records }
-            exp_annotations: { summary: "No host has the commands that records lacks." }
-      - alertname: LogRetentionHalfFull
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: { severity: page, instance: a, consumer: records }
-            exp_annotations: { summary: "a will soon delete commands that records lacks." }
       - alertname: RecorderIsDown
         eval_time: 2m
         exp_alerts:
           - exp_labels: { severity: page, job: portcullis-records, instance: r }
             exp_annotations: { summary: "The recorder r does not respond." }
-      - alertname: RecorderHasLostTheVenue
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: { severity: page, instance: r }
-            exp_annotations: { summary: "r does not get the venue's log." }
-      - alertname: LogIsNotRetained
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: s }
-            exp_annotations: { summary: "The venue does not retain its log for s." }
-      - alertname: StoreIsFailing
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: { severity: page, store: pg }
-            exp_annotations: { summary: "Store pg accepts no writes." }
-      - alertname: StoreLags
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: { severity: warning, store: pg }
-            exp_annotations: { summary: "Store pg lags by more than five minutes." }
-      - alertname: BalancesDiffer
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: { severity: page, store: pg }
-            exp_annotations: { summary: "Store pg has other balances than the venue." }
-      - alertname: DeadLetters
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: { severity: page, store: pg }
-            exp_annotations: { summary: "Store pg has rejected rows." }
-  - interval: 1m
+  - name: server errors of the web gateway
+    interval: 1m
     input_series:
       - series: portcullis_web_requests_total{instance="a",api="rest",status="200"}
         values: 0+90x20
@@ -452,8 +116,6 @@ tests:
         values: 0+90x20
       - series: portcullis_web_requests_total{instance="b",api="other",status="503"}
         values: 0+90x20
-      - series: portcullis_web_evictions_total{instance="a",limit="connections"}
-        values: 0+0x15 300+0x5
     alert_rule_test:
       - eval_time: 15m
         alertname: WebRequestsFail
@@ -461,54 +123,397 @@ tests:
           - exp_labels: { instance: a, severity: page }
             exp_annotations:
               summary: "More than 5 % of the requests to a get a server error."
-      - eval_time: 15m
-        alertname: WebEvictsConnections
-      - eval_time: 17m
-        alertname: WebEvictsConnections
-        exp_alerts:
-          - exp_labels: { instance: a, limit: connections, severity: warning }
-            exp_annotations:
-              summary: "a has reached its limit of connections."
-  - name: the order interface of a fails and a steps down; segments miss the XDP program of b
+  - name: a healthy venue raises no alert
     interval: 1m
     input_series:
-      - series: portcullis_xdp_link_up{instance="a"}
-        values: 1 1 0 stale
-      - series: portcullis_xdp_link_up{instance="b"}
-        values: _x3 1x12
-      - series: portcullis_xdp_stray_segments_total{instance="b"}
-        values: _x3 0x2 7x9
-    alert_rule_test:
-      - eval_time: 1m
-        alertname: OrderInterfaceIsDown
-      - eval_time: 4m
-        alertname: OrderInterfaceIsDown
-        exp_alerts:
-          - exp_labels: { instance: a, severity: page }
-            exp_annotations:
-              summary: "The AF_XDP interface of a has been down in the last 5 minutes."
-      - eval_time: 8m
-        alertname: OrderInterfaceIsDown
-      - eval_time: 5m
-        alertname: OrderTrafficMissesXdp
-      - eval_time: 7m
-        alertname: OrderTrafficMissesXdp
-        exp_alerts:
-          - exp_labels: { instance: b, severity: warning }
-            exp_annotations:
-              summary: "Segments for the order ports of b miss the XDP program and are dropped."
-      - eval_time: 13m
-        alertname: OrderTrafficMissesXdp
-  - interval: 1m
+      - &ready { series: 'portcullis_ready{job="portcullis",instance="a",partition="2"}', values: 1x120 }
+    promql_expr_test:
+      - { expr: &firing 'sum without (alertstate) (ALERTS{alertstate="firing"})', eval_time: 5m }
+  - name: many subjects page once, and the alert names them
+    interval: 1m
     input_series:
-      - series: portcullis_derived_data_behind_commands{instance="a"}
-        values: 0+200000x8
-      - series: portcullis_derived_data_behind_commands{instance="b"}
-        values: 0 900000 0 900000 0 900000 0 900000 0
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="L"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="K"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="J"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="I"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="H"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="G"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="F"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="E"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="D"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="C"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="B"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="A"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="b",partition="2",kind="AuctionExtended",subject="A"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="c",partition="1",kind="AuctionExtended",subject="Z"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="r",kind="RecorderHasLostTheVenue",subject="pg"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="r",kind="RecorderHasLostTheVenue",subject="kafka"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="r",kind="RecorderHasLostTheVenue",subject="archive"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",kind="JournalStalled",subject=""}', values: 1x20 }
     alert_rule_test:
-      - eval_time: 5m
-        alertname: ShadowEngineBehind
+      - alertname: AuctionExtended
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: { instance: a, severity: page }
+          - exp_labels: { severity: page, job: portcullis, partition: "1" }
             exp_annotations:
-              summary: "The shadow engine of a falls behind, so resends and a restart take longer."
+              summary: >-
+                An auction's price is outside its range, and the auction waits for the operator.
+                Partition: 1. Affected: Z.
+              remedy: Check the price with `portcullis operate show instruments`, and release it with `uncross SYMBOL`.
+          - exp_labels: { severity: page, job: portcullis, partition: "2" }
+            exp_annotations:
+              summary: >-
+                An auction's price is outside its range, and the auction waits for the operator.
+                Partition: 2. Affected: A, B, C, D, E, F, G, H, I, J, … (12 in all).
+              remedy: Check the price with `portcullis operate show instruments`, and release it with `uncross SYMBOL`.
+      - alertname: RecorderHasLostTheVenue
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: page, job: records, instance: r }
+            exp_annotations:
+              summary: "The recorder does not get the venue's log. Instance: r. Affected: archive, kafka, pg."
+              remedy: Check the venue, `venue.hosts` and the key, and follow the text.
+      - alertname: JournalStalled
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: page, job: portcullis, instance: a }
+            exp_annotations:
+              summary: "The log commits nothing although commands wait. Instance: a."
+              remedy: Check the disk and the quorum.
+  - name: a consumer is lost only when no host of its partition has its commands
+    interval: 1m
+    input_series:
+      - *ready
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="LogConsumerLost",subject="r"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="b",partition="2",kind="LogConsumerLost",subject="r"}', values: _x5 1x5 }
+      - { series: 'portcullis_log_consumer_lost{instance="a",partition="2",consumer="r"}', values: 1x10 }
+      - { series: 'portcullis_log_consumer_lost{instance="b",partition="2",consumer="r"}', values: 0x4 1x5 }
+      - { series: 'portcullis_log_consumer_lost{instance="c",partition="1",consumer="r"}', values: 0x10 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 4m }
+      - expr: *firing
+        eval_time: 7m
+        exp_samples: [{ labels: '{alertname="LogConsumerLost",severity="page",partition="2",consumer="r"}', value: 1 }]
+  - name: the alerts of release 0.3.0 keep their names, severities and labels
+    interval: 1m
+    input_series:
+      - *ready
+      - { series: 'portcullis_log_consumer_lost{instance="a",partition="2",consumer="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="JournalStalled",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="ShadowEngineBehind",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="DiskLow",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="CapacityNearlyFull",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="DiskNearlyFull",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="FeedPacketsUnsent",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="ClockStepped",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="EngineStalled",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="RedundancyLost",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="HostNotParticipating",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="HostUnfitToLead",subject="x: disk stalled"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="ClockSkew",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="ConfigurationDrift",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="AuctionExtended",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="RecoveryLasts",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="ApprovalOverdue",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="LogRetentionHalfFull",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="LogConsumerLost",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="OrderInterfaceIsDown",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="OrderTrafficMissesXdp",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="LinkDown",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="LinkQueueFilling",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="portcullis",instance="a",partition="2",kind="LinkLags",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="a",kind="RecorderHasLostTheVenue",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="a",kind="LogIsNotRetained",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="a",kind="StoreIsFailing",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="a",kind="StoreLags",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="a",kind="BalancesDiffer",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="records",instance="a",kind="DeadLetters",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="web",instance="a",kind="WebLacksPartition",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="web",instance="a",kind="WebEvictsConnections",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="web",instance="a",kind="WebCannotReadRecords",subject="x"}', values: 1x20 }
+      - { series: 'portcullis_problem{job="web",instance="a",kind="RequestLogLosesLines",subject="x"}', values: 1x20 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="JournalStalled",severity="page",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="ShadowEngineBehind",severity="page",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="DiskLow",severity="page",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="CapacityNearlyFull",severity="warning",job="portcullis",partition="2",capacity="x"}', value: 1 }
+          - { labels: '{alertname="DiskNearlyFull",severity="warning",job="portcullis",instance="a",partition="2",capacity="disk_bytes"}', value: 1 }
+          - { labels: '{alertname="FeedPacketsUnsent",severity="warning",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="ClockStepped",severity="warning",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="EngineStalled",severity="page",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="RedundancyLost",severity="page",job="portcullis",partition="2"}', value: 1 }
+          - { labels: '{alertname="HostNotParticipating",severity="warning",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="HostUnfitToLead",severity="page",job="portcullis",partition="2",host="x",reason="disk stalled"}', value: 1 }
+          - { labels: '{alertname="ClockSkew",severity="warning",job="portcullis",partition="2",host="x"}', value: 1 }
+          - { labels: '{alertname="ConfigurationDrift",severity="warning",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="AuctionExtended",severity="page",job="portcullis",partition="2"}', value: 1 }
+          - { labels: '{alertname="RecoveryLasts",severity="page",job="portcullis",partition="2",cause="x"}', value: 1 }
+          - { labels: '{alertname="ApprovalOverdue",severity="warning",job="portcullis",partition="2"}', value: 1 }
+          - { labels: '{alertname="LogRetentionHalfFull",severity="page",job="portcullis",instance="a",partition="2",consumer="x"}', value: 1 }
+          - { labels: '{alertname="LogConsumerLost",severity="page",partition="2",consumer="x"}', value: 1 }
+          - { labels: '{alertname="OrderInterfaceIsDown",severity="page",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="OrderTrafficMissesXdp",severity="warning",job="portcullis",instance="a",partition="2"}', value: 1 }
+          - { labels: '{alertname="LinkDown",severity="page",job="portcullis",partition="2",peer="x"}', value: 1 }
+          - { labels: '{alertname="LinkQueueFilling",severity="page",job="portcullis",partition="2",peer="x"}', value: 1 }
+          - { labels: '{alertname="LinkLags",severity="warning",job="portcullis",partition="2",peer="x"}', value: 1 }
+          - { labels: '{alertname="RecorderHasLostTheVenue",severity="page",job="records",instance="a"}', value: 1 }
+          - { labels: '{alertname="LogIsNotRetained",severity="warning",job="records",instance="a"}', value: 1 }
+          - { labels: '{alertname="StoreIsFailing",severity="page",job="records",instance="a",store="x"}', value: 1 }
+          - { labels: '{alertname="StoreLags",severity="warning",job="records",instance="a",store="x"}', value: 1 }
+          - { labels: '{alertname="BalancesDiffer",severity="page",job="records",instance="a",store="x"}', value: 1 }
+          - { labels: '{alertname="DeadLetters",severity="page",job="records",instance="a",store="x"}', value: 1 }
+          - { labels: '{alertname="WebLacksPartition",severity="page",job="web",instance="a",partition="x"}', value: 1 }
+          - { labels: '{alertname="WebEvictsConnections",severity="warning",job="web",instance="a",limit="x"}', value: 1 }
+          - { labels: '{alertname="WebCannotReadRecords",severity="warning",job="web",instance="a"}', value: 1 }
+          - { labels: '{alertname="RequestLogLosesLines",severity="warning",job="web",instance="a"}', value: 1 }
+
+  # Each kind with a rule fires exactly one alert after its delay, and clears. The others fire none.
+  # Generated by scripts/tools/problem-rules from gateway/platform/problems/src/kinds.rs.
+  - name: every kind
+    interval: 1m
+    input_series:
+      - { series: 'portcullis_problem{job="j",instance="a",partition="CertificateExpires",kind="CertificateExpires",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="CertificateExpiresSoon",kind="CertificateExpiresSoon",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ReloadFails",kind="ReloadFails",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="SetupIsLimited",kind="SetupIsLimited",severity="advice",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="NobodyCanTrade",kind="NobodyCanTrade",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="RecoveryLasts",kind="RecoveryLasts",severity="page",subject="cause 1"}', values: 1x3 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="AuctionExtended",kind="AuctionExtended",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ApprovalOverdue",kind="ApprovalOverdue",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="CapacityNearlyFull",kind="CapacityNearlyFull",severity="warning",subject="capacity 1"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="JournalStalled",kind="JournalStalled",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="EngineStalled",kind="EngineStalled",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ShadowEngineBehind",kind="ShadowEngineBehind",severity="page",subject="x"}', values: 1x4 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="DiskLow",kind="DiskLow",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="DiskNearlyFull",kind="DiskNearlyFull",severity="warning",subject="x"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="FileAccessFails",kind="FileAccessFails",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ClockStepped",kind="ClockStepped",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ConfigurationDrift",kind="ConfigurationDrift",severity="warning",subject="x"}', values: 1x16 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="FeedPacketsUnsent",kind="FeedPacketsUnsent",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="FeedReaderTooSlow",kind="FeedReaderTooSlow",severity="warning",subject="x"}', values: 1x11 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LogonsEvicted",kind="LogonsEvicted",severity="warning",subject="x"}', values: 1x11 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="OrderInterfaceIsDown",kind="OrderInterfaceIsDown",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="OrderTrafficMissesXdp",kind="OrderTrafficMissesXdp",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="TracesLost",kind="TracesLost",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="HostIsDown",kind="HostIsDown",severity="page",subject="x"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="RedundancyLost",kind="RedundancyLost",severity="page",subject="x"}', values: 1x3 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="HostNotParticipating",kind="HostNotParticipating",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="HostUnfitToLead",kind="HostUnfitToLead",severity="page",subject="host 1: reason 1"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ClockSkew",kind="ClockSkew",severity="warning",subject="host 1"}', values: 1x3 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="HostCannotServe",kind="HostCannotServe",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LogRetentionHalfFull",kind="LogRetentionHalfFull",severity="page",subject="consumer 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LogConsumerLost",kind="LogConsumerLost",severity="page",subject="consumer 1"}', values: 1x2 stale }
+      - { series: 'portcullis_log_consumer_lost{job="j",instance="a",partition="LogConsumerLost",consumer="consumer 1"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LogConsumerIsAbsent",kind="LogConsumerIsAbsent",severity="warning",subject="x"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LinkDown",kind="LinkDown",severity="page",subject="peer 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LinkQueueFilling",kind="LinkQueueFilling",severity="page",subject="peer 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LinkLags",kind="LinkLags",severity="warning",subject="peer 1"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ProblemsUnknown",kind="ProblemsUnknown",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="RecorderHasLostTheVenue",kind="RecorderHasLostTheVenue",severity="page",subject="x"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="LogIsNotRetained",kind="LogIsNotRetained",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="PartitionIsNotRecorded",kind="PartitionIsNotRecorded",severity="page",subject="x"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="StoreIsFailing",kind="StoreIsFailing",severity="page",subject="store 1"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="StoreLags",kind="StoreLags",severity="warning",subject="store 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="BalancesDiffer",kind="BalancesDiffer",severity="page",subject="store 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="DeadLetters",kind="DeadLetters",severity="page",subject="store 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="RetentionFails",kind="RetentionFails",severity="warning",subject="store 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="HousekeepingIsPostponed",kind="HousekeepingIsPostponed",severity="warning",subject="x"}', values: 1x31 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ViewBypassesPolicy",kind="ViewBypassesPolicy",severity="warning",subject="store 1"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="SubscriberIsStalled",kind="SubscriberIsStalled",severity="warning",subject="store 1"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="WebIsDown",kind="WebIsDown",severity="page",subject="x"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="WebLacksPartition",kind="WebLacksPartition",severity="page",subject="WebLacksPartition"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="WebOmitsPartition",kind="WebOmitsPartition",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="WebCannotReadRecords",kind="WebCannotReadRecords",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="WebNearlyFull",kind="WebNearlyFull",severity="warning",subject="limit 1"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="WebEvictsConnections",kind="WebEvictsConnections",severity="warning",subject="limit 1"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="RequestLogLosesLines",kind="RequestLogLosesLines",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ApiKeyIsUnusable",kind="ApiKeyIsUnusable",severity="warning",subject="x"}', values: 1x6 stale }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing",partition="CertificateExpires"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="CertificateExpires",job="j",instance="a",partition="CertificateExpires",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="CertificateExpires"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="CertificateExpiresSoon"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="CertificateExpiresSoon",job="j",instance="a",partition="CertificateExpiresSoon",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="CertificateExpiresSoon"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ReloadFails"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="ReloadFails"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ReloadFails",job="j",instance="a",partition="ReloadFails",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ReloadFails"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="SetupIsLimited"}', eval_time: 1m }
+      - { expr: 'ALERTS{alertstate="firing",partition="NobodyCanTrade"}', eval_time: 1m }
+      - { expr: 'ALERTS{alertstate="firing",partition="RecoveryLasts"}', eval_time: 119s }
+      - { expr: 'ALERTS{alertstate="firing",partition="RecoveryLasts"}', eval_time: 3m,
+          exp_samples: [{ labels: 'ALERTS{alertname="RecoveryLasts",job="j",partition="RecoveryLasts",cause="cause 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="RecoveryLasts"}', eval_time: 4m }
+      - { expr: 'ALERTS{alertstate="firing",partition="AuctionExtended"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="AuctionExtended",job="j",partition="AuctionExtended",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="AuctionExtended"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ApprovalOverdue"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ApprovalOverdue",job="j",partition="ApprovalOverdue",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ApprovalOverdue"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="CapacityNearlyFull"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="CapacityNearlyFull"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="CapacityNearlyFull",job="j",partition="CapacityNearlyFull",capacity="capacity 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="CapacityNearlyFull"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="JournalStalled"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="JournalStalled",job="j",instance="a",partition="JournalStalled",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="JournalStalled"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="EngineStalled"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="EngineStalled",job="j",instance="a",partition="EngineStalled",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="EngineStalled"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ShadowEngineBehind"}', eval_time: 179s }
+      - { expr: 'ALERTS{alertstate="firing",partition="ShadowEngineBehind"}', eval_time: 4m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ShadowEngineBehind",job="j",instance="a",partition="ShadowEngineBehind",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ShadowEngineBehind"}', eval_time: 5m }
+      - { expr: 'ALERTS{alertstate="firing",partition="DiskLow"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="DiskLow",job="j",instance="a",partition="DiskLow",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="DiskLow"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="DiskNearlyFull"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="DiskNearlyFull"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="DiskNearlyFull",job="j",instance="a",partition="DiskNearlyFull",severity="warning",capacity="disk_bytes",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="DiskNearlyFull"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="FileAccessFails"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="FileAccessFails"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="FileAccessFails",job="j",instance="a",partition="FileAccessFails",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="FileAccessFails"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ClockStepped"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="ClockStepped"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ClockStepped",job="j",instance="a",partition="ClockStepped",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ClockStepped"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ConfigurationDrift"}', eval_time: 899s }
+      - { expr: 'ALERTS{alertstate="firing",partition="ConfigurationDrift"}', eval_time: 16m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ConfigurationDrift",job="j",instance="a",partition="ConfigurationDrift",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ConfigurationDrift"}', eval_time: 17m }
+      - { expr: 'ALERTS{alertstate="firing",partition="FeedPacketsUnsent"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="FeedPacketsUnsent",job="j",instance="a",partition="FeedPacketsUnsent",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="FeedPacketsUnsent"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="FeedReaderTooSlow"}', eval_time: 599s }
+      - { expr: 'ALERTS{alertstate="firing",partition="FeedReaderTooSlow"}', eval_time: 11m,
+          exp_samples: [{ labels: 'ALERTS{alertname="FeedReaderTooSlow",job="j",instance="a",partition="FeedReaderTooSlow",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="FeedReaderTooSlow"}', eval_time: 12m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogonsEvicted"}', eval_time: 599s }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogonsEvicted"}', eval_time: 11m,
+          exp_samples: [{ labels: 'ALERTS{alertname="LogonsEvicted",job="j",instance="a",partition="LogonsEvicted",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogonsEvicted"}', eval_time: 12m }
+      - { expr: 'ALERTS{alertstate="firing",partition="OrderInterfaceIsDown"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="OrderInterfaceIsDown",job="j",instance="a",partition="OrderInterfaceIsDown",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="OrderInterfaceIsDown"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="OrderTrafficMissesXdp"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="OrderTrafficMissesXdp",job="j",instance="a",partition="OrderTrafficMissesXdp",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="OrderTrafficMissesXdp"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="TracesLost"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="TracesLost"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="TracesLost",job="j",instance="a",partition="TracesLost",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="TracesLost"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostIsDown"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="RedundancyLost"}', eval_time: 119s }
+      - { expr: 'ALERTS{alertstate="firing",partition="RedundancyLost"}', eval_time: 3m,
+          exp_samples: [{ labels: 'ALERTS{alertname="RedundancyLost",job="j",partition="RedundancyLost",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="RedundancyLost"}', eval_time: 4m }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostNotParticipating"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostNotParticipating"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="HostNotParticipating",job="j",instance="a",partition="HostNotParticipating",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostNotParticipating"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostUnfitToLead"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostUnfitToLead"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="HostUnfitToLead",job="j",partition="HostUnfitToLead",host="host 1",reason="reason 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostUnfitToLead"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ClockSkew"}', eval_time: 119s }
+      - { expr: 'ALERTS{alertstate="firing",partition="ClockSkew"}', eval_time: 3m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ClockSkew",job="j",partition="ClockSkew",host="host 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ClockSkew"}', eval_time: 4m }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostCannotServe"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostCannotServe"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="HostCannotServe",job="j",instance="a",partition="HostCannotServe",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostCannotServe"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogRetentionHalfFull"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="LogRetentionHalfFull",job="j",instance="a",partition="LogRetentionHalfFull",consumer="consumer 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogRetentionHalfFull"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogConsumerLost"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogConsumerLost"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="LogConsumerLost",partition="LogConsumerLost",consumer="consumer 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogConsumerLost"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogConsumerIsAbsent"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkDown"}', eval_time: 14s }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkDown"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="LinkDown",job="j",partition="LinkDown",peer="peer 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkDown"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkQueueFilling"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="LinkQueueFilling",job="j",partition="LinkQueueFilling",peer="peer 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkQueueFilling"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkLags"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkLags"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="LinkLags",job="j",partition="LinkLags",peer="peer 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="LinkLags"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ProblemsUnknown"}', eval_time: 1m }
+      - { expr: 'ALERTS{alertstate="firing",partition="RecorderHasLostTheVenue"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="RecorderHasLostTheVenue"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="RecorderHasLostTheVenue",job="j",instance="a",partition="RecorderHasLostTheVenue",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="RecorderHasLostTheVenue"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogIsNotRetained"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogIsNotRetained"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="LogIsNotRetained",job="j",instance="a",partition="LogIsNotRetained",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="LogIsNotRetained"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="PartitionIsNotRecorded"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="PartitionIsNotRecorded"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="PartitionIsNotRecorded",job="j",instance="a",partition="PartitionIsNotRecorded",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="PartitionIsNotRecorded"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="StoreIsFailing"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="StoreIsFailing"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="StoreIsFailing",job="j",instance="a",partition="StoreIsFailing",store="store 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="StoreIsFailing"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="StoreLags"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="StoreLags",job="j",instance="a",partition="StoreLags",store="store 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="StoreLags"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="BalancesDiffer"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="BalancesDiffer",job="j",instance="a",partition="BalancesDiffer",store="store 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="BalancesDiffer"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="DeadLetters"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="DeadLetters",job="j",instance="a",partition="DeadLetters",store="store 1",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="DeadLetters"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="RetentionFails"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="RetentionFails",job="j",instance="a",partition="RetentionFails",store="store 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="RetentionFails"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="HousekeepingIsPostponed"}', eval_time: 1799s }
+      - { expr: 'ALERTS{alertstate="firing",partition="HousekeepingIsPostponed"}', eval_time: 31m,
+          exp_samples: [{ labels: 'ALERTS{alertname="HousekeepingIsPostponed",job="j",instance="a",partition="HousekeepingIsPostponed",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="HousekeepingIsPostponed"}', eval_time: 32m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ViewBypassesPolicy"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="ViewBypassesPolicy"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ViewBypassesPolicy",job="j",instance="a",partition="ViewBypassesPolicy",store="store 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ViewBypassesPolicy"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="SubscriberIsStalled"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="SubscriberIsStalled"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="SubscriberIsStalled",job="j",instance="a",partition="SubscriberIsStalled",store="store 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="SubscriberIsStalled"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebIsDown"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebLacksPartition"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebLacksPartition"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="WebLacksPartition",job="j",instance="a",partition="WebLacksPartition",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebLacksPartition"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebOmitsPartition"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebOmitsPartition"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="WebOmitsPartition",job="j",instance="a",partition="WebOmitsPartition",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebOmitsPartition"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebCannotReadRecords"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebCannotReadRecords"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="WebCannotReadRecords",job="j",instance="a",partition="WebCannotReadRecords",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebCannotReadRecords"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebNearlyFull"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebNearlyFull"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="WebNearlyFull",job="j",instance="a",partition="WebNearlyFull",limit="limit 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebNearlyFull"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebEvictsConnections"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="WebEvictsConnections",job="j",instance="a",partition="WebEvictsConnections",limit="limit 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="WebEvictsConnections"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="RequestLogLosesLines"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="RequestLogLosesLines",job="j",instance="a",partition="RequestLogLosesLines",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="RequestLogLosesLines"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ApiKeyIsUnusable"}', eval_time: 299s }
+      - { expr: 'ALERTS{alertstate="firing",partition="ApiKeyIsUnusable"}', eval_time: 6m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ApiKeyIsUnusable",job="j",instance="a",partition="ApiKeyIsUnusable",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ApiKeyIsUnusable"}', eval_time: 7m }
+  # End of the generated part.
