@@ -76,7 +76,8 @@ pub const FILES: &[File] = files! {
         "trading/history.js" "trading/own-fills.js" "trading/history-export.js"
         "trading/history-bar.js" "trading/shortcuts.js" "common/focus.js" "trading/listing.js"
         "console/views/order-search.js" "console/views/order.js"
-        "console/views/account-activity.js" "console/partitions.js" "trading/balances.js";
+        "console/views/account-activity.js" "console/partitions.js" "trading/balances.js"
+        "console/problems.js";
 };
 
 /// The admin token of a demo.

@@ -17,6 +17,9 @@ export const session = {
   scope: 1,
 };
 
+/** Dispatches `rejected` if partition 1 runs release 0.2.0, which cannot read all partitions. */
+export const venueReads = new EventTarget();
+
 /** For what exists only per partition, such as the status: the selected one, or else the first. */
 export const singlePartition = () => (session.scope === "all" ? 1 : session.scope);
 
@@ -78,13 +81,20 @@ function urlOf(path, parameters, partition = 1) {
   return text ? `${path}?${text}` : path;
 }
 
+/** @type {(path: string, parameters: Record<string, string | undefined>, scope: Scope) => Promise<any>} */
+const read = (path, parameters, scope) =>
+  request(urlOf(path, parameters, scope)).catch((error) => {
+    if (scope === "all" && error?.result === "UpgradeFirst") venueReads.dispatchEvent(new Event("rejected"));
+    throw error;
+  });
+
 /**
  * The `data` of a query. Empty parameters are omitted.
  * @param {string} path
  * @param {Record<string, string | undefined>} [parameters]
  */
 export async function query(path, parameters = {}, scope = session.scope) {
-  return (await request(urlOf(path, parameters, scope))).data;
+  return (await read(path, parameters, scope)).data;
 }
 
 /**
@@ -94,7 +104,7 @@ export async function query(path, parameters = {}, scope = session.scope) {
  * @returns {Promise<{rows: any[], columns: string[], next?: string, more?: boolean, gaps: string[]}>}
  */
 export async function queryPage(path, parameters = {}, scope = session.scope) {
-  const { data, missing, warnings } = await request(urlOf(path, parameters, scope));
+  const { data, missing, warnings } = await read(path, parameters, scope);
   return { ...data, rows: data.items ?? data.rows, gaps: missing ? warnings.map(capitalized) : [] };
 }
 

@@ -1,11 +1,15 @@
-// Polls the status of the venue, or of one partition, every second,
-// and derives throughput, latency and health from it.
+// Polls the status every second. Throughput and latency are those of the selected partition;
+// problems, health and their events are those of the whole venue.
 
 import { isBadKey, read, synchronizeClock } from "../common/rest.js";
-import { element, messageOf, setText, sleep } from "../shared.js";
+import { element, messageOf, setChildren, setText } from "../shared.js";
 import { AdminError, query, session, singlePartition } from "./api.js";
 import { logOut } from "./login.js";
-import { isPartitioned } from "./partitions.js";
+import { isPartitioned, partitionNumbers } from "./partitions.js";
+import { createProblemList, describe, healthOf, isAdvice, keyOf, mergeProblems, statusUnavailable } from "./problems.js";
+
+/** @typedef {import("./problems.js").Problem} Problem */
+/** @typedef {{leads: boolean, problems: Problem[]}} Report The result of a partition's last poll. */
 
 /**
  * @typedef {object} Sample The interval between two polls.
@@ -21,7 +25,7 @@ const STALE_MS = 5000;
 export const HISTORY_MS = 3_600_000;
 const EVENTS_MAX = 50;
 
-/** Dispatches `change`. */
+/** Dispatches `status` when the selected partition has responded, and `change` after any poll. */
 export const updates = new EventTarget();
 
 export const monitor = {
@@ -31,13 +35,22 @@ export const monitor = {
   partition: 1,
   /** @type {any[]} Its links to other partitions. */
   links: [],
-  /** Why the status is not current. */
-  problem: "",
+  /** The status is not current. */
+  isStale: true,
+  /** @type {Problem[]} Of all partitions, most urgent first. */
+  problems: [],
   /** @type {Sample[]} */
   samples: [],
   /** @type {{time: number, text: string}[]} Newest first. */
   events: [],
 };
+
+/** @type {Map<number, Report>} By partition. */
+const reports = new Map();
+/** @type {Set<number>} The partitions whose poll is under way. */
+const awaited = new Set();
+const listBeforeFirstPage = createProblemList();
+let knownLeader = "";
 
 /** The status that an operator key can read, in the form of the admin API. */
 async function operatorStatus() {
@@ -56,7 +69,8 @@ async function operatorStatus() {
     sessions_connected: connected,
   };
   const caller = { caller: credentials.key, role: mayChange ? "operator" : "viewer" };
-  return { ...caller, leads: isReady, time_ms: Date.now(), sequence, timings, cluster, usage, sessions, instruments };
+  const health = { leads: isReady, current_problems: rest.currentProblems };
+  return { ...caller, ...health, time_ms: Date.now(), sequence, timings, cluster, usage, sessions, instruments };
 }
 
 /**
@@ -98,119 +112,126 @@ function addSample(before, now) {
   while (monitor.samples[0].time < Date.now() - HISTORY_MS) monitor.samples.shift();
 }
 
-/** @param {any} consumer */
-export const isNearRetentionLimit = ({ retainedBytes, retainedBytesMax }) =>
-  retainedBytesMax > 0 && retainedBytes > 0.8 * retainedBytesMax;
-
-/**
- * What needs attention, most serious first.
- * @returns {{level: "bad" | "warning", text: string}[]}
- */
-export function alerts() {
-  const subject = isPartitioned() ? `The status of partition ${monitor.partition}` : "The venue's status";
-  if (monitor.problem) return [{ level: "bad", text: `${subject} is unavailable: ${monitor.problem}` }];
-  const { leads, health, cluster, has_drift: hasDrift, usage } = monitor.status;
-  /** @type {any[][]} */
-  const [hosts, consumers] = [cluster?.hosts ?? [], health?.consumers ?? []];
-  const bad = [
-    !leads && "No leader is reachable. Orders are not accepted.",
-    health?.journalIsStalled && "The journal is stalled.",
-    ...consumers.map(({ name, lost }) => lost && `The leader no longer has the log that consumer ${name} needs.`),
-    health?.diskIsLow && "Disk space is low. New orders are rejected.",
-    health?.recovery && `Trading is in recovery (${health.recovery.replaceAll(",", ", ")}). Only cancels are accepted.`,
-  ];
-  const warnings = [
-    ...monitor.links.map(({ partition, up }) => !up && `The link to partition ${partition} is down.`),
-    ...hosts.map(({ name, state }) => !["leader", "follower"].includes(state) && `Host ${name}: ${state}.`),
-    ...hosts.map(({ name, unfit }) => unfit && `Host ${name} is unfit to lead.`),
-    ...consumers.map(({ name, connected }) => !connected && `Consumer ${name} is disconnected.`),
-    ...consumers.map((one) => isNearRetentionLimit(one) && `Consumer ${one.name} is close to its retention limit.`),
-    health?.logAheadOfClockSeconds && "The log's time differs from the leader's clock.",
-    hasDrift && "The host's configuration file has unapplied edits, or lacks a key.",
-    usage?.open_orders > 0.9 * usage?.orders_max && "The order table is more than 90% full.",
-  ];
-  /** @type {(level: "bad" | "warning", texts: any[]) => ReturnType<typeof alerts>} */
-  const at = (level, texts) => texts.filter(Boolean).map((text) => ({ level, text }));
-  return [...at("bad", bad), ...at("warning", warnings)];
-}
-
 /** @param {string} text */
 function addEvent(text) {
   monitor.events = [{ time: Date.now(), text }, ...monitor.events].slice(0, EVENTS_MAX);
 }
 
-/** @type {string[]} */
-let knownAlerts = [];
-let knownLeader = "";
+/** @type {(before: Problem[], now: Problem[]) => void} */
+function addProblemEvents(before, now) {
+  /** @type {(problems: Problem[], others: Problem[]) => Problem[]} */
+  const without = (problems, others) => {
+    const keys = new Set(others.map(keyOf));
+    return problems.filter((problem) => !isAdvice(problem) && !keys.has(keyOf(problem)));
+  };
+  // It may still exist, on a host that has become unreachable.
+  for (const problem of without(before, now)) addEvent(`No longer reported: ${describe(problem)}`);
+  for (const problem of without(now, before).reverse()) addEvent(describe(problem));
+  if (!before.every(isAdvice) && now.every(isAdvice)) addEvent("The venue is healthy again.");
+}
 
-function publish() {
-  const current = alerts();
-  const leader = monitor.status?.leads && monitor.status.cluster?.leader;
-  if (leader && knownLeader && leader !== knownLeader) addEvent(`The leader changed from ${knownLeader} to ${leader}.`);
-  knownLeader = leader || knownLeader;
-  for (const { text } of current) if (!knownAlerts.includes(text)) addEvent(text);
-  if (knownAlerts.length && !current.length) addEvent("The venue is healthy again.");
-  knownAlerts = current.map(({ text }) => text);
-  const level = current.at(0)?.level ?? "good";
-  setText(element("state"), { good: "Healthy", warning: "Degraded", bad: "Unavailable" }[level]);
-  element("state").className = `status member ${level}`;
-  element("state").title = knownAlerts.join("\n");
+/** The leader of partition 1 has the problems of all. Without it, each partition has its own. */
+function polledPartitions() {
+  return new Set(reports.get(1)?.leads === false ? partitionNumbers() : [1, monitor.partition]);
+}
+
+function showHealth() {
+  const polled = polledPartitions();
+  for (const partition of reports.keys()) if (!polled.has(partition)) reports.delete(partition);
+  const problems = mergeProblems([...polled].map((partition) => reports.get(partition)?.problems ?? []));
+  addProblemEvents(monitor.problems, problems);
+  monitor.problems = problems;
+  const { state, tone } = healthOf(problems);
+  const urgent = problems.filter((problem) => !isAdvice(problem));
+  setText(element("state"), state);
+  element("state").className = `status member ${tone}`;
+  element("state").title = urgent.map(describe).join("\n");
+  // Until the first status there is no page that could show them.
+  if (!monitor.status) listBeforeFirstPage.show(problems);
+}
+
+/** @type {(partition: number, report: Report) => void} */
+function publish(partition, report) {
+  reports.set(partition, report);
+  // Another partition alone cannot tell that the venue is healthy.
+  if (reports.has(1)) showHealth();
   updates.dispatchEvent(new Event("change"));
 }
 
-/** @param {string} problem */
-function fail(problem) {
-  monitor.problem = problem;
-  // Until the first response there is no page that could show it.
-  if (!monitor.status) setText(element("view"), problem);
-  publish();
+/** @type {(partition: number, cause: string) => void} */
+function fail(partition, cause) {
+  if (partition === monitor.partition) monitor.isStale = true;
+  publish(partition, { leads: false, problems: [statusUnavailable(isPartitioned() ? partition : null, cause)] });
 }
 
 /** Forgets what is known about another partition than the selected one. */
 function followSelection() {
-  if (monitor.partition === singlePartition()) return false;
-  Object.assign(monitor, { partition: singlePartition(), samples: [], links: [] });
+  if (monitor.partition === singlePartition()) return;
+  Object.assign(monitor, { partition: singlePartition(), samples: [], links: [], isStale: true });
   knownLeader = "";
-  return true;
 }
 
-const loadStatus = () => (session.login?.token ? query("status", {}, monitor.partition) : operatorStatus());
+/** @type {(status: any, links: any[]) => void} */
+function setSelectedStatus(status, links) {
+  if (!monitor.isStale) addSample(monitor.status, status);
+  Object.assign(monitor, { status, links, isStale: false });
+  session.role = status.role;
+  setText(element("who"), `${status.caller.replace(/^key:/, "")} · ${status.role}`);
+  const leader = status.leads && status.cluster?.leader;
+  if (leader && knownLeader && leader !== knownLeader) addEvent(`The leader changed from ${knownLeader} to ${leader}.`);
+  knownLeader = leader || knownLeader;
+  updates.dispatchEvent(new Event("status"));
+}
 
-async function loadLinks() {
-  if (!isPartitioned()) return [];
-  const links = await query("state/links", {}, monitor.partition).catch(() => undefined);
+/** @param {number} partition */
+const loadStatus = (partition) => (session.login?.token ? query("status", {}, partition) : operatorStatus());
+
+/** @param {number} partition */
+async function loadLinks(partition) {
+  if (!isPartitioned() || partition !== monitor.partition) return [];
+  const links = await query("state/links", {}, partition).catch(() => undefined);
   return links?.rows ?? [];
 }
 
+/** @param {unknown} error */
+const isLoginRejected = (error) =>
+  isBadKey(error) ||
+  (error instanceof AdminError && error.outcome === "rejected" && !["Invalid", "Malformed"].includes(error.result));
+
+/** @param {number} partition */
+async function poll(partition) {
+  awaited.add(partition);
+  const timer = setTimeout(fail, STALE_MS, partition, "It does not respond.");
+  try {
+    const [status, links] = await Promise.all([loadStatus(partition), loadLinks(partition)]);
+    if (partition === monitor.partition) setSelectedStatus(status, links);
+    publish(partition, { leads: status.leads, problems: status.current_problems ?? [] });
+  } catch (error) {
+    if (partition === monitor.partition && isLoginRejected(error)) logOut();
+    else fail(partition, messageOf(error));
+  }
+  clearTimeout(timer);
+  awaited.delete(partition);
+}
+
+/** A partition that hangs delays no other. */
+function pollAll() {
+  followSelection();
+  for (const partition of polledPartitions()) if (!awaited.has(partition)) poll(partition);
+}
+
 /** @param {() => void} onFirstStatus */
-export async function startMonitor(onFirstStatus) {
+export function startMonitor(onFirstStatus) {
   // The history survives a reload of the page.
   Object.assign(monitor, JSON.parse(sessionStorage.getItem("history") ?? "{}"));
   addEventListener("pagehide", () => {
-    const { samples, events, partition } = monitor;
-    const history = JSON.stringify({ samples, events, partition });
+    const { samples, events, partition, problems } = monitor;
+    const history = JSON.stringify({ samples, events, partition, problems });
     if (sessionStorage.getItem("console")) sessionStorage.setItem("history", history);
   });
-  for (;;) {
-    const timer = setTimeout(fail, STALE_MS, "It does not respond.");
-    const [before, isOther] = [monitor.status, followSelection()];
-    try {
-      const [status, links] = await Promise.all([loadStatus(), loadLinks()]);
-      if (before && !monitor.problem && !isOther) addSample(before, status);
-      Object.assign(monitor, { status, links, problem: "" });
-      session.role = status.role;
-      setText(element("who"), `${status.caller.replace(/^key:/, "")} · ${status.role}`);
-      publish();
-      if (!before) onFirstStatus();
-    } catch (error) {
-      if (
-        isBadKey(error) ||
-        (error instanceof AdminError && error.outcome === "rejected" && !["Invalid", "Malformed"].includes(error.result))
-      )
-        return logOut();
-      fail(messageOf(error));
-    }
-    clearTimeout(timer);
-    if (monitor.partition === singlePartition()) await sleep(POLL_MS);
-  }
+  listBeforeFirstPage.show([]);
+  setChildren(element("view"), listBeforeFirstPage.element);
+  updates.addEventListener("status", onFirstStatus, { once: true });
+  pollAll();
+  setInterval(pollAll, POLL_MS);
 }

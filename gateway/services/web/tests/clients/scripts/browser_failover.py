@@ -10,6 +10,7 @@ from browser_rig import (
     expect_toast,
     operator,
     place,
+    problems,
     request,
     rows,
     trader,
@@ -36,8 +37,8 @@ with browser() as open_page:
     first = leader(console)
     request(f"kill {first}")
     expect(console.get_by_role("region", name="Events")).to_contain_text(f"The leader changed from {first} to")
-    expect(console.locator(".notices")).to_contain_text(f"Host {first}: unreachable.")
-    expect(console.locator("#state")).to_have_text("Degraded")
+    expect(problems(console)).to_contain_text(f"host {first} is unreachable")
+    expect(console.locator("#state")).to_have_text("Needs action")
     expect(rows(console, "Log stream connections").first).to_contain_text("127.")
     expect(rows(console, "Log consumers")).to_have_count(0)
     request("await ready")
@@ -52,6 +53,6 @@ with browser() as open_page:
 
     visit(console, "Overview")
     request(f"kill {leader(console)}")
-    expect(console.locator(".notices")).to_contain_text("No leader is reachable.")
+    expect(problems(console)).to_contain_text("NobodyCanTrade")
     expect(rows(console, "Hosts").filter(has_text="Unreachable")).to_have_count(2)
     expect(member.locator("#state")).not_to_have_text("Live")

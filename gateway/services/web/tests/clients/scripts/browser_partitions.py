@@ -4,6 +4,7 @@ import re
 from contextlib import suppress
 from urllib.error import HTTPError
 
+from browser_problems import check_problems
 from browser_rig import (
     administer,
     browser,
@@ -16,6 +17,7 @@ from browser_rig import (
     fill,
     operator,
     place,
+    problems,
     request,
     rows,
     trader,
@@ -86,6 +88,7 @@ def the_console_shows_the_venue_or_one_partition(console):
 def expect_approvals_to_fit_a_phone(console):
     console.set_viewport_size({"width": 390, "height": 844})
     expect(console.get_by_role("button", name="Approve", exact=True).first).to_be_in_viewport(ratio=1)
+    expect(console.locator("td.actions").get_by_text("7 ETH").first).to_be_in_viewport(ratio=1)
     brand, log_out = (console.locator(part).bounding_box() for part in (".brand", "#log-out"))
     assert log_out["y"] < brand["y"] + brand["height"], "Log out has a row of its own"
 
@@ -127,6 +130,7 @@ def a_cancel_and_a_bust_go_to_the_partition_of_their_row(console):
 
 def the_console_names_a_partition_that_is_down(console):
     expect(waiting_approvals(console)).to_have_text("1 or more")
+    expect(problems(console)).to_contain_text("the link to partition 2 is down")
     visit(console, "Instruments")
     expect(console.get_by_role("region", name="Instruments")).to_contain_text("This is incomplete: partition 2")
     expect(rows(console, "Instruments").filter(has_text="BTC-USD")).to_be_visible()
@@ -143,7 +147,7 @@ def a_transfer_to_a_partition_that_is_down_stays_in_transit(console):
     confirm(console, "Transfer to partition 2", "Partition 2 cannot be reached")
     expect_toast(console, re.compile("Partition 2 does not have it"))
     expect_cells(rows(console, "Transfers in transit"), "USD", "500", "In transit")
-    expect(console.locator("#state")).to_have_text("Degraded")
+    expect(console.locator("#state")).to_have_text("Needs action")
 
 
 def the_other_partition_trades_on(page):
@@ -172,6 +176,7 @@ with browser() as open_page:
     the_console_shows_the_venue_or_one_partition(admin)
     an_approval_goes_to_the_partition_of_its_row(admin, open_page)
     a_cancel_and_a_bust_go_to_the_partition_of_their_row(admin)
+    check_problems(open_page)
     request("kill 2")
     the_console_names_a_partition_that_is_down(admin)
     a_transfer_to_a_partition_that_is_down_stays_in_transit(admin)

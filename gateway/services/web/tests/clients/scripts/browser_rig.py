@@ -103,6 +103,10 @@ def rows(page, table):
     return page.get_by_role("table", name=table, exact=True).locator("tbody tr")
 
 
+def problems(page):
+    return page.get_by_role("region", name="Problems")
+
+
 def expect_toast(page, text):
     expect(page.locator("html")).to_have_attribute("data-toast", text)
 

@@ -43,7 +43,7 @@ async function partitionOf(symbol) {
 }
 
 /** Counts the instruments in each phase, and their orders. */
-async function allInstruments() {
+async function countInstruments(scope = wholeVenue()) {
   /** @type {Map<string, number>} */
   const phases = new Map();
   let orders = 0;
@@ -51,7 +51,7 @@ async function allInstruments() {
   /** @type {string | undefined} */
   let after;
   do {
-    const page = await queryPage("state/instruments", { limit: "1000", after }, wholeVenue());
+    const page = await queryPage("state/instruments", { limit: "1000", after }, scope);
     for (const { phase, shownOrders } of page.rows) {
       phases.set(phase, (phases.get(phase) ?? 0) + 1);
       orders += shownOrders;
@@ -65,6 +65,13 @@ async function allInstruments() {
     shownOrders: orders,
   };
 }
+
+/** The whole venue can be halted even while partition 1 cannot read it. */
+const allInstruments = () =>
+  countInstruments().catch(async (error) => {
+    if (error?.result !== "UpgradeFirst") throw error;
+    return { ...(await countInstruments(1)), gaps: ["These figures are of partition 1 only, until it is upgraded."] };
+  });
 
 /**
  * @param {string} symbol `*` for all instruments.

@@ -1,7 +1,7 @@
 // The ledger entries, busts and looser controls that wait for a second key, and those that have waited.
 
 import { dateTime } from "../../common/time.js";
-import { facts, messageOf, setChildren, sleep } from "../../shared.js";
+import { facts, h, messageOf, setChildren, sleep } from "../../shared.js";
 import { queryPage } from "../api.js";
 import { review } from "../forms/flow.js";
 import { entryFacts } from "../forms/ledger.js";
@@ -71,10 +71,20 @@ const REQUEST = [
   ...["Asset", "From", "To", "Reference"].map((title) => textColumn(title, title.toLowerCase())),
 ];
 
+/** On a phone, only the buttons' column is always on the screen. @param {any} row */
+function phoneSummary(row) {
+  const amount = row.amount && h("b", {}, `${number(row.amount)} ${row.asset ?? ""}`);
+  return h("span", { class: "phone-summary" }, `${describe(row)} `, amount);
+}
+
 const PENDING = [
   ...REQUEST,
   timeColumn("Expires", "expires"),
-  actionsColumn((row) => [decision(row, "Approve", "Approved and executed"), decision(row, "Reject", "Rejected")]),
+  actionsColumn((row) => [
+    phoneSummary(row),
+    decision(row, "Approve", "Approved and executed"),
+    decision(row, "Reject", "Rejected"),
+  ]),
 ];
 
 /** @type {import("../widgets.js").Column[]} */

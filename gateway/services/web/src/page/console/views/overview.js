@@ -1,4 +1,4 @@
-// The overview: alerts, waiting approvals, throughput and latency, the cluster's hosts, the log's
+// The overview: problems, waiting approvals, throughput and latency, the cluster's hosts, the log's
 // consumers and connections, and the links between partitions.
 
 import { createTable } from "../../common/table.js";
@@ -8,8 +8,9 @@ import { h, setChildren } from "../../shared.js";
 import { session, singlePartition } from "../api.js";
 import { reviewReopen } from "../forms/market.js";
 import { createLineChart } from "../line-chart.js";
-import { alerts, HISTORY_MS, isNearRetentionLimit, monitor, updates } from "../monitor.js";
+import { HISTORY_MS, monitor, updates } from "../monitor.js";
 import { isPartitioned } from "../partitions.js";
+import { createProblemList } from "../problems.js";
 import { action, badge, card, columns, heading, number, numberColumn, sentence, textColumn, tile } from "../widgets.js";
 import { approvalsTile } from "./approvals.js";
 
@@ -39,15 +40,15 @@ const series = (name, colour, of) => ({
 });
 
 function tiles() {
-  const { status, samples, problem } = monitor;
+  const { status, samples, isStale } = monitor;
   const { usage, cluster, leads } = status;
-  const sample = problem || !leads ? undefined : samples.findLast(({ time }) => Date.now() - time < SAMPLE_AGE_MAX_MS);
+  const sample = isStale || !leads ? undefined : samples.findLast(({ time }) => Date.now() - time < SAMPLE_AGE_MAX_MS);
   const where = isPartitioned() ? ` in partition ${monitor.partition}` : "";
   const p99 = sample?.latency[stage]?.[1];
   return [
     tile(
       "Leader",
-      problem ? "Unknown" : !leads ? "None" : (cluster?.leader ?? "Single host"),
+      isStale ? "Unknown" : !leads ? "None" : (cluster?.leader ?? "Single host"),
       cluster ? `Term ${cluster.term}` : "No failover",
     ),
     tile(
@@ -89,12 +90,12 @@ function hostRows() {
 /** @param {any} consumer */
 function retention(consumer) {
   if (consumer.retainedBytes === undefined) return "–";
-  return h(
-    "span",
-    { class: isNearRetentionLimit(consumer) && "down" },
-    `${bytes(consumer.retainedBytes)} of ${bytes(consumer.retainedBytesMax)}`,
-  );
+  return `${bytes(consumer.retainedBytes)} of ${bytes(consumer.retainedBytesMax)}`;
 }
+
+/** Partition 1 reopens all partitions, and another one only itself. */
+const canReopen = () =>
+  monitor.problems.some(({ kind, partition }) => kind === "RecoveryLasts" && [1, partition].includes(monitor.partition));
 
 function createTables() {
   const hosts = createTable("Hosts", [
@@ -118,7 +119,7 @@ function createTables() {
   ]);
   const events = createTable("Events", [
     { title: "Time", style: "muted narrow", cell: ({ time }) => clock(time) },
-    textColumn("Event", "text"),
+    { ...textColumn("Event", "text"), style: "wrapped" },
   ]);
   const links = createTable("Links", [
     textColumn("To partition", "partition"),
@@ -151,7 +152,8 @@ export function overview({ signal }) {
     signal,
   });
   const { hosts, consumers, connections, links, events } = createTables();
-  const [notices, summary] = [h("div", { class: "notices" }), h("div", { class: "tiles" })];
+  const problems = createProblemList();
+  const summary = h("div", { class: "tiles" });
   const health = columns(
     card("Hosts", hosts.element),
     monitor.status.followers && card("Log consumers", consumers.element),
@@ -161,7 +163,7 @@ export function overview({ signal }) {
   const reopen = action("Reopen", "market-operations", reviewReopen, "primary");
   const approvals = Boolean(session.login?.token) && approvalsTile(signal);
   const show = () => {
-    setChildren(notices, ...alerts().map(({ level, text }) => h("p", { class: `notice ${level}` }, text)));
+    problems.show(monitor.problems);
     setChildren(summary, ...tiles(), approvals);
     hosts.show(hostRows());
     consumers.show(consumerRows(), consumerRows().length ? "" : "None");
@@ -170,11 +172,11 @@ export function overview({ signal }) {
       connectionRows(),
       unreported ? `No report from host ${unreported}` : connectionRows().length ? "" : "None",
     );
-    events.show(monitor.events, monitor.events.length ? "" : "No failover or alert since you logged in");
+    events.show(monitor.events, monitor.events.length ? "" : "No failover or problem since you logged in");
     links.show(monitor.links);
-    const isStale = Boolean(monitor.problem) || monitor.partition !== singlePartition();
+    const isStale = monitor.isStale || monitor.partition !== singlePartition();
     for (const part of [summary, health]) part.classList.toggle("stale", isStale);
-    reopen.hidden = isStale || !monitor.status.health?.recovery;
+    reopen.hidden = isStale || !canReopen();
     throughput.redraw();
     latency.redraw();
   };
@@ -200,6 +202,7 @@ export function overview({ signal }) {
   updates.addEventListener("change", show, { signal });
   show();
   const charts = columns(card("Throughput", throughput.element), card("Latency", latency.element, stages));
-  const source = isPartitioned() && badge(`status of partition ${singlePartition()}`, "");
-  return [heading("Overview", [source], reopen, spans), notices, summary, charts, health, card("Events", events.element)];
+  const source = isPartitioned() && badge(`figures of partition ${singlePartition()}`, "");
+  const title = heading("Overview", [source], reopen, spans);
+  return [title, problems.element, summary, charts, health, card("Events", events.element)];
 }
