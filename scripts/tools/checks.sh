@@ -8,7 +8,7 @@ compiler_checks=("${static_checks[@]}" doc-tests subscriber public-api-checker f
 computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions-growth instructions)
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
-program_checks+=(perf-hosts lifecycle-partitions tutorial manual guests guests-oldest-kernel)
+program_checks+=(perf-hosts lifecycle-partitions upgrade-users tutorial manual guests guests-oldest-kernel)
 full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}")
 
 # The job installs QEMU, so that a run without these checks never does.
@@ -58,6 +58,7 @@ run_check() { # NAME
         ;;
     lifecycle) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 ;;
     lifecycle-partitions) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 --partitions 2 ;;
+    upgrade-users) job "$1" gateway/testing/lifecycle/upgrade-users --bin "$target/debug" ;;
     guests) run_guests "$1" 6.12 ;;
     guests-oldest-kernel) run_guests "$1" 6.1 ;;
     perf-hosts) job "$1" python3 -B -m scripts.perf.hosts.test_namespaces "$target/debug" ;;

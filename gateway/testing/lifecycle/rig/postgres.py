@@ -19,10 +19,13 @@ class Postgres:
     def __init__(self, directory: Path, programs: Path) -> None:
         self.programs = programs
         self.server = Process(directory, "postgres")
-        self.url = f"postgres://postgres@127.0.0.1:{self.server.http}/postgres"
+        self.url = self.url_of("postgres")
         self.data: Path | None = None
 
-    def start(self) -> None:
+    def url_of(self, database: str) -> str:
+        return f"postgres://postgres@127.0.0.1:{self.server.http}/{database}"
+
+    def start(self, *options: str) -> None:
         # It does not run as root, and its user cannot enter the directory of the run.
         self.data = Path(tempfile.mkdtemp(prefix="lifecycle-postgres-"))
         user = []
@@ -32,8 +35,8 @@ class Postgres:
         initdb: list[str | Path] = [*user, self.programs / "initdb", "-A", "trust", "-U", "postgres", "-N", self.data]
         subprocess.run(initdb, cwd=self.data, check=True, stdout=subprocess.DEVNULL)
         self.server.command = [*user, self.programs / "postgres", "-D", self.data, "-h", "127.0.0.1", "-k", ""]
-        self.server.start("-p", str(self.server.http), "-F", "--wal_level=logical")
-        wait_for("PostgreSQL", lambda: self._psql("SELECT 1").returncode == 0)
+        self.server.start("-p", str(self.server.http), "-F", "--wal_level=logical", *options)
+        wait_for("PostgreSQL", lambda: self._psql("SELECT 1", "postgres").returncode == 0)
 
     def stop(self) -> None:
         if child := self.server.child:
@@ -42,12 +45,16 @@ class Postgres:
         if self.data:
             shutil.rmtree(self.data)
 
-    def execute(self, statement: str) -> list[str]:
+    def execute(self, script: str, database: str = "postgres") -> list[str]:
         """Returns its rows."""
-        done = self._psql(statement)
-        require(done.returncode == 0, f"{done}")
+        done = self._psql(script, database)
+        require(done.returncode == 0, f"{script[:200]}: {done.stderr}")
         return done.stdout.splitlines()
 
-    def _psql(self, statement: str) -> subprocess.CompletedProcess[str]:
-        command: list[str | Path] = [self.programs / "psql", "-XqtA", self.url, "-c", statement]
-        return subprocess.run(command, text=True, capture_output=True, timeout=TIMEOUT_S)
+    def dump_schema(self, database: str, *options: str) -> str:
+        command: list[str | Path] = [self.programs / "pg_dump", "--schema-only", *options, self.url_of(database)]
+        return subprocess.check_output(command, text=True, timeout=TIMEOUT_S)
+
+    def _psql(self, script: str, database: str) -> subprocess.CompletedProcess[str]:
+        command: list[str | Path] = [self.programs / "psql", "-XqtA", "--set=ON_ERROR_STOP=1", self.url_of(database)]
+        return subprocess.run(command, input=script, text=True, capture_output=True, timeout=TIMEOUT_S)

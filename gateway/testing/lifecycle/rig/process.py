@@ -60,6 +60,14 @@ class Process:
         """Waits for output since the last `start` or `mark_log`."""
         wait_for(f"'{text}' in {self.log}", lambda: text.encode() in self.log.read_bytes()[self._log_offset :])
 
+    def await_port(self, port: int) -> None:
+        def is_listening() -> bool:
+            self.require_no_exit()
+            with socket.create_connection(("127.0.0.1", port), TIMEOUT_S):
+                return True
+
+        wait_for(f"{self.name} to listen", is_listening)
+
     def send_signal(self, number: signal.Signals) -> None:
         assert self.child
         self.child.send_signal(number)
