@@ -3,6 +3,7 @@
 //! `cargo run --example market_maker -- [HOSTS LINE_A LINE_B SNAPSHOT]`
 
 use signal_hook::consts::{SIGINT, SIGTERM};
+use std::io::Write;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -12,6 +13,8 @@ use venue_client::sbe_schemas::types::{Conditions, Decimal8, Decimal8Null, Side,
 use venue_client::{Client, Error, Event, Feed, FeedOptions, MassQuote, Options, Secret};
 use venue_client::{TypedReport, wait_for_any};
 
+type AnyError = Box<dyn std::error::Error>;
+
 const DEMO: [&str; 4] =
     ["127.0.0.1:9002", "239.255.42.1:9101", "239.255.42.2:9102", "239.255.42.3:9103"];
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -19,7 +22,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY: Duration = Duration::from_secs(1);
 const POSITION_LOTS_MAX: i64 = 100;
 
-fn main() -> Result<(), Box<dyn std::error::Error>> {
+fn main() -> Result<(), AnyError> {
     let argument = |index: usize| std::env::args().nth(index + 1).unwrap_or(DEMO[index].into());
     let mut groups = FeedOptions::new(&argument(1), &argument(2), &argument(3));
     groups.interface = Some([127, 0, 0, 1].into());
@@ -37,7 +40,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let result = make_market(&mut client, &mut feed, &acme, &is_stopped);
     // The logout waits for the cancel, and fails if a quote may have stayed.
     let left = cancel_quotes(&mut client).and_then(|_| client.log_out(TIMEOUT));
-    Ok(result.and(left)?)
+    left?;
+    result
 }
 
 fn make_market(
@@ -45,7 +49,7 @@ fn make_market(
     feed: &mut Feed,
     acme: &oe::InstrumentInfo,
     is_stopped: &AtomicBool,
-) -> Result<(), Error> {
+) -> Result<(), AnyError> {
     let mut position = recover(client, acme)?;
     let mut wanted = [None, None];
     let mut quoted = None;
@@ -73,7 +77,7 @@ fn make_market(
                 Event::ReportsLost { .. } => position = recover(client, acme)?,
                 _ => {}
             }
-            println!("position {}", Decimal8::new(position));
+            writeln!(std::io::stdout(), "position {}", Decimal8::new(position))?;
             quoted = None; // A fill or a lost connection may have ended the quote.
         }
         if retry_at.take_if(|due| Instant::now() >= *due).is_some() {
@@ -95,13 +99,13 @@ fn make_market(
 }
 
 /// Pulls the quotes of an earlier run, and reads the position. It includes every fill so far.
-fn recover(client: &mut Client, acme: &oe::InstrumentInfo) -> Result<i64, Error> {
+fn recover(client: &mut Client, acme: &oe::InstrumentInfo) -> Result<i64, AnyError> {
     cancel_quotes(client)?;
     let positions = client.positions(TIMEOUT)?;
     while client.try_poll()?.is_some() {}
     let row = positions.iter().find(|row| row.instrument == acme.instrument);
     let position = row.map_or(0, |row| row.position.get());
-    println!("position {}", Decimal8::new(position));
+    writeln!(std::io::stdout(), "position {}", Decimal8::new(position))?;
     Ok(position)
 }
 

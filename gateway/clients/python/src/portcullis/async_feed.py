@@ -20,6 +20,9 @@ class AsyncFeed(BaseFeed):
 
     _waiter: LoopWaiter
 
+    # The wait blocks the loop, and books also recover in the background.
+    _COPY_TIMEOUT_MS = 50
+
     async def __aenter__(self) -> AsyncFeed:
         self._waiter.watch()
         return self

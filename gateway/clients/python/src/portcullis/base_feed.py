@@ -31,14 +31,15 @@ _Iteration = TypeVar("_Iteration", bound=BaseSubscription[Event])
 
 # A copy first reads the sockets if they have not been read for this time.
 _BOOK_AGE_MAX_S = 0.1
-# How long a copy waits for the last packet of a change.
-_CHANGE_TIMEOUT_MS = 50
 
 
 class BaseFeed:
     """The order books of one partition. They are current, and so may be ahead of a reader's events."""
 
     _waiter: ThreadWaiter | LoopWaiter
+
+    # How long a copy waits for the last packet of a change, or for the recovery from a full socket buffer.
+    _COPY_TIMEOUT_MS = 3000
 
     def __init__(
         self,
@@ -117,7 +118,7 @@ class BaseFeed:
         return 0 if self._input.is_offline else timeout
 
     def _catch_up(self) -> bool:
-        return self._input.catch_up(_BOOK_AGE_MAX_S, _CHANGE_TIMEOUT_MS)
+        return self._input.catch_up(_BOOK_AGE_MAX_S, self._COPY_TIMEOUT_MS)
 
     def _open_reader(self, interest: Interest, symbols: Sequence[str]) -> EventReader:
         reader = EventReader(self._input)

@@ -68,6 +68,7 @@ pub struct Feed {
     event_time: u64,
     /// When the sockets were last read.
     received_at: u64,
+    overflows: u64,
     /// Without any packet the feed is silent from this time on. `None`: it is, or it has had one.
     start_deadline: Option<u64>,
     is_silent: bool,
@@ -122,6 +123,7 @@ impl Feed {
             notices: Notices::default(),
             event_time: 0,
             received_at: 0,
+            overflows: 0,
             start_deadline: (!is_offline).then_some(START_TIMEOUT_NS),
             is_silent: false,
             expects_snapshots: options.snapshot.is_some(),
@@ -155,14 +157,18 @@ impl Feed {
     }
 
     /// Applies all that has arrived, and takes no event. If the books are in the middle of a change,
-    /// it waits for its end for at most `timeout`. Returns [`Self::is_whole`].
+    /// or the socket has just overflowed, it waits for them for at most `timeout`. Returns
+    /// [`Self::is_whole`].
     ///
     /// # Errors
     /// An error of the operating system.
     pub fn work(&mut self, timeout: Duration) -> Result<bool, Error> {
         let started = Instant::now();
+        let overflows = self.overflows;
         self.receive()?;
-        while !self.is_whole() && self.wait(started, timeout)? {
+        while (!self.is_whole() || self.overflows > overflows && self.is_recovering())
+            && self.wait(started, timeout)?
+        {
             self.receive()?;
         }
         Ok(self.is_whole())
@@ -268,6 +274,14 @@ impl Feed {
         Ok(())
     }
 
+    fn is_recovering(&self) -> bool {
+        !self.is_silent
+            && self
+                .subscriber
+                .instruments()
+                .any(|(_, instrument)| instrument.state() != State::Live)
+    }
+
     /// No time passes for the readers of an offline feed.
     fn now_ns(&self) -> u64 {
         if self.sockets.is_offline() { 0 } else { nanos(self.started.elapsed()) }
@@ -292,9 +306,10 @@ impl AsFd for Feed {
 
 impl Waitable for Feed {
     fn next_deadline(&self) -> Duration {
-        match self.next_ready_reader(ReaderId::MAIN) {
-            Some(ReaderId::MAIN) => Duration::ZERO,
-            _ => self.next_work(),
+        if self.is_whole() && self.readers.has_awaited_event() {
+            Duration::ZERO
+        } else {
+            self.next_work()
         }
     }
 }

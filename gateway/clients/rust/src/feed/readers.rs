@@ -95,6 +95,13 @@ impl Readers {
         self.queues.range(from..).find(|(_, queue)| !queue.is_empty()).map(|(id, _)| *id)
     }
 
+    /// The main reader does not count in a program that reads only through others.
+    pub(super) fn has_awaited_event(&self) -> bool {
+        let is_main_used =
+            self.queues.len() == 1 || self.queues[&ReaderId::MAIN].events_max == self.events_max;
+        self.next_with_event(ReaderId(u64::from(!is_main_used))).is_some()
+    }
+
     pub(super) fn distribute(&mut self, timed: TimedEvent, subscriber: &Subscriber, now_ns: u64) {
         let Some(instrument) = timed.event.instrument() else {
             return self.queues.values_mut().for_each(|queue| queue.push(timed, now_ns));

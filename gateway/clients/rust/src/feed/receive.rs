@@ -42,6 +42,7 @@ impl Feed {
             self.subscriber.backdate_last_packet(nanos(age).min(pause_ns));
         }
         if backlog.has_overflowed {
+            self.overflows += 1;
             self.subscriber.on_overflow(listen);
             self.notices.warn("the socket buffer has overflowed; read the feed more often, or raise net.core.rmem_max");
         }

@@ -3,55 +3,45 @@
 //! A cancel that the venue rejects for now is sent again under a new number. `history.rs` repeats
 //! the ones that a connection has lost. Next: `leaving.rs`, which waits for them.
 
-use super::echo::{self, Echo};
+use super::cancel_request::{CancelRequest, Scope};
+use super::echo;
 use super::identity::{Amendment, Identities, OrderName};
 use sbe_client::{Report, TypedReport};
-use sbe_schemas::header::{Message, MessageHeader, header, text};
 use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     BusinessRejectReason, BusinessRejectReasonCode, CancelCause, CxlRejReason, CxlRejResponseTo,
-    MassActionType,
 };
 use std::collections::VecDeque;
 use std::fmt;
+use std::ops::Range;
 
 /// The pause before cancels are repeated doubles from the first value to the second.
 const PAUSE_NS_MIN: u64 = 100 * NS_PER_MS;
 const PAUSE_NS_MAX: u64 = 1000 * NS_PER_MS;
 const CANCELS_RESERVED: usize = 1024;
-const MESSAGE_BYTES_MAX: usize = size_of::<MessageHeader>() + size_of::<oe::Cancel>();
+/// Beyond these, the newest failure stands for all further ones.
+const FAILURES_MAX: usize = 64;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Scope {
-    Order,
-    Mass,
-    Quotes,
-}
-
-/// A request that only takes orders out of the market.
 #[derive(Clone, Copy)]
 pub(super) struct Cancel {
-    scope: Scope,
-    id: Echo,
-    /// As the program has written it.
-    message: [u8; MESSAGE_BYTES_MAX],
-    length: usize,
+    pub(super) request: CancelRequest,
     /// Of its last attempt.
     number: u64,
     named_order: Option<OrderName>,
     is_repeat: bool,
-    /// [`Cancels::entries`] at its last attempt.
-    entries_before: u64,
-    /// Its first reject, if the program gets that.
-    pub(super) reject: Option<Reject>,
+    /// A repeat would undo a later request.
+    pub(super) is_overtaken: bool,
+    /// Of its last reject.
+    reason: Option<&'static str>,
 }
 
-#[derive(Clone, Copy)]
-pub(super) struct Reject {
-    pub(super) reason: &'static str,
-    /// The number of events before its report.
-    pub(super) event_index: u64,
+/// A cancel that has ended, and whose orders may not have.
+struct Failure {
+    cancel: Cancel,
+    order_id: Option<u64>,
+    /// The number of events before its final reject; `None`: no event tells the program.
+    event_index: Option<u64>,
 }
 
 /// What a report means for the cancels.
@@ -68,59 +58,35 @@ pub(super) enum Outcome {
 pub(super) struct Cancels {
     /// Those that await a response, by scope and then by number.
     sent: [VecDeque<Cancel>; 3],
-    postponed: VecDeque<Cancel>,
-    repeat_at: u64,
+    /// By scope.
+    postponed: [VecDeque<Cancel>; 3],
+    failures: Vec<Failure>,
+    /// When those that are postponed are repeated.
+    pub(super) repeat_at: u64,
     pause_ns: u64,
-    /// Counts the requests that enter orders or quotes, or lift a block.
-    entries: u64,
+    /// The responses to the requests up to this number may be lost.
+    pub(super) uncertain_up_to: Option<u64>,
 }
 
 impl Cancel {
     /// `None`: the request is no cancel.
-    pub(super) fn of(request: &[u8]) -> Option<Self> {
-        match header(request).ok()?.template_id.get() {
-            oe::Cancel::TEMPLATE_ID => Self::copy::<oe::Cancel>(Scope::Order, request),
-            oe::QuoteCancel::TEMPLATE_ID => Self::copy::<oe::QuoteCancel>(Scope::Quotes, request),
-            _ => match mass_action_type(request)? {
-                MassActionType::Cancel | MassActionType::Kill => {
-                    Self::copy::<oe::MassAction>(Scope::Mass, request)
-                }
-                MassActionType::Block | MassActionType::Unblock => None,
-            },
-        }
-    }
-
-    fn copy<M: Message>(scope: Scope, request: &[u8]) -> Option<Self> {
-        const { assert!(size_of::<MessageHeader>() + size_of::<M>() <= MESSAGE_BYTES_MAX) };
-        let mut message = [0; _];
-        let length = echo::block::<M>(request)?.encode(&mut message)?;
+    pub(super) fn of(message: &[u8]) -> Option<Self> {
+        let request = CancelRequest::of(message)?;
         Some(Self {
-            scope,
-            id: echo::of_request(request)?,
-            message,
-            length,
+            request,
             number: 0,
             named_order: None,
             is_repeat: false,
-            entries_before: 0,
-            reject: None,
+            is_overtaken: false,
+            reason: None,
         })
-    }
-
-    pub(super) fn message(&self) -> &[u8] {
-        &self.message[..self.length]
     }
 }
 
 impl fmt::Display for Cancel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kind = match self.scope {
-            Scope::Order => "cancel",
-            Scope::Mass => "mass cancel",
-            Scope::Quotes => "quote cancel",
-        };
-        write!(f, "{kind} {}", text(&self.id).escape_ascii())?;
-        self.reject.map_or(Ok(()), |reject| write!(f, " ({})", reject.reason))
+        self.request.fmt(f)?;
+        self.reason.map_or(Ok(()), |reason| write!(f, " ({reason})"))
     }
 }
 
@@ -128,64 +94,74 @@ impl Cancels {
     pub(super) fn new() -> Self {
         Self {
             sent: std::array::from_fn(|_| VecDeque::with_capacity(CANCELS_RESERVED)),
-            postponed: VecDeque::new(),
-            repeat_at: 0,
+            postponed: Default::default(),
+            failures: Vec::new(),
+            repeat_at: u64::MAX,
             pause_ns: PAUSE_NS_MIN,
-            entries: 0,
+            uncertain_up_to: None,
         }
     }
 
     pub(super) fn open(&self) -> impl Iterator<Item = &Cancel> {
-        self.postponed.iter().chain(self.sent.iter().flatten())
+        self.postponed.iter().chain(&self.sent).flatten()
     }
 
     pub(super) fn is_empty(&self) -> bool {
         self.open().next().is_none()
     }
 
+    /// One that has failed without the program's knowledge.
+    pub(super) fn failed(&self) -> Option<&Cancel> {
+        self.failures.first().map(|failure| &failure.cancel)
+    }
+
     pub(super) fn clear(&mut self) {
-        self.sent.iter_mut().for_each(VecDeque::clear);
-        self.postponed.clear();
+        self.sent.iter_mut().chain(&mut self.postponed).for_each(VecDeque::clear);
+        self.failures.clear();
     }
 
     /// `sent` is the cancel as the venue gets it.
     pub(super) fn on_sent(&mut self, mut cancel: Cancel, number: u64, sent: &[u8]) {
         cancel.number = number;
         cancel.named_order = Amendment::of(sent).map(|amendment| amendment.order);
-        cancel.entries_before = self.entries;
-        self.sent[cancel.scope as usize].push_back(cancel);
+        self.sent[cancel.request.scope as usize].push_back(cancel);
     }
 
     pub(super) fn on_other_request(&mut self, request: &[u8]) {
-        let entering = [
-            oe::NewOrder::TEMPLATE_ID,
-            oe::NewOrderShort::TEMPLATE_ID,
-            oe::NewOrderList::TEMPLATE_ID,
-            oe::MassQuote::TEMPLATE_ID,
-        ];
-        if header(request).is_ok_and(|header| entering.contains(&header.template_id.get()))
-            || mass_action_type(request) == Some(MassActionType::Unblock)
-        {
-            self.entries += 1;
+        for scope in [Scope::Mass as usize, Scope::Quotes as usize] {
+            for cancel in self.sent[scope].iter_mut().chain(&mut self.postponed[scope]) {
+                cancel.is_overtaken = cancel.is_overtaken || cancel.request.would_undo(request);
+            }
         }
     }
 
-    /// Forgets the cancels up to this number, whose responses will never come.
-    pub(super) fn forget_up_to(&mut self, number: u64) {
-        for sent in &mut self.sent {
-            let count = sent.partition_point(|cancel| cancel.number <= number);
-            sent.drain(..count);
+    pub(super) fn on_event_polled(&mut self, event_index: u64) {
+        self.failures.retain(|failure| failure.event_index != Some(event_index));
+    }
+
+    /// All earlier reports that the venue still has are read.
+    pub(super) fn on_caught_up(&mut self) {
+        if let Some(last) = self.uncertain_up_to.take() {
+            self.repeat_numbers(0..last + 1);
         }
     }
 
-    /// After a reset, the requests with these ascending numbers have the numbers from 1 on.
-    pub(super) fn renumber(&mut self, moved: &[u64]) {
-        for sent in &mut self.sent {
-            sent.retain_mut(|cancel| {
-                let Ok(index) = moved.binary_search(&cancel.number) else { return false };
-                cancel.number = index as u64 + 1;
-                true
-            });
+    /// No response to these requests will come.
+    pub(super) fn repeat_numbers(&mut self, numbers: Range<u64>) {
+        for (sent, postponed) in self.sent.iter_mut().zip(&mut self.postponed) {
+            let start = sent.partition_point(|cancel| cancel.number < numbers.start);
+            let end = sent.partition_point(|cancel| cancel.number < numbers.end);
+            postponed.extend(sent.drain(start..end));
+        }
+        self.repeat_at = 0;
+    }
+
+    /// After a reset, the later requests with the ascending numbers `moved` have those from 1 on.
+    pub(super) fn on_reset(&mut self, last_taken: u64, moved: &[u64]) {
+        self.uncertain_up_to = None;
+        self.repeat_numbers(0..last_taken + 1);
+        for cancel in self.sent.iter_mut().flatten() {
+            cancel.number = moved.partition_point(|number| *number <= cancel.number) as u64;
         }
     }
 
@@ -196,16 +172,27 @@ impl Cancels {
         event_index: u64,
         now_ns: u64,
     ) -> Outcome {
+        if !self.failures.is_empty()
+            && let Some(order_id) = ended_order(report)
+        {
+            self.failures.retain(|failure| failure.order_id != Some(order_id));
+        }
         let Some(mut cancel) = self.remove_cancel_of(report) else { return Outcome::Ordinary };
         let Some(reason) = report.reject_reason() else {
             self.pause_ns = PAUSE_NS_MIN;
+            self.failures.retain(|failure| !cancel.request.includes(&failure.cancel.request));
+            if cancel.request.scope != Scope::Order {
+                let is_done = |earlier: &Cancel| {
+                    earlier.number < cancel.number && cancel.request.includes(&earlier.request)
+                };
+                self.postponed[cancel.request.scope as usize].retain(|earlier| !is_done(earlier));
+            }
             return Outcome::Ordinary;
         };
-        let reject = Some(Reject { reason, event_index });
         match report.typed() {
             TypedReport::CancelReject(response) if !echo::is_order_open(response) => {
-                let order =
-                    Amendment::of(cancel.message()).map(|given| identities.resolve(given.order));
+                let order = Amendment::of(cancel.request.message())
+                    .map(|given| identities.resolve(given.order));
                 let has_better_name = order != cancel.named_order && !cancel.is_repeat;
                 if response.reason != CxlRejReason::UnknownOrder.into() || !has_better_name {
                     return Outcome::Ordinary;
@@ -214,39 +201,45 @@ impl Cancels {
                 Outcome::Hidden
             }
             TypedReport::BusinessReject(response) if is_temporary(response) => {
-                let is_first = cancel.reject.is_none();
-                cancel.reject = cancel.reject.or(reject);
+                let is_first = cancel.reason.replace(reason).is_none();
                 self.postpone(cancel, now_ns + self.pause_ns);
                 if is_first { Outcome::Postponed(cancel) } else { Outcome::Hidden }
             }
-            _ => Outcome::Failed(Cancel { reject, ..cancel }),
+            _ => {
+                cancel.reason = Some(reason);
+                let order_id = report.get::<oe::CancelReject>().map(|reject| reject.order_id.get());
+                self.note_failure(Failure { cancel, order_id, event_index: Some(event_index) });
+                Outcome::Failed(cancel)
+            }
         }
     }
 
-    /// When [`Self::take_due`] has a cancel.
-    pub(super) fn repeat_at(&self) -> u64 {
-        if self.postponed.is_empty() { u64::MAX } else { self.repeat_at }
-    }
-
-    pub(super) fn take_due(&mut self, now_ns: u64) -> Option<Cancel> {
-        if now_ns < self.repeat_at {
-            return None;
-        }
-        let cancel = self.postponed.pop_front()?;
-        if self.postponed.is_empty() {
+    /// The next one to repeat, from `repeat_at` on. One that is overtaken has failed instead.
+    pub(super) fn take_postponed(&mut self) -> Option<Cancel> {
+        let Some(cancel) = self.postponed.iter_mut().rev().find_map(VecDeque::pop_front) else {
+            self.repeat_at = u64::MAX;
             self.pause_ns = PAUSE_NS_MAX.min(2 * self.pause_ns);
+            return None;
+        };
+        if cancel.is_overtaken {
+            self.note_failure(Failure { cancel, order_id: None, event_index: None });
         }
         Some(Cancel { is_repeat: true, ..cancel })
     }
 
-    /// Whether a repeat would also end orders that the program has sent after the cancel.
-    pub(super) fn is_overtaken(&self, cancel: &Cancel) -> bool {
-        cancel.scope != Scope::Order && cancel.entries_before != self.entries
+    fn note_failure(&mut self, mut failure: Failure) {
+        if self.failures.len() == FAILURES_MAX
+            && let Some(replaced) = self.failures.pop()
+        {
+            failure.order_id = None;
+            failure.event_index = replaced.event_index.and(failure.event_index);
+        }
+        self.failures.push(failure);
     }
 
     fn postpone(&mut self, cancel: Cancel, until: u64) {
-        self.repeat_at = self.repeat_at().min(until);
-        self.postponed.push_back(cancel);
+        self.repeat_at = self.repeat_at.min(until);
+        self.postponed[cancel.request.scope as usize].push_back(cancel);
     }
 
     /// The cancel to which a report responds.
@@ -263,7 +256,7 @@ impl Cancels {
                 Scope::Order
             }
             TypedReport::MassActionReport(_) => Scope::Mass,
-            TypedReport::QuoteAck(_) => Scope::Quotes,
+            TypedReport::QuoteAck(ack) if !is_of_mass_quote(ack) => Scope::Quotes,
             TypedReport::BusinessReject(reject) => {
                 return self.sent.iter_mut().find_map(|sent| {
                     let index = sent
@@ -278,12 +271,25 @@ impl Cancels {
             return None;
         }
         let (id, _) = echo::of_report(report)?;
-        sent.remove(sent.iter().position(|cancel| cancel.id == id)?)
+        sent.remove(sent.iter().position(|cancel| cancel.request.id == id)?)
     }
 }
 
-fn mass_action_type(request: &[u8]) -> Option<MassActionType> {
-    echo::block::<oe::MassAction>(request)?.action.known()
+/// A program may give a quote and its cancel the same id.
+fn is_of_mass_quote(ack: &oe::QuoteAck) -> bool {
+    let has_order = ack.bid_order_id.get() != 0 || ack.offer_order_id.get() != 0;
+    has_order || ack.instrument.get() != 0 && (ack.bid_reason != 0 || ack.offer_reason != 0)
+}
+
+fn ended_order(report: &Report) -> Option<u64> {
+    match report.typed() {
+        TypedReport::ExecutionReportCanceled(order) => Some(order.order_id.get()),
+        TypedReport::ExecutionReportExpired(order) => Some(order.order_id.get()),
+        TypedReport::ExecutionReportTrade(order) if order.leaves_qty.get() == 0 => {
+            Some(order.order_id.get())
+        }
+        _ => None,
+    }
 }
 
 fn is_temporary(reject: &oe::BusinessReject) -> bool {

@@ -79,12 +79,13 @@ impl Identities {
                 // A program may try a failed replace again under the same ClOrdID.
                 let amendment =
                     Amendment { order: self.resolve_alias(amendment.order), ..amendment };
-                self.orders_by_alias.remove(&amendment.cl_ord_id);
+                self.free_alias(&amendment.cl_ord_id);
                 self.open_replaces.push_back(OpenReplace { number, amendment });
             }
-        } else if !self.orders_by_alias.is_empty() {
+        } else if !self.orders_by_alias.is_empty() || !self.open_replaces.is_empty() {
             echo::for_each_new_order(message, |cl_ord_id| {
-                self.orders_by_alias.remove(cl_ord_id);
+                self.open_replaces.retain(|open| open.amendment.cl_ord_id != *cl_ord_id);
+                self.free_alias(cl_ord_id);
             });
         }
     }
@@ -115,7 +116,10 @@ impl Identities {
             return self.on_reject(reject);
         }
         match report.typed() {
+            // The ClOrdID of a failed replace is free for another order.
+            TypedReport::ExecutionReportNew(order) => self.free_alias(&order.cl_ord_id),
             TypedReport::ExecutionReportReplaced(order) => {
+                self.free_alias(&order.cl_ord_id);
                 self.end_request(&order.cl_ord_id);
                 for alias in self.remove_aliases(OrderName::ClOrdId(order.orig_cl_ord_id)) {
                     self.add_alias(alias, OrderName::OrderId(order.order_id.get()));
@@ -171,6 +175,12 @@ impl Identities {
             self.open_replaces.remove(index);
         }
         if self.redirected.is_empty() { None } else { self.redirected.remove(cl_ord_id) }
+    }
+
+    fn free_alias(&mut self, cl_ord_id: &Echo) {
+        if !self.orders_by_alias.is_empty() {
+            self.orders_by_alias.remove(cl_ord_id);
+        }
     }
 
     fn resolve_alias(&self, order: OrderName) -> OrderName {

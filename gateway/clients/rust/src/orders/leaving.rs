@@ -47,7 +47,6 @@ impl<N: Network> Client<N> {
     pub fn abandon_cancels(&mut self) -> Result<(), Error> {
         let result = self.check_cancels();
         self.cancels.clear();
-        self.failed_cancel = None;
         result
     }
 
@@ -66,15 +65,11 @@ impl<N: Network> Client<N> {
         if let Some(description) = self.describe_open_cancels() {
             return Err(Error::unconfirmed(description));
         }
-        match &self.failed_cancel {
-            Some(cancel)
-                if cancel.reject.is_some_and(|reject| reject.event_index >= self.events_polled) =>
-            {
-                Err(Error::rejected(format_args!(
-                    "{cancel} is rejected, so orders may still be open"
-                )))
-            }
-            _ => Ok(()),
+        match self.cancels.failed() {
+            Some(cancel) => Err(Error::rejected(format_args!(
+                "{cancel} is rejected, so orders may still be open"
+            ))),
+            None => Ok(()),
         }
     }
 }

@@ -4,10 +4,12 @@
 //! - `recovery.rs`: what follows a logon: repeats, and the steps of a reset
 //! - `search.rs`: finds the leader; `connection.rs`: one connection
 //! - `history.rs`, `echo.rs`: open requests; `queries.rs`: responses that are lists
-//! - `cancels.rs`, `identity.rs`: make a cancel end its order; `leaving.rs`: logout and drop
+//! - `cancels.rs`, `cancel_request.rs`, `identity.rs`: make a cancel end its order
+//! - `leaving.rs`: logout and drop
 //! - `blocking.rs`: the calls with a timeout
 
 mod blocking;
+mod cancel_request;
 mod cancels;
 mod connection;
 mod echo;
@@ -104,8 +106,6 @@ pub struct Client<N: Network = SystemNetwork> {
     history: History,
     identities: Identities,
     cancels: Cancels,
-    /// The one with the newest reject.
-    failed_cancel: Option<Cancel>,
     queries: Queries,
     /// The client's own query for the instruments.
     listing: Option<QueryId>,
@@ -141,7 +141,6 @@ impl<N: Network> Client<N> {
             history: History::new(),
             identities: Identities::new(),
             cancels: Cancels::new(),
-            failed_cancel: None,
             queries: Queries::default(),
             listing: None,
             events: VecDeque::with_capacity(EVENTS_RESERVED),
@@ -168,6 +167,7 @@ impl<N: Network> Client<N> {
         }
         match self.events.pop_front() {
             Some(queued) => {
+                self.cancels.on_event_polled(self.events_polled);
                 self.events_polled += 1;
                 Ok(Some(queued.event))
             }

@@ -163,7 +163,8 @@ impl<N: Network> Client<N> {
         }
         self.notices.inform("a scheduled reset has restarted the sequence numbers");
         self.push_event(Event::Reset);
-        self.cancels.renumber(&Vec::from_iter(lasting.iter().map(|(kept, _)| kept.number)));
+        self.cancels
+            .on_reset(last_taken, &Vec::from_iter(lasting.iter().map(|(kept, _)| kept.number)));
         self.memory = Memory { version_id: self.memory.version_id + 1, ..Memory::default() };
         for (_, message) in lasting {
             let number = self.queue_message(message, u64::MAX);

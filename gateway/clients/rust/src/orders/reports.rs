@@ -1,6 +1,6 @@
 //! Shows each report to the open requests, and queues it for the program.
 
-use super::cancels::{Cancel, Outcome};
+use super::cancels::Outcome;
 use super::connection::Now;
 use super::{Client, Event, echo};
 use crate::network::Network;
@@ -23,7 +23,7 @@ impl<N: Network> Client<N> {
         match report.typed() {
             TypedReport::NotApplied(gap) if gap.count.get() == 0 => {
                 self.queries.on_reports_lost(established.last_taken);
-                self.cancels.forget_up_to(established.last_taken);
+                self.cancels.uncertain_up_to = Some(established.last_taken);
                 self.push_lost_report(number);
                 is_event = self.options.delivers_stand_ins;
             }
@@ -32,7 +32,9 @@ impl<N: Network> Client<N> {
                     "{} requests from number {} on are lost, and are not executed",
                     gap.count, gap.from_seq_no
                 ));
-                self.on_not_executed(gap.from_seq_no.get(), gap.count.get());
+                let first = gap.from_seq_no.get();
+                self.on_not_executed(first, gap.count.get());
+                self.cancels.repeat_numbers(first..first.saturating_add(gap.count.get()));
             }
             TypedReport::BusinessReject(reject) if announces_loss(reject) => {
                 self.notices.warn(LOSS_NOTICE);
@@ -91,31 +93,21 @@ impl<N: Network> Client<N> {
             Outcome::Postponed(cancel) => {
                 self.notices.warn(format!("{cancel} is rejected for now"))
             }
-            Outcome::Failed(cancel) => {
-                self.notices.warn(format!("{cancel} is rejected"));
-                self.note_failure(cancel);
-            }
+            Outcome::Failed(cancel) => self.notices.warn(format!("{cancel} is rejected")),
         }
         true
     }
 
-    pub(super) fn repeat_cancels(&mut self, now: Now) {
-        while let Some(cancel) = self.cancels.take_due(now.steady) {
-            if self.cancels.is_overtaken(&cancel) {
+    pub(super) fn repeat_cancels(&mut self) {
+        while let Some(cancel) = self.cancels.take_postponed() {
+            if cancel.is_overtaken {
                 self.notices.warn(format!(
                     "{cancel} is not repeated, because it would end newer orders too"
                 ));
-                self.note_failure(cancel);
             } else {
-                self.queue_cancel(cancel, &mut cancel.message().to_vec());
+                self.queue_cancel(cancel, &mut cancel.request.message().to_vec());
             }
         }
-    }
-
-    fn note_failure(&mut self, cancel: Cancel) {
-        let both = self.failed_cancel.into_iter().chain([cancel]);
-        self.failed_cancel =
-            both.max_by_key(|cancel| cancel.reject.map(|reject| reject.event_index));
     }
 }
 

@@ -109,7 +109,7 @@ impl<N: Network> Client<N> {
     }
 
     fn repeat_at(&self, established: &Established<N::Stream>) -> u64 {
-        if established.has_sent_terminate { u64::MAX } else { self.cancels.repeat_at() }
+        if established.has_sent_terminate { u64::MAX } else { self.cancels.repeat_at }
     }
 
     fn next_timer(&self, established: &Established<N::Stream>) -> u64 {
@@ -138,12 +138,17 @@ impl<N: Network> Client<N> {
         let Some(established) = &mut self.established else { return Ok(()) };
         established.may_have_input = established.connection.read(now)?;
         if established.may_have_input {
-            // The leader lives. If it keeps the request, as for a partition that is down, further
-            // logons would not help.
-            if self.search.take_if(|search| !search.is_taking_over()).is_some() {
+            let next_report = self.memory.next_report;
+            self.handle_messages(now)?;
+            // A keep-alive does not show that requests arrive. A takeover does, even if the leader
+            // then keeps them for a partition that is down.
+            if (self.memory.next_report != next_report || self.history.is_settled())
+                && let Some(established) = &mut self.established
+                && self.search.take_if(|search| !search.is_taking_over()).is_some()
+                && self.history.is_settled()
+            {
                 established.awaits_since = None;
             }
-            self.handle_messages(now)?;
         }
         Ok(())
     }
@@ -189,8 +194,11 @@ impl<N: Network> Client<N> {
         if now.steady > established.connection.received_at + silence_ns_max {
             return self.disconnect("timeout".into(), now);
         }
+        if established.connection.session.is_caught_up() {
+            self.cancels.on_caught_up();
+        }
         if now.steady >= self.repeat_at(established) {
-            self.repeat_cancels(now);
+            self.repeat_cancels();
         }
         self.search_if_suspect(now);
         self.send_session_messages(now);

@@ -29,13 +29,14 @@ pub struct State {
     pub throttles_cancels_until: u64,
 }
 
-/// Holds back the venue's bytes until a time, and loses none.
+/// Holds back bytes until a time, and loses none.
 #[derive(Clone, Copy, Default)]
 pub struct Delay {
     pub until: u64,
     /// Later connections are not delayed.
     pub last_connection: u64,
     pub holds_requests: bool,
+    pub passes_reports: bool,
 }
 
 #[derive(Clone, Default)]
@@ -125,7 +126,7 @@ impl Read for Stream {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let (net, client) = self.live_peer()?.ok_or(ErrorKind::WouldBlock)?;
         self.send(&net, client);
-        if self.delay().is_some() {
+        if self.delay().is_some_and(|delay| !delay.passes_reports) {
             return Err(ErrorKind::WouldBlock.into());
         }
         self.arriving.extend(net.client_recv(client));

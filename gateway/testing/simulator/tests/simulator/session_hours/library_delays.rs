@@ -172,7 +172,12 @@ impl Run {
     fn delay(&mut self, ms: u64, delays_new_connections: bool, holds_requests: bool) {
         let mut hosts = self.hosts.0.borrow_mut();
         let last_connection = if delays_new_connections { u64::MAX } else { hosts.connections };
-        hosts.delay = Delay { until: hosts.now + ms * NS_PER_MS, last_connection, holds_requests };
+        hosts.delay = Delay {
+            until: hosts.now + ms * NS_PER_MS,
+            last_connection,
+            holds_requests,
+            passes_reports: false,
+        };
     }
 
     fn throttle_cancels(&mut self, ms: u64) {
@@ -260,6 +265,19 @@ fn a_replace_follows_a_rejected_one_before_and_after_its_reject() {
 }
 
 #[test]
+fn a_new_order_may_take_the_cl_ord_id_of_a_rejected_replace() {
+    let mut run = Run::new(1, 1000, |_| {});
+    let first = run.order();
+    let first = run.replace(first, 60);
+    run.replace(first, REJECTED_PRICE);
+    run.ids -= 1;
+    let second = run.order();
+    run.pass(50);
+    run.cancel(second);
+    assert_eq!(run.open_prices(), [60]);
+}
+
+#[test]
 fn a_delay_ends_no_order() {
     for seed in crate::seeds(24) {
         println!("seed {seed}");
@@ -281,10 +299,11 @@ fn a_delay_ends_no_order() {
 fn a_connection_that_stays_silent_is_replaced_without_a_disconnect() {
     let mut run = Run::new(1, 1000, cancel_on_disconnect);
     run.order();
-    for _ in 0..2 {
+    for passes_reports in [false, true] {
         let order = run.order();
         run.pass(50);
         run.delay(1_000_000, false, true);
+        run.hosts.0.borrow_mut().delay.passes_reports = passes_reports;
         run.cancel(order);
         run.until(2200, |run| run.client.are_cancels_done().unwrap());
     }
@@ -330,5 +349,7 @@ fn a_mass_cancel_is_not_repeated_over_a_newer_order() {
     });
     run.pause_ms = 1;
     assert_eq!(run.open_prices(), [50]);
-    assert_eq!(run.client.are_cancels_done(), Ok(true), "the program has read the reject");
+    assert!(run.client.are_cancels_done().is_err(), "its reject has promised a repeat");
+    run.mass_cancel();
+    run.until(100, |run| run.client.are_cancels_done() == Ok(true));
 }
