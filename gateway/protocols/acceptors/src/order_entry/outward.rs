@@ -44,6 +44,13 @@ impl Gateway {
                         let details =
                             if event.has_details() { self.details.as_ref() } else { None };
                         self.message_store.offer_missed(event, details);
+                        // Web and routed orders have no connection here. One gateway times them.
+                        if self.open
+                            && self.settings.number == 1
+                            && let Some(stages) = &mut self.stages
+                        {
+                            stages.on_report(event);
+                        }
                     }
                     None
                 }
@@ -80,6 +87,11 @@ impl Gateway {
 
     /// Sends a report at once if its client is live, and otherwise keeps it for later.
     fn on_report(&mut self, now: u64, event: &Event, details: Option<&Event>) {
+        if self.open
+            && let Some(stages) = &mut self.stages
+        {
+            stages.on_report(event);
+        }
         let Some(client) = self.client_of_event(event) else {
             if event.get::<j::LogonAccepted>().is_some() {
                 self.on_orphaned_logon(event);
@@ -109,9 +121,6 @@ impl Gateway {
         }
         let Some(client) = self.client(id) else { return };
         let is_live = client.cursor.on_report(event);
-        if is_live && let Some(stages) = &mut self.stages {
-            stages.on_report(event);
-        }
         if is_live && self.send_report(now, id, (event, details), None) {
             if let Some(client) = self.client(id) {
                 client.cursor.sent();
