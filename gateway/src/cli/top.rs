@@ -4,7 +4,10 @@
 //! last interval.
 
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
+use admin::current_problems::CurrentProblem;
 use app::operator::request;
+use problems::Severity;
+use serde::Deserialize;
 use serde_json::Value;
 use std::fmt::Write as _;
 use std::io::Write as _;
@@ -83,7 +86,7 @@ fn draw(before: &Seen, now: &Seen) -> String {
     let commands = now.commands();
     let rate = commands.saturating_sub(before.commands()) as f64 / seconds;
     let _ = writeln!(out, "{commands} commands in the log, {rate:.0} a second");
-    let _ = writeln!(out, "{}\n", health(&now.status["rows"][0]));
+    let _ = writeln!(out, "{}\n", health(&now.status));
 
     let _ = writeln!(out, "{:<18}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs");
     let receive = now.timings["timings"].get(RECEIVE_STAGE).map(|_| RECEIVE_STAGE);
@@ -126,17 +129,18 @@ fn draw(before: &Seen, now: &Seen) -> String {
 }
 
 fn health(status: &Value) -> String {
-    let ahead = status["logAheadOfClockSeconds"].as_i64().unwrap_or(0);
-    let troubles = [
-        (status["diskIsLow"] == true)
-            .then(|| "the disk is nearly full: new orders are rejected".into()),
-        (status["journalIsStalled"] == true).then(|| "the log commits nothing".into()),
-        status["recovery"].as_str().map(|causes| format!("recovery ({causes}): only cancels")),
-        (ahead != 0)
-            .then(|| format!("the clock of the host was set: {ahead} s from the log's time")),
-    ];
-    let troubles: Vec<String> = troubles.into_iter().flatten().collect();
-    if troubles.is_empty() { "healthy".into() } else { troubles.join("; ") }
+    let Ok(mut problems) = Vec::<CurrentProblem>::deserialize(&status["current_problems"]) else {
+        return format!("the venue's release has no list of problems: {}", status["rows"][0]);
+    };
+    problems.retain(|problem| problem.known_severity() != Severity::Advice);
+    let mut lines = Vec::from_iter(problems.iter().take(ROWS).map(ToString::to_string));
+    if problems.len() > ROWS {
+        lines.push(format!(
+            "and {} more; `portcullis operate status` has all",
+            problems.len() - ROWS
+        ));
+    }
+    if lines.is_empty() { "healthy".into() } else { lines.join("\n") }
 }
 
 /// Times in microseconds, rising, with how many there were since `before`.

@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Sources of the `portcullis` program under `gateway/`. The first two may call the kernel.
-pub const GATEWAY_SOURCES: [&str; 13] = [
+pub const GATEWAY_SOURCES: [&str; 14] = [
     "gateway/platform/sys/src",
     "gateway/platform/net/src",
     "gateway/platform/app/src",
+    "gateway/platform/problems/src",
     "gateway/control/admin/src",
     "gateway/protocols/codecs/src",
     "gateway/log/storage/src",

@@ -27,6 +27,7 @@ pub mod booking;
 pub mod client;
 pub mod command;
 mod compat;
+pub mod current_problems;
 pub mod entity;
 pub mod envelope;
 pub mod import;

@@ -33,6 +33,10 @@ pub trait Host: Send + Sync {
     fn available_memory(&self) -> Bytes;
     /// The configuration file as it is now.
     fn read_config(&self) -> Result<Config, ConfigError>;
+    /// The process's list. It does not block.
+    fn problems(&self) -> Vec<problems::Problem> {
+        Vec::new()
+    }
     /// Why this host could not listen if it became the leader.
     fn unusable_addresses(&self) -> Vec<String>;
     fn consumers(&self) -> io::Result<Vec<ConsumerStatus>>;

@@ -73,6 +73,7 @@ mod changes;
 mod commands;
 pub mod controls;
 pub mod credentials;
+mod current_problems;
 mod exports;
 mod host;
 mod io;

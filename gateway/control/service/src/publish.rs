@@ -13,6 +13,7 @@ use config::planning::file::{FileKeys, HostFile};
 use config::planning::store::{Store, typed};
 use config::{Session, TableIndex, public_key};
 use engine::Engine;
+use problems::ProblemKind;
 use sbe_schemas::header::fill_text;
 use std::collections::BTreeSet;
 
@@ -135,14 +136,16 @@ impl Fixed {
                 Specification { base: i.base.clone(), has_zero_price, expires_at },
             )
         });
-        match settings.trading_day() {
-            Ok(trading_day) => self.reference.set_market(Market {
+        let trading_day = settings.trading_day();
+        let describe = |error| format!("this host cannot use the settings of the log: {error}");
+        ProblemKind::HostCannotServe.set("settings", trading_day.as_ref().err().map(describe));
+        if let Ok(trading_day) = trading_day {
+            self.reference.set_market(Market {
                 currencies: quoted.collect(),
                 specifications: specified.collect(),
                 trading_day,
                 heartbeat_s: (settings.venue.heartbeat_min_s, settings.venue.heartbeat_max_s),
-            }),
-            Err(error) => tracing::error!("this host cannot use the settings of the log: {error}"),
+            });
         }
     }
 

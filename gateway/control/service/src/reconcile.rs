@@ -101,7 +101,9 @@ impl Core {
                 true => self.state.borrow().copy.problems.is_empty(),
                 false => view.is_applied(&at_startup) || view.is_applied(&view.file),
             };
-            let has_drift = view.lacks_keys || self.has_requests() && !is_applied;
+            let has_drift = view.lacks_keys
+                || !self.adoption_problems().is_empty()
+                || self.has_requests() && !is_applied;
             self.state.borrow_mut().has_drift = has_drift;
             if !has_drift {
                 if warning_due.is_none() && !self.is_copy() {

@@ -4,6 +4,7 @@ use crate::operator::host::HostReply;
 use crate::partitions::messages::Polled;
 use crate::peers::Report;
 use admin::Response;
+use admin::current_problems::CurrentProblem;
 use admin::inspect::Follower;
 use admin::partitions::PartitionOutcome;
 use admin::response::{HostDrift, Table};
@@ -34,6 +35,7 @@ pub enum Body {
     Report(Report),
     Drift(HostDrift),
     Followers(Vec<Follower>),
+    Problems(Vec<CurrentProblem>),
     Polled(Polled),
 }
 
@@ -110,6 +112,7 @@ impl Body {
             Self::NotLeader => Value::Null,
             Self::Report(report) => json!(report),
             Self::Drift(drift) => json!(drift),
+            Self::Problems(problems) => json!(problems),
             Self::Followers(followers) => json!(followers),
         }
     }

@@ -34,6 +34,7 @@ pub(crate) enum Source {
     Report,
     Drift,
     Followers,
+    Problems,
     Poll(Poll),
     Survey(Box<SurveyRequest>),
 }
@@ -108,6 +109,8 @@ pub(crate) enum Message<F> {
     Drift,
     /// Requests the [`Follower`](admin::inspect::Follower)s of the host's log stream.
     Followers,
+    /// Requests the host's [`CurrentProblem`](admin::current_problems::CurrentProblem)s.
+    Problems,
     /// From a further partition to partition 1.
     Poll(Poll),
     /// The same.
@@ -143,6 +146,7 @@ impl Inbound {
             Message::Report => Source::Report,
             Message::Drift => Source::Drift,
             Message::Followers => Source::Followers,
+            Message::Problems => Source::Problems,
             Message::Poll(poll) => Source::Poll(poll),
             Message::Survey(request) => Source::Survey(request),
         }))
@@ -221,10 +225,11 @@ impl Line {
         }
     }
 
-    /// Of all lines, only `show` can cover the venue.
+    /// Of all lines, only `show` and `status` can cover the venue.
     fn of_venue(read: &Operation) -> Option<Self> {
         let Operation::Words(text) = read else { return None };
-        Some(Self::parse(text)).filter(|line| matches!(line, Self::Show(..) | Self::Invalid(_)))
+        Some(Self::parse(text))
+            .filter(|line| matches!(line, Self::Show(..) | Self::Status | Self::Invalid(_)))
     }
 
     fn later_command(text: &str) -> Option<Self> {

@@ -3,7 +3,7 @@
 use crate::authors::{KEY_PREFIX, author};
 use crate::commands::UPGRADE_FIRST;
 use crate::operator::cluster::{self, Begun, ClusterCommand};
-use crate::operator::host::{self, HealthRow, HostReply};
+use crate::operator::host::{self, HostReply};
 use crate::reply::{Body, Relayed, Reply};
 use crate::request::{Inbound, Line, Message, Parsed, Routed, Source};
 use crate::{Core, Handled, Host, Leading};
@@ -44,6 +44,7 @@ impl Core {
             Source::Report => Body::Report(self.report().await),
             Source::Drift => Body::Drift(self.own_drift().await),
             Source::Followers => Body::Followers(self.own_followers()),
+            Source::Problems => Body::Problems(self.problems_of_host()),
             Source::Survey(request) => {
                 self.on_survey(*request).await.map_or_else(Body::from, Body::Response)
             }
@@ -107,11 +108,7 @@ impl Core {
             Line::InvalidConsumers => {
                 HostReply::Failed("expected `consumers` or `consumers remove NAME`".into())
             }
-            // Scripts find the leader with these two.
-            Line::Status => {
-                let row = HealthRow::of(&self.leading().ok_or_else(|| self.not_leader())?.health);
-                HostReply::Status(row, self.on_host(|host| host.consumers().ok()).await)
-            }
+            Line::Status => self.status_line().await?,
             Line::Timings => {
                 HostReply::Timings(self.leading().ok_or_else(|| self.not_leader())?.stages.json())
             }

@@ -1,11 +1,12 @@
 //! The venue's health in one response. It logs nothing and needs no quorum, so it can be polled,
 //! and it works during an outage.
 
-use crate::Core;
 use crate::operator::cluster::Overview;
-use crate::operator::host::HealthRow;
+use crate::operator::host::{HealthRow, HostReply};
 use crate::request::Message;
+use crate::{Core, Handled};
 use admin::Fields;
+use admin::current_problems::StatusWithProblems;
 use admin::entity::fields_of;
 use admin::inspect::{Follower, Usage, VenueStatus};
 use admin::tables::Role;
@@ -15,16 +16,17 @@ use std::time::Duration;
 
 /// After this timeout, the status omits the engine's values.
 const ENGINE_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
-/// The same for the followers of another host.
-const PEER_TIMEOUT: Duration = Duration::from_millis(300);
+/// The same for the followers and the problems of another host.
+pub(crate) const PEER_TIMEOUT: Duration = Duration::from_millis(300);
 
 impl Core {
-    pub(crate) async fn status(&self, caller: String, role: Role) -> VenueStatus {
+    pub(crate) async fn status(&self, caller: String, role: Role) -> StatusWithProblems {
+        let problems = self.problems_of_venue().await;
         let (followers, unreported_hosts) = self.all_followers().await;
         let health = self.health().await;
         let usage = self.io.on_engine(ENGINE_QUERY_TIMEOUT, |_, engine| usage(engine)).await;
         let host = &self.fixed.host;
-        VenueStatus {
+        let status = VenueStatus {
             caller,
             role,
             host: self.fixed.name().into(),
@@ -40,7 +42,15 @@ impl Core {
             timings: self.leading().map(|leading| leading.stages.json()),
             sequence: host.committed_seq(),
             time_ms: host.utc_ns() / 1_000_000,
-        }
+        };
+        StatusWithProblems::new(status, problems)
+    }
+
+    /// `operate status`. Scripts find the leader with it.
+    pub(crate) async fn status_line(&self) -> Handled<HostReply> {
+        let health = HealthRow::of(&self.leading().ok_or_else(|| self.not_leader())?.health);
+        let consumers = self.on_host(|host| host.consumers().ok()).await;
+        Ok(HostReply::Status { health, consumers, problems: self.problems_of_venue().await })
     }
 
     /// `None`: this host does not lead.

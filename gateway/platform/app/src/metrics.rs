@@ -107,6 +107,20 @@ impl Scrape {
         self.add(name, help, MetricType::HISTOGRAM, labels).set_histogram(histogram);
     }
 
+    /// Adds the process's current problems. That metric has the same name in every program.
+    pub fn add_problems(&mut self) {
+        let mut shared = Self::new("portcullis");
+        for problems::Problem { kind, subject, .. } in problems::current() {
+            let labels = [
+                ("kind", kind.name()),
+                ("severity", kind.severity().name()),
+                ("subject", &subject),
+            ];
+            shared.gauge_with("problem", "A current problem; always 1", &labels, true);
+        }
+        self.families.extend(shared.families);
+    }
+
     /// The series in the text format, version 0.0.4.
     pub fn encode(&self) -> String {
         let text = TextEncoder::new().encode_to_string(&self.families);

@@ -3,6 +3,7 @@
 use super::vocabulary::Reader;
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
 use admin::audit_entry::{AuditEntry, ValueChange};
+use admin::current_problems::CurrentProblem;
 use admin::envelope::Operation;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
@@ -21,6 +22,11 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
         print_cluster(cluster);
     } else if let Some(columns) = response["columns"].as_array() {
         print_table(columns, response);
+        // Like warnings, they stay out of the table that scripts read.
+        let problems = Option::<Vec<CurrentProblem>>::deserialize(&response["current_problems"])?;
+        for problem in problems.unwrap_or_default() {
+            eprintln!("{problem}\n  remedy: {}", problem.remedy);
+        }
     } else if let Some(added) = response["added"].as_array()
         && response["dry_run"] != true
     {

@@ -63,6 +63,10 @@ impl service::Host for ThisHost {
         self.config.read_again()
     }
 
+    fn problems(&self) -> Vec<problems::Problem> {
+        problems::current()
+    }
+
     fn unusable_addresses(&self) -> Vec<String> {
         self.config.unusable_addresses()
     }

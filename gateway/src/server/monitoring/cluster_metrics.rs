@@ -29,12 +29,8 @@ pub(super) fn write(scrape: &mut Scrape, cluster: Option<&Shared>) {
     let dropped = cluster.dropped_messages.load(Ordering::Relaxed);
     scrape.counter("cluster_dropped_messages_total", help, dropped);
 
-    let quorum = members.iter().filter(|member| member.part == Part::Voter).count() / 2 + 1;
-    let working = members.iter().filter(|member| {
-        participates(member) && matches!(member.unfit, None | Some(Unfit::ClockSkewed))
-    });
     let help = "Further voters that can fail without loss of the quorum";
-    scrape.gauge("cluster_failure_tolerance", help, working.count().saturating_sub(quorum));
+    scrape.gauge("cluster_failure_tolerance", help, failure_tolerance(&members));
 
     // A member and its replacement share a name, and labels must be unique.
     members.sort_by_key(|member| (member.name.clone(), !is_up(member), !participates(member)));
@@ -76,11 +72,20 @@ fn write_member(scrape: &mut Scrape, member: &MemberView) {
     }
 }
 
-fn is_up(member: &MemberView) -> bool {
+/// The further voters that can fail without loss of the quorum.
+pub(super) fn failure_tolerance(members: &[MemberView]) -> usize {
+    let quorum = members.iter().filter(|member| member.part == Part::Voter).count() / 2 + 1;
+    let working = members.iter().filter(|member| {
+        participates(member) && matches!(member.unfit, None | Some(Unfit::ClockSkewed))
+    });
+    working.count().saturating_sub(quorum)
+}
+
+pub(super) fn is_up(member: &MemberView) -> bool {
     member.state != "unreachable"
 }
 
-fn participates(member: &MemberView) -> bool {
+pub(super) fn participates(member: &MemberView) -> bool {
     member.part == Part::Voter && matches!(member.state, "leader" | "follower")
 }
 

@@ -6,6 +6,7 @@
 use crate::server::config::Config;
 use crate::server::monitoring::metrics::Known;
 use acceptors::back_pressure::Health;
+use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -27,13 +28,10 @@ pub(crate) fn watch(
     let health = Arc::clone(health);
     let known = Arc::clone(known);
     let ends = Arc::clone(ends);
-    let mut has_failed = false;
-    let mut measure = move || {
+    let measure = move || {
         let measured = used_and_free_bytes(&data);
-        if let (Err(error), false) = (&measured, has_failed) {
-            tracing::warn!("{}: cannot read the disk space: {error}", data.display());
-        }
-        has_failed = measured.is_err();
+        let describe = |error| format!("{}: cannot read the disk space: {error}", data.display());
+        ProblemKind::FileAccessFails.set("disk space", measured.as_ref().err().map(describe));
         let disk = measured.ok().map(|(used_bytes, free_bytes)| {
             health.disk_has(free_bytes, reserve_bytes);
             DiskSpace { used_bytes, free_bytes, reserve_bytes, is_low: health.disk_is_low() }

@@ -9,13 +9,13 @@ use crate::server::monitoring::cluster_metrics;
 use crate::server::operator::QuerySender;
 use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;
+use admin::current_problems::TradingHealth;
 use app::metrics::Scrape;
 use engine::Engine;
-use engine::rules::market::extension::{is_extended_by_range, waits_for_operator};
-use engine::state::inspection::{Capacity, capacities};
+use engine::state::inspection::Capacity;
+use engine::state::partitions::LinkStatus;
 use engine::state::partitions::waiting::{Waited, waited};
-use engine::state::partitions::{LinkStatus, links};
-use engine::state::recovery::{Causes, causes_of};
+use engine::state::recovery::Causes;
 use feed::tap::TapGauge;
 use parking_lot::Mutex;
 use sbe_schemas::types::OrdRejReasonCode;
@@ -68,24 +68,28 @@ pub(crate) struct Metrics {
 }
 
 /// State of the engine.
-struct State {
+pub(super) struct State {
     commands: u64,
     open_orders: usize,
     sessions: usize,
     connected: usize,
     feed_messages: u64,
-    capacities: Vec<Capacity>,
-    links: Vec<LinkStatus>,
     waited: Waited,
-    extended_auctions: usize,
-    auctions_wait_for_operator: bool,
-    recovery: Causes,
     approvals: usize,
-    /// When the oldest of them began to wait.
-    approvals_since: Option<u64>,
+    pub(super) trading: TradingHealth,
 }
 
 impl State {
+    /// `None`: there is no shadow engine yet, or it is busy.
+    pub(super) fn request(known: &Known, connections_max: usize) -> Option<Self> {
+        let mut state =
+            known.shadow_engine.get()?.with(with_slack(ENGINE_QUERY_TIMEOUT), Self::of).ok()?;
+        let connections =
+            Capacity { name: "connections", used: state.connected, limit: connections_max };
+        state.trading.capacities.push(connections);
+        Some(state)
+    }
+
     fn of(engine: &Engine) -> Self {
         let sessions = engine.sessions();
         Self {
@@ -94,21 +98,9 @@ impl State {
             sessions: sessions.len(),
             connected: sessions.iter().filter(|session| session.bound.is_some()).count(),
             feed_messages: engine.feed_seq(),
-            capacities: capacities(engine),
-            links: links(engine).collect(),
             waited: waited(engine),
-            recovery: causes_of(engine),
-            extended_auctions: (0..engine.instruments().len())
-                .filter(|instrument| is_extended_by_range(engine, *instrument))
-                .count(),
-            auctions_wait_for_operator: waits_for_operator(engine),
             approvals: engine.admin().pending_approvals().len(),
-            approvals_since: engine
-                .admin()
-                .pending_approvals()
-                .values()
-                .next()
-                .map(|oldest| oldest.time),
+            trading: TradingHealth::of(engine),
         }
     }
 }
@@ -154,16 +146,12 @@ impl Exporter {
             Ok(all) => all.iter().flatten().for_each(|one| write_consumer(&mut scrape, one)),
             Err(error) => tracing::warn!("metrics: cannot read the log consumers: {error}"),
         }
-        let request =
-            |engine: &QuerySender| engine.with(with_slack(ENGINE_QUERY_TIMEOUT), State::of).ok();
-        if let Some(state) = known.shadow_engine.get().and_then(request) {
+        if let Some(state) = State::request(known, self.connections_max) {
             self.last_state.replace(Some(state));
         }
         let state = self.last_state.borrow();
-        if let Some(State { capacities, connected, .. }) = &*state {
-            let connections =
-                Capacity { name: "connections", used: *connected, limit: self.connections_max };
-            capacities.iter().chain([&connections]).for_each(|it| write_capacity(&mut scrape, it));
+        for capacity in state.iter().flat_map(|state| &state.trading.capacities) {
+            write_capacity(&mut scrape, capacity);
         }
         if let Some(disk) = *known.disk.lock() {
             write_disk(&mut scrape, disk);
@@ -171,8 +159,13 @@ impl Exporter {
         if let Some(metrics) = known.venue.get() {
             metrics.write(&mut scrape, state.as_ref());
         }
+        scrape.add_problems();
         scrape.encode()
     }
+}
+
+pub(super) fn sum(counts: &[Arc<AtomicU64>]) -> u64 {
+    counts.iter().map(|count| count.load(Ordering::Relaxed)).sum()
 }
 
 fn write_capacity(scrape: &mut Scrape, capacity: &Capacity) {
@@ -239,26 +232,32 @@ impl Metrics {
             scrape.gauge("sessions_connected", "Sessions that are logged on", state.connected);
 
             let now = utc_now_ns().saturating_add_signed(self.health.log_ahead_ns());
-            state.links.iter().for_each(|link| write_link(scrape, link, now));
+            state.trading.links.iter().for_each(|link| write_link(scrape, link, now));
             let help = "Requests that have waited for funds or limits of other partitions";
             scrape.counter("funds_waits_total", help, state.waited.requests);
             scrape.time_counter("funds_wait_seconds_total", "Sum of these waits", state.waited.ns);
             let help = "Auctions that go on because their price is outside their range";
-            scrape.gauge("auctions_extended", help, state.extended_auctions);
+            scrape.gauge("auctions_extended", help, state.trading.extended_auctions.len());
             let help = "Whether such auctions last until the operator releases them";
-            let waits = usize::from(state.auctions_wait_for_operator);
+            let waits = usize::from(state.trading.auctions_wait_for_operator);
             scrape.gauge("auctions_wait_for_operator", help, waits);
             for (cause, name) in Causes::NAMED {
                 let help = "Whether the partition takes only cancels, for this cause";
-                scrape.gauge_with("recovery", help, &[("cause", name)], state.recovery.has(cause));
+                scrape.gauge_with(
+                    "recovery",
+                    help,
+                    &[("cause", name)],
+                    state.trading.recovery.has(cause),
+                );
             }
             scrape.gauge(
                 "approvals_pending",
                 "Commands that wait for a second key",
                 state.approvals,
             );
-            let age =
-                state.approvals_since.map_or(0, |since| now.saturating_sub(since)) as f64 / 1e9;
+            let age = state.trading.approvals_since.map_or(0, |since| now.saturating_sub(since))
+                as f64
+                / 1e9;
             scrape.gauge("approvals_oldest_seconds", "Age of the oldest pending approval", age);
         }
         self.write_files(scrape);
@@ -279,9 +278,6 @@ impl Metrics {
         scrape.counter("fix_shape_hits_total", help, hits);
         let help = "FIX orders, cancels and replaces decoded by the general decoder";
         scrape.counter("fix_shape_misses_total", help, misses);
-        let sum = |counts: &[Arc<AtomicU64>]| -> u64 {
-            counts.iter().map(|count| count.load(Ordering::Relaxed)).sum()
-        };
         let help = "Packets of the feed that could not be sent";
         scrape.counter("feed_unsent_packets_total", help, sum(&self.unsent));
         for (thread, tap) in &self.taps {

@@ -7,6 +7,7 @@
 use acceptors::order_entry::stage_times::STAGES;
 use acceptors::order_entry::traces::TracedReport;
 use app::post::HttpPost;
+use problems::ProblemKind;
 use sbe_schemas::order_entry as oe;
 use serde_json::{Value, json};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -19,8 +20,6 @@ const SEND_EVERY: Duration = Duration::from_millis(200);
 const REPORTS_MAX: usize = 1000;
 /// Longest wait for the CompID of a new session.
 const NAME_TIMEOUT: Duration = Duration::from_secs(5);
-/// Shortest time between two lines about a collector that does not respond.
-const LOGGED_EVERY: Duration = Duration::from_secs(60);
 
 /// `SPAN_KIND_INTERNAL` and `SPAN_KIND_SERVER` of OTLP.
 const INTERNAL: u8 = 1;
@@ -39,28 +38,30 @@ pub(crate) struct TraceSender {
 impl TraceSender {
     /// Sends until `stop` is set and everything is sent.
     pub(crate) fn run(mut self, stop: &AtomicBool) {
-        let mut logged: Option<Instant> = None;
         loop {
             let is_last = stop.load(Ordering::Acquire);
             let reports: Vec<TracedReport> =
                 std::iter::from_fn(|| self.reports.pop().ok()).take(REPORTS_MAX).collect();
             self.await_names(&reports, stop);
-            if !reports.is_empty()
-                && let Err(error) = self.collector.send(&self.request(&reports).to_string())
-                && logged.is_none_or(|at| at.elapsed() > LOGGED_EVERY)
-            {
-                logged = Some(Instant::now());
-                tracing::warn!(
-                    "traces: {}: {error}. Traces are lost until it responds. Check that a collector \
-                     receives OTLP over HTTP there",
-                    self.collector
-                );
+            if !reports.is_empty() {
+                self.send(&reports);
             }
             match (reports.len() == REPORTS_MAX, is_last) {
                 (true, _) => {}
                 (false, true) => return,
                 (false, false) => std::thread::sleep(SEND_EVERY),
             }
+        }
+    }
+
+    fn send(&self, reports: &[TracedReport]) {
+        match self.collector.send(&self.request(reports).to_string()) {
+            Ok(_) => ProblemKind::TracesLost.clear(""),
+            Err(error) => ProblemKind::TracesLost.raise_briefly("", format!(
+                "traces: {}: {error}. Traces are lost until it responds. Check that a collector \
+                 receives OTLP over HTTP there",
+                self.collector
+            )),
         }
     }
 

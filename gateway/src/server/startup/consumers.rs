@@ -2,6 +2,7 @@
 //! with the other hosts, and warns before retention reaches its limit.
 
 use crate::server::config::Config;
+use problems::ProblemKind;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -51,9 +52,10 @@ pub(super) fn watch(
             }
             if saved.elapsed() > SAVE_INTERVAL {
                 saved = Instant::now();
-                if let Err(error) = consumers.save() {
-                    tracing::warn!("log consumers: cannot save their positions: {error}");
-                }
+                let describe =
+                    |error| format!("log consumers: cannot save their positions: {error}");
+                ProblemKind::FileAccessFails
+                    .set("log consumers", consumers.save().err().map(describe));
             }
             for consumer in consumers.statuses().unwrap_or_default() {
                 warn(&consumer, &mut warnings);

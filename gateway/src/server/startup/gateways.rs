@@ -21,6 +21,7 @@ use net::BoxedTransport;
 use net::stream::proxied::behind_proxies;
 use net::stream::timestamps::TimestampSource;
 use net::stream::tls::TlsTransport;
+use problems::ProblemKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -72,15 +73,16 @@ fn configure_receiving(config: &Config, transport: &mut BoxedTransport) -> anyho
     if let Some(stack) = sys::preload::network_stack()
         && name == "uring"
     {
-        tracing::warn!("{stack} is preloaded, but io_uring bypasses it: use --transport mio");
+        ProblemKind::SetupIsLimited.raise(
+            "transport",
+            format!("{stack} is preloaded, but io_uring bypasses it: use --transport mio"),
+        );
     }
     if config.host.waiting == WaitingMode::Poll
         && let Err(error) = transport.enable_busy_poll()
     {
-        tracing::warn!(
-            "host.waiting: {name} cannot poll the network card ({error}), so busy polling is off. \
-             Hot threads spin, and packets arrive by interrupt"
-        );
+        ProblemKind::SetupIsLimited.raise("busy polling", format!("host.waiting: {name} cannot poll the network card ({error}), so busy polling is off. \
+             Hot threads spin, and packets arrive by interrupt"));
     }
     let source = match config.host.receive_timestamps {
         ReceiveTimestamps::Off => return Ok(()),

@@ -8,6 +8,7 @@ use engine::Partition;
 use feed::channels::OutLines;
 use feed::publisher::Lines;
 use marketdata::packer::Packer;
+use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use storage::membership::Shared;
@@ -92,9 +93,10 @@ impl LineB {
             packer.release(|packet| {
                 line.send(packet);
                 if !std::mem::replace(has_warned, true) {
-                    tracing::warn!(
+                    ProblemKind::SetupIsLimited.raise(
+                        "feed.pacing_us",
                         "line B: the leader has not ended a packet for a second; check that \
-                         feed.pacing_us is the same on all hosts"
+                         feed.pacing_us is the same on all hosts",
                     );
                 }
             });

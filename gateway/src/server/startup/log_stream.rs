@@ -3,6 +3,7 @@
 use crate::server::config::Config;
 use anyhow::anyhow;
 use engine::Limits;
+use problems::ProblemKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -61,22 +62,19 @@ pub(super) fn watch_read_keys(
     };
     keys.replace(&config.read_keys(&table)?);
     let config = config.clone();
-    let mut has_failed = false;
     // Not joined: it writes nothing.
     let _ = spawn("read keys", move || {
         while !stop.load(Ordering::Acquire) {
             std::thread::sleep(KEY_RELOAD_INTERVAL);
             let loaded = config.read_keys(&table);
-            match &loaded {
-                Ok(new) if keys.replace(new) => {
-                    tracing::info!("log stream: read-only keys in use: {}", new.len());
-                }
-                Err(error) if !has_failed => {
-                    tracing::warn!("log stream: the previous read-only keys stay in use: {error}");
-                }
-                _ => {}
+            if let Ok(new) = &loaded
+                && keys.replace(new)
+            {
+                tracing::info!("log stream: read-only keys in use: {}", new.len());
             }
-            has_failed = loaded.is_err();
+            let describe =
+                |error| format!("log stream: the previous read-only keys stay in use: {error}");
+            ProblemKind::ReloadFails.set("log_stream.read_keys", loaded.err().map(describe));
         }
     });
     Ok(())

@@ -38,6 +38,7 @@ use engine::{Log, Rules};
 use leader::Leader;
 use lost_end::LogEnd;
 pub use placement::{Assignment, Launch};
+use problems::ProblemKind;
 use process::{ColdThreads, Process};
 use sandbox::venue::protocol::Clock;
 use standby::Standby;
@@ -108,7 +109,7 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
     if let Some(warning) = config.fixed_epoch_warning()
         && simulated.is_none()
     {
-        tracing::warn!("{warning}");
+        ProblemKind::SetupIsLimited.raise("feed.epoch", warning);
     }
     let config = &process.complete(&loaded.config)?;
     let mut standby = Standby::open(&mut process, config, loaded, cluster, simulated)?;

@@ -5,6 +5,7 @@ use feed::channels::OutLines;
 use marketdata::packet::PACKET_BYTES_MAX;
 use net::multicast::datagram::{BoxedDatagrams, DatagramKind, DatagramRoute, open_datagrams};
 use net::multicast::udp::SEND_BUFFER_BYTES;
+use problems::ProblemKind;
 use std::io::ErrorKind;
 use std::net::SocketAddrV4;
 
@@ -49,7 +50,10 @@ fn open_lines(
     };
     let (lines, fallback) = open(config, key, kind, groups)?;
     if let Some(why) = &fallback {
-        tracing::warn!("AF_XDP is unavailable ({why}): feed lines A and B use sockets");
+        ProblemKind::SetupIsLimited.raise(
+            "feed transport",
+            format!("AF_XDP is unavailable ({why}): feed lines A and B use sockets"),
+        );
     }
     // Loopback takes each packet at once.
     if let Some(bytes) = lines.send_buffer_bytes()
@@ -65,10 +69,8 @@ fn log_send_buffer(bytes: usize) {
     if bytes >= SEND_BUFFER_BYTES {
         tracing::info!("feed: the send buffer has {kib} KiB");
     } else {
-        tracing::warn!(
-            "feed: the send buffer has only {kib} KiB, so a burst can be lost on both lines\n  fix: \
-             sysctl net.core.wmem_max={SEND_BUFFER_BYTES}, as tune-host does, and restart"
-        );
+        ProblemKind::SetupIsLimited.raise("send buffer", format!("feed: the send buffer has only {kib} KiB, so a burst can be lost on both lines\n  fix: \
+             sysctl net.core.wmem_max={SEND_BUFFER_BYTES}, as tune-host does, and restart"));
     }
 }
 

@@ -4,6 +4,7 @@ use super::cluster;
 use super::placement::{Assignment, Layout};
 use crate::server::config::Config;
 use crate::server::monitoring::metrics::Known;
+use crate::server::monitoring::observer::Observer;
 use crate::server::monitoring::ready::serve_ready;
 use crate::server::monitoring::{disk, hang, watchdog};
 use crate::server::threads::Flags;
@@ -75,10 +76,7 @@ impl Process {
         let flags = stop_on_signals()?;
         // What leading needs is checked now, and not in the middle of a failover.
         let loaded = Loaded::with_options(config, options)?;
-        config.certificates()?;
-        if config.cluster.is_some() {
-            config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}"));
-        }
+        let certificates = config.certificates()?;
         let (health, known, feed_entrance, cold) = Default::default();
         let mut process = Self {
             begun,
@@ -92,6 +90,8 @@ impl Process {
             data,
             _teardown,
         };
+        Observer::new(config, Arc::clone(&process.known), certificates)
+            .start(Arc::clone(&process.cold.stop));
         process.start_monitoring(config)?;
         Ok((process, loaded))
     }

@@ -14,6 +14,7 @@ use feed::unicast::Fanout;
 use feed::unicast_port::UnicastPort;
 use marketdata::SubscriberLimits;
 use marketdata::views::Views;
+use problems::ProblemKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -84,8 +85,11 @@ pub(super) fn open_replay(
         match datagrams.use_xdp(feed.interface, queue) {
             Ok(()) => tracing::info!("unicast by AF_XDP on queue {queue}"),
             Err(why) => {
-                tracing::warn!(
-                    "AF_XDP is unavailable on queue {queue} ({why}): unicast uses a socket"
+                ProblemKind::SetupIsLimited.raise(
+                    "unicast",
+                    format!(
+                        "AF_XDP is unavailable on queue {queue} ({why}): unicast uses a socket"
+                    ),
                 );
             }
         }

@@ -21,6 +21,7 @@ use anyhow::Context;
 use engine::partition::pacing::PacketRule;
 use engine::{Event, Limits, Partition};
 use net::BoxedTransport;
+use problems::ProblemKind;
 use sandbox::venue::protocol::Clock;
 use service::Loaded;
 use std::io::Write;
@@ -104,7 +105,9 @@ impl Standby {
     ) -> anyhow::Result<Self> {
         let limits = config.engine_limits(hash_seed());
         if simulated.is_none() {
-            populate::start(|| tracing::warn!("{POPULATE_UNSUPPORTED}"));
+            populate::start(|| {
+                ProblemKind::SetupIsLimited.raise("page faults", POPULATE_UNSUPPORTED)
+            });
         }
         let mut host = allocations_of(|| Host::open(config, &process.layout))?;
         if simulated.is_some() {

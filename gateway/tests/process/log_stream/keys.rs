@@ -13,6 +13,7 @@ use storage::log_stream::subscription::status_of;
 use storage::membership::members::Hello;
 use storage::membership::status::Status;
 use sys::tcp::encrypted::{SharedKey, connect};
+use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::rig::{Cluster, MIO};
 use testkit::{WAIT_TIMEOUT, program, wait_until};
 
@@ -93,9 +94,11 @@ fn a_read_only_key_rotates_while_the_venue_runs() {
     let accepted = || [READER, NEW].map(|text| status(venue.log_stream(), &key(text)).is_ok());
     std::fs::write(&file, format!("{NEW}\nshort\n")).unwrap();
     wait_until("the mistake is logged", || venue.stderr().contains("keys stay in use"));
+    await_raised("ReloadFails", || venue.problems());
     assert_eq!(accepted(), [true, false]);
     std::fs::write(&file, format!("{READER}\n{NEW}\n")).unwrap();
     wait_until("both keys work", || accepted() == [true, true]);
+    await_cleared("ReloadFails", || venue.problems());
     std::fs::write(&file, NEW).unwrap();
     copy.wait_for("Retrying");
     copy.stop();

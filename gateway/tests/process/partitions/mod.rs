@@ -3,6 +3,7 @@
 mod administration;
 mod drop_copy;
 mod market_data;
+mod monitoring;
 mod one_account;
 mod rebalancing;
 mod recovery;

@@ -3,6 +3,7 @@
 use super::truncate::{rest_orders, stop};
 use std::os::unix::fs::MetadataExt;
 use testkit::Venue;
+use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::rig::{Setup, URING};
 use testkit::wait_until;
 
@@ -41,5 +42,9 @@ fn a_snapshot_write_that_hangs_postpones_the_next_one() {
         venue.log().contains("a snapshot is postponed")
     });
     rest_orders(&mut client, "after", 1);
+    assert_eq!(await_raised("FileAccessFails", || venue.problems())["subject"], "snapshots");
     venue.kill_9();
+    std::fs::remove_file(directory.join("new.tmp")).unwrap();
+    venue.launch();
+    await_cleared("FileAccessFails", || venue.problems());
 }

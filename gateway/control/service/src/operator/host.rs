@@ -3,6 +3,7 @@
 use crate::Host;
 use crate::operator::cluster::Overview;
 use acceptors::back_pressure::Health;
+use admin::current_problems::CurrentProblem;
 use serde::Serialize;
 use serde_json::{Value, json};
 use storage::log_stream::consumers::ConsumerStatus;
@@ -11,8 +12,12 @@ use storage::log_stream::consumers::ConsumerStatus;
 pub enum HostReply {
     Done,
     Failed(String),
-    /// With the consumers, unless they cannot be read.
-    Status(HealthRow, Option<Vec<ConsumerStatus>>),
+    Status {
+        health: HealthRow,
+        /// `None`: they cannot be read.
+        consumers: Option<Vec<ConsumerStatus>>,
+        problems: Vec<CurrentProblem>,
+    },
     Consumers(Vec<ConsumerStatus>),
     Timings(Value),
     Cluster(Overview),
@@ -23,8 +28,9 @@ impl HostReply {
         match self {
             Self::Done => json!({"ok": true, "result": "Done"}),
             Self::Failed(error) => json!({"ok": false, "error": error}),
-            Self::Status(row, consumers) => {
-                let mut table = row.table();
+            Self::Status { health, consumers, problems } => {
+                let mut table = health.table();
+                table["current_problems"] = json!(problems);
                 table["consumers"] = json!(consumers);
                 table
             }

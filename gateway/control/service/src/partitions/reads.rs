@@ -32,7 +32,7 @@ const PARTITION: &str = "partition";
 /// Takes its place in `show links`, where that column is the peer.
 const FROM_PARTITION: &str = "fromPartition";
 
-const ONLY_READS: &str = "partition `all` is for show, get, list, searches, audit and export. \
+const ONLY_READS: &str = "partition `all` is for status, show, get, list, searches, audit and export. \
                           Leave it out, or name one partition";
 
 /// What partition 1 reads in each partition.
@@ -46,12 +46,13 @@ pub(super) enum Read {
     NetReceived,
     Restrictions,
     Export(ExportPage),
+    Problems,
 }
 
 impl Read {
     pub(super) fn is_known_under(&self, rules: Rules) -> bool {
         match self {
-            Self::Restrictions | Self::Export(_) => rules.shares_halts(),
+            Self::Restrictions | Self::Export(_) | Self::Problems => rules.shares_halts(),
             _ => rules.shares_funds(),
         }
     }
@@ -320,6 +321,7 @@ impl Core {
             Read::NetReceived => {
                 self.read(|engine| Response::data(net_received_by_asset(engine))).await
             }
+            Read::Problems => Ok(Response::data(self.problems_of_partition().await)),
             Read::Restrictions => self.read(|engine| Response::data(restrictions_of(engine))).await,
             Read::Export(page) => {
                 self.export_page(&page, self.begin_export(page.has_balances)).await

@@ -162,7 +162,7 @@ impl Core {
     }
 
     /// For `drift`.
-    pub(super) fn adoption_problems(&self) -> Vec<String> {
+    pub(crate) fn adoption_problems(&self) -> Vec<String> {
         let held = &self.state.borrow().adoption.held;
         held.iter().map(|entity| format!("partition 1 cannot adopt {}", entity.problem)).collect()
     }

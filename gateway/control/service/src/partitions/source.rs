@@ -2,9 +2,11 @@
 
 use super::backlog::Backlog;
 use super::messages::{Delivery, Held, Job, Poll, Polled};
+use super::reads::Read;
 use crate::controls::is_known_under;
 use crate::{Catalog, Core, Handled};
 use admin::Response;
+use admin::current_problems::CurrentProblem;
 use admin::response::HostDrift;
 use engine::Engine;
 use engine::state::partitions::incarnation::{is_rival, rules_of_peer};
@@ -15,6 +17,8 @@ use std::time::Duration;
 
 /// A poll waits this long for news.
 pub(super) const POLL_TIME: Duration = Duration::from_secs(1);
+/// A status must not wait long for a partition that hangs.
+const PROBLEMS_TIMEOUT: Duration = Duration::from_millis(700);
 
 /// How long a caller waits for a partition whose link is up.
 pub(super) const PARTITION_TIMEOUT: Duration = Duration::from_secs(5);
@@ -250,6 +254,43 @@ impl Core {
             }
             .into()
         })
+    }
+
+    /// The problems of each of these partitions; `None`: it has not sent them in time.
+    pub(crate) async fn read_problems(
+        &self,
+        partitions: &[u8],
+    ) -> Vec<Option<Vec<CurrentProblem>>> {
+        let mut all = vec![None; partitions.len()];
+        if partitions.is_empty() || !self.leads() {
+            return all;
+        }
+        let mut able = partitions.to_vec();
+        let able = self.io.on_engine(PROBLEMS_TIMEOUT / 2, move |_, engine| {
+            able.retain(|partition| {
+                Read::Problems.is_known_under(rules_of_peer(engine, *partition))
+            });
+            able
+        });
+        let able = able.await.unwrap_or_default();
+        let number = self.io.next_number();
+        for partition in &able {
+            self.peer(*partition).jobs.push((number, Job::Read(Read::Problems.into())));
+            self.peer(*partition).results.insert(number, None);
+        }
+        self.io.wake();
+
+        let is_open = |partition: &u8| self.peer(*partition).results.get(&number) == Some(&None);
+        self.io
+            .until(self.io.deadline(PROBLEMS_TIMEOUT), || (!able.iter().any(is_open)).then_some(()))
+            .await;
+        for (partition, problems) in partitions.iter().zip(&mut all) {
+            let mut peer = self.peer(*partition);
+            peer.jobs.retain(|(other, _)| *other != number);
+            let response = peer.results.remove(&number).flatten().unwrap_or_default();
+            *problems = serde::Deserialize::deserialize(&response["data"]).ok();
+        }
+        all
     }
 
     /// What each further partition lacks.

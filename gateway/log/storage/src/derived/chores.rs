@@ -1,6 +1,7 @@
 //! The work on derived files that waits for the device. The shadow engine only lists it, and the
 //! thread `snapshots` does it in that order.
 
+use problems::ProblemKind;
 use std::io;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -28,9 +29,9 @@ impl Chore {
                 let file = disk.open(path, Access::Write)?;
                 file.write_durable_at(head, 0)?;
                 if let Err(error) = file.discard(bytes.clone()) {
-                    tracing::warn!(
-                        "expired messages in {} keep their space: {error}",
-                        path.display()
+                    ProblemKind::SetupIsLimited.raise(
+                        "message stores",
+                        format!("expired messages in {} keep their space: {error}", path.display()),
                     );
                 }
                 Ok(())

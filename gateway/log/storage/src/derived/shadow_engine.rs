@@ -21,6 +21,7 @@ use engine::log::{BATCH_ALIGN, BatchRef, Tail};
 use engine::partition::CHECKPOINT_BATCHES;
 use engine::{Engine, Event};
 use marketdata::EventAssembler;
+use problems::ProblemKind;
 use sbe_schemas::internal::NS_PER_S;
 use std::collections::VecDeque;
 use std::io;
@@ -365,7 +366,10 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
             && let Some(writer) = &self.writer
         {
             let Some(released) = writer.try_finish() else {
-                tracing::warn!("a snapshot is postponed: the disk has not written the last one");
+                ProblemKind::FileAccessFails.raise(
+                    "snapshots",
+                    "a snapshot is postponed: the disk has not written the last one",
+                );
                 self.is_write_overdue = true;
                 return Ok(());
             };
@@ -414,11 +418,17 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         self.skipped = None;
         match released {
             Err(error) if error.kind() == io::ErrorKind::StorageFull => {
-                tracing::warn!("a snapshot is skipped, and the log is kept: {error}");
+                ProblemKind::FileAccessFails.raise(
+                    "snapshots",
+                    format!("a snapshot is skipped, and the log is kept: {error}"),
+                );
                 self.skipped = self.writing.take();
                 Ok(())
             }
-            released => self.on_snapshot_written(released?),
+            released => {
+                ProblemKind::FileAccessFails.clear("snapshots");
+                self.on_snapshot_written(released?)
+            }
         }
     }
 

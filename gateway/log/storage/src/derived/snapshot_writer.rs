@@ -5,6 +5,7 @@ use crate::derived::chores::{Chore, run_chores};
 use crate::derived::snapshots::Snapshots;
 use engine::Engine;
 use engine::log::Tail;
+use problems::ProblemKind;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -90,7 +91,10 @@ impl SnapshotWriter {
                     Task::Cleanup(chores) => {
                         cleanup = run_chores(snapshots.disk(), &chores);
                         if let Err(error) = &cleanup {
-                            tracing::error!("{error}. The venue will stop at its next snapshot");
+                            ProblemKind::FileAccessFails.raise(
+                                "cleanup",
+                                format!("{error}. The venue will stop at its next snapshot"),
+                            );
                         }
                     }
                     Task::Snapshot(job) => {

@@ -4,6 +4,7 @@ use crate::membership::clocks::Offset;
 use crate::membership::disks::Report;
 use crate::membership::members::Hello;
 use crate::membership::{Shared, Status};
+use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::Duration;
@@ -55,10 +56,9 @@ impl Entrance {
             return std::thread::sleep(REJECTION_PAUSE);
         }
         if let Some(objection) = status.objection_to(&hello) {
-            tracing::warn!(
-                "cluster: ignoring host {} at {}: {objection}",
-                hello.name,
-                hello.address
+            ProblemKind::HostCannotServe.raise_briefly(
+                &hello.name,
+                format!("cluster: ignoring host {} at {}: {objection}", hello.name, hello.address),
             );
             // It connects again as soon as this connection ends.
             return std::thread::sleep(REJECTION_PAUSE);

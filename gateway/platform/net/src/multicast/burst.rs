@@ -8,6 +8,7 @@
 
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
 use crate::multicast::udp::{MulticastSender, PACKETS_MAX};
+use problems::ProblemKind;
 use std::io;
 
 /// The sender; see the top of this file.
@@ -37,7 +38,8 @@ impl SocketSender {
     pub fn in_bursts(self) -> Self {
         // Such a stack ignores UDP_SEGMENT, and would send a burst as one datagram.
         if let Some(stack) = sys::preload::network_stack() {
-            tracing::warn!("{stack} is preloaded: packets are sent one by one");
+            ProblemKind::SetupIsLimited
+                .raise("feed bursts", format!("{stack} is preloaded: packets are sent one by one"));
             return self;
         }
         Self { cuts: true, ..self }
@@ -66,9 +68,7 @@ impl SocketSender {
                     Err(error) if !is_rejection(&error) => {}
                     Err(error) => {
                         self.cuts = false;
-                        tracing::warn!(
-                            "UDP_SEGMENT is not available ({error}): packets are sent one by one"
-                        );
+                        ProblemKind::SetupIsLimited.raise("feed bursts", format!("UDP_SEGMENT is not available ({error}): packets are sent one by one"));
                     }
                 }
             }

@@ -4,6 +4,7 @@
 //! So one packet per second and destination is left to the socket. Allocates: not
 //! for a hot thread.
 
+use problems::ProblemKind;
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::io;
@@ -67,7 +68,10 @@ impl XdpUnicast {
                 let headers =
                     |next_hop| Headers::between(self.interface.mac, self.source, next_hop, to, TTL);
                 let next_hop = next_hop(&self.next_hops, &self.interface, self.source, to);
-                let warn = |error: &_| tracing::warn!("unicast to {to} uses a socket: {error}");
+                let warn = |error: &_| {
+                    ProblemKind::SetupIsLimited
+                        .raise("unicast", format!("unicast to {to} uses a socket: {error}"))
+                };
                 first.insert(next_hop.inspect_err(warn).ok().flatten().map(headers));
                 false
             }

@@ -7,6 +7,7 @@
 //! sockets do the same.
 
 use crate::socket_option;
+use problems::ProblemKind;
 use socket2::{Domain, SockAddr, SockRef, Socket, Type};
 use std::io;
 use std::os::fd::AsFd;
@@ -24,10 +25,11 @@ pub(super) fn check_queue(socket: impl AsFd) -> bool {
         CONFIRMATION.call_once(|| tracing::info!("host.waiting: busy polling is in effect"));
     } else if !is_from_this_host(&SockRef::from(&socket)) {
         WARNING.call_once(|| {
-            tracing::warn!(
+            ProblemKind::SetupIsLimited.raise(
+                "busy polling",
                 "host.waiting: busy polling has no effect, because the card's driver offers no \
                  queue for it. Packets arrive by interrupt\n  fix: do not defer the card's \
-                 interrupts, or try another transport"
+                 interrupts, or try another transport",
             );
         });
     }
@@ -52,8 +54,11 @@ pub(super) fn probe() -> io::Result<()> {
     let socket = Socket::new(Domain::IPV4, Type::STREAM, None)?;
     enable(&socket)?;
     if let Err(error) = prefer(&socket) {
-        tracing::warn!(
-            "SO_PREFER_BUSY_POLL needs CAP_NET_ADMIN ({error}): interrupts compete with polling"
+        ProblemKind::SetupIsLimited.raise(
+            "interrupts",
+            format!(
+                "SO_PREFER_BUSY_POLL needs CAP_NET_ADMIN ({error}): interrupts compete with polling"
+            ),
         );
     }
     Ok(())

@@ -7,6 +7,7 @@ use super::day_parts::{DayPart, DayParts};
 use codecs::trading_day::TradingDay;
 use marketdata::views::daily::Traded;
 use marketdata::views::statistics::TradingStatistics;
+use problems::ProblemKind;
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data::TradeBust;
 use std::collections::HashMap;
@@ -59,14 +60,19 @@ impl Statistics {
         } else if !is_wanted || now < self.due {
             return (0, Update::Unchanged);
         }
+        let had_failed = self.next.is_none();
         let read = self.read(now).unwrap_or_else(|error| {
-            tracing::warn!(
-                "market data: FIX has no statistics until the next trading day: {error}"
+            ProblemKind::FileAccessFails.raise(
+                "feed history",
+                format!("market data: FIX has no statistics until the next trading day: {error}"),
             );
             self.next = None;
             self.days.clear();
             0
         });
+        if had_failed && self.next.is_some() {
+            ProblemKind::FileAccessFails.clear("feed history");
+        }
         if read >= PIECE.messages {
             return (read as usize, Update::Unchanged);
         }

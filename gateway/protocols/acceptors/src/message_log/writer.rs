@@ -3,6 +3,7 @@
 use super::lines::{Printer, split, value_of};
 use super::{Head, MessageLog, Port, lock};
 use codecs::fix::time::{Precision, Stamp};
+use problems::ProblemKind;
 use rtrb::Consumer;
 use sbe_schemas::header::text;
 use std::collections::HashMap;
@@ -41,7 +42,6 @@ pub struct Writer {
     file_bytes_max: u64,
     rings: Vec<Ring>,
     rejects: HashMap<String, u64>,
-    is_failing: bool,
 }
 
 impl Writer {
@@ -53,7 +53,6 @@ impl Writer {
             file_bytes_max: bytes_max / 2,
             rings: Vec::new(),
             rejects: HashMap::new(),
-            is_failing: false,
         }
     }
 
@@ -105,12 +104,10 @@ impl Writer {
             return false;
         }
         let written = self.file.append(&lines, self.file_bytes_max);
-        let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
-        if !was_failing && let Err(error) = written {
-            tracing::error!(
-                "message log: messages are lost until it can be written again: {error}"
-            );
-        }
+        let describe = |error| {
+            format!("message log: messages are lost until it can be written again: {error}")
+        };
+        ProblemKind::FileAccessFails.set("message log", written.err().map(describe));
         true
     }
 }

@@ -15,6 +15,7 @@ use cluster::old_batches::FromLogStream;
 use cluster::replica::FitnessLimits;
 use cluster::{Replica, Settings, network};
 use engine::log::RULES_VERSION;
+use problems::ProblemKind;
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
@@ -73,10 +74,8 @@ pub(super) fn defer_teardown(config: &Config) -> Option<DeferredTeardown> {
         return None;
     }
     let warn = |error: &std::io::Error| {
-        tracing::warn!(
-            "cluster: cannot start the process portcullis-mem ({error}). A failover after a crash \
-             takes about 100 ms longer per GiB of memory"
-        );
+        ProblemKind::SetupIsLimited.raise("failover", format!("cluster: cannot start the process portcullis-mem ({error}). A failover after a crash \
+             takes about 100 ms longer per GiB of memory"));
     };
     DeferredTeardown::start().inspect_err(warn).ok()
 }
@@ -110,10 +109,8 @@ impl Host {
         let address = &table.hosts[&table.name];
         let port = log_stream.listen.port();
         if !address.ends_with(&format!(":{port}")) {
-            tracing::warn!(
-                "cluster: the others will connect to this host at {address}, but it listens on port \
-                 {port}. Unless that is forwarded, correct cluster.hosts or log_stream.listen"
-            );
+            ProblemKind::SetupIsLimited.raise("cluster.hosts", format!("cluster: the others will connect to this host at {address}, but it listens on port \
+                 {port}. Unless that is forwarded, correct cluster.hosts or log_stream.listen"));
         }
         let key = config.log_stream_key(log_stream)?;
         let durability = config.host.durability;

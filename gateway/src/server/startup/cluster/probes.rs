@@ -3,6 +3,7 @@
 //! Raft connects followers only with the leader. Probes give every host the state, clock and address
 //! of every other, and tell it if the others have removed it or know that it was rolled back.
 
+use problems::ProblemKind;
 use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -117,7 +118,10 @@ impl Prober {
             // Members that were upgraded across a change of the members have derived different ids.
             match log.write(&RealDisk, &self.data) {
                 Ok(()) => self.shared.set_own(Hello { log: its_log, ..own.clone() }),
-                Err(error) => tracing::warn!("cluster: cannot store the leader's log id: {error}"),
+                Err(error) => ProblemKind::FileAccessFails.raise_briefly(
+                    "log id",
+                    format!("cluster: cannot store the leader's log id: {error}"),
+                ),
             }
         }
     }

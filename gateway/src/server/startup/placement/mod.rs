@@ -19,6 +19,7 @@ pub use host::{Assignment, Launch};
 use host::{check_named_cores, named_cores};
 use machine::Machine;
 use plan::{CORES_BESIDE_HOT, Plan, Thread};
+use problems::ProblemKind;
 use std::collections::BTreeSet;
 use storage::journal::Durability;
 use sys::threads::cpu::reserve;
@@ -62,8 +63,9 @@ impl Layout {
             let mut foreign = assignment.pinned_on_host;
             foreign.retain(|cpu| !named_cores(host, host.placement).any(|own| own == *cpu));
             if !reserve(&foreign).context("cannot leave the cores of the other partitions")? {
-                tracing::warn!(
-                    "other partitions are pinned to every core, and this one delays them"
+                ProblemKind::SetupIsLimited.raise(
+                    "other partitions",
+                    "other partitions are pinned to every core, and this one delays them",
                 );
             }
             let layout = Self::as_configured(config, &cpu::allowed_cores()?)?;
@@ -72,8 +74,9 @@ impl Layout {
         };
         if !reserve(&reserved).context("cannot reserve the cores of the hot threads")? {
             layout.is_exclusive = false;
-            tracing::warn!(
-                "hot threads are pinned to every core, so other threads will delay them"
+            ProblemKind::SetupIsLimited.raise(
+                "cold threads",
+                "hot threads are pinned to every core, so other threads will delay them",
             );
         }
         Ok(layout)
@@ -87,18 +90,25 @@ impl Layout {
         let cores = match Machine::read(&cpus) {
             Ok(machine) => machine.count_cores(&machine.cpus),
             Err(error) => {
-                tracing::warn!("each CPU counts as a core without a quota: {error}");
+                ProblemKind::SetupIsLimited.raise(
+                    "topology",
+                    format!("each CPU counts as a core without a quota: {error}"),
+                );
                 cpus.len()
             }
         };
         let placement = choose(host, cores, cpus.len());
         check_named_cores(config, placement)?;
         if placement == Placement::Fused && host.engine_core.is_some() {
-            tracing::warn!("host.engine_core is ignored with fused placement");
+            ProblemKind::SetupIsLimited
+                .raise("host.engine_core", "host.engine_core is ignored with fused placement");
         }
         let hot = usize::from(host.gateways) + usize::from(placement == Placement::Split);
         if host.waiting == WaitingMode::Poll && cores <= hot {
-            tracing::warn!("host.waiting: busy polling leaves none of {cores} cores to others");
+            ProblemKind::SetupIsLimited.raise(
+                "host.waiting",
+                format!("host.waiting: busy polling leaves none of {cores} cores to others"),
+            );
         }
         let pinned = BTreeSet::from_iter(named_cores(host, placement)).len();
         Ok(Self { cores, placement, is_exclusive: pinned == hot && cores > hot, plan: None })
@@ -167,14 +177,15 @@ impl Layout {
 fn log_plan(plan: &Plan) {
     tracing::info!("host.dedicated: {plan}");
     if !plan.may_spin {
-        tracing::warn!("host.dedicated: the CPU quota is too small for hot threads that spin");
+        ProblemKind::SetupIsLimited.raise(
+            "CPU quota",
+            "host.dedicated: the CPU quota is too small for hot threads that spin",
+        );
     }
     let is_planned = |thread: &PinnedThread| plan.pinned.iter().any(|(_, cpu)| *cpu == thread.cpu);
     if let Some(PinnedThread { process, cpu }) = pinned_neighbours().into_iter().find(is_planned) {
-        tracing::warn!(
-            "host.dedicated: process {process} has also pinned a thread to CPU {cpu}\n  fix: restart \
-             it if it began with an earlier file or version, or give each process its own affinity mask"
-        );
+        ProblemKind::SetupIsLimited.raise("host.dedicated", format!("host.dedicated: process {process} has also pinned a thread to CPU {cpu}\n  fix: restart \
+             it if it began with an earlier file or version, or give each process its own affinity mask"));
     }
 }
 

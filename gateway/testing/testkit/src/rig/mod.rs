@@ -15,6 +15,7 @@ mod config;
 pub mod hosts;
 pub mod http;
 pub mod partitions;
+pub mod problems;
 mod process;
 mod setup;
 pub mod shapes;

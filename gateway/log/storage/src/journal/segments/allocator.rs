@@ -3,6 +3,7 @@
 use super::{Fresh, GROWTH_STEP, Layout, Segments, Shared, access};
 use crate::journal::{Durability, Settings};
 use engine::log::BATCH_ALIGN;
+use problems::ProblemKind;
 use std::collections::VecDeque;
 use std::io;
 use std::path::Path;
@@ -132,12 +133,16 @@ impl<D: Disk> SegmentAllocator<D> {
         loop {
             match self.make_or_report() {
                 Ok(made) => {
+                    ProblemKind::FileAccessFails.clear("next segment");
                     if self.ready.send(made).is_err() {
                         return;
                     }
                 }
                 Err(error) if Arc::strong_count(&self.shared) > 1 => {
-                    tracing::warn!("journal: cannot create the next segment yet: {error}");
+                    ProblemKind::FileAccessFails.raise(
+                        "next segment",
+                        format!("journal: cannot create the next segment yet: {error}"),
+                    );
                     std::thread::sleep(RETRY);
                 }
                 Err(_) => return,

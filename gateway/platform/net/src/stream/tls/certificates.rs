@@ -1,5 +1,6 @@
 //! The venue's certificate and key: read from PEM files, checked, and read again when they change.
 
+use problems::{ProblemKind, Validity};
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -15,9 +16,6 @@ use x509_cert::der::Decode;
 
 /// The files are checked at most this often.
 const LOOK_EVERY_NS: u64 = 1_000_000_000;
-/// The operator is warned this long before a certificate expires, once a day.
-const WARN_BEFORE: Duration = Duration::from_secs(14 * 86_400);
-const DAY_NS: u64 = 86_400_000_000_000;
 
 /// Where they are.
 #[derive(Clone, Debug)]
@@ -66,11 +64,10 @@ fn wrong(part: Part, problem: String, fix: &'static str) -> CertificateError {
 pub struct Certificates {
     files: CertificateFiles,
     config: Arc<ServerConfig>,
-    expires: Duration,
+    validity: Validity,
     /// State of the files that were read last.
     seen: Vec<Option<(i64, i64, u64)>>,
     next_look_ns: u64,
-    next_warning_ns: u64,
     /// The last attempt to read changed files has failed.
     has_failed: bool,
 }
@@ -83,16 +80,8 @@ impl Certificates {
     /// not valid now.
     pub fn load(files: CertificateFiles) -> Result<Self, CertificateError> {
         let seen = state_of(&files);
-        let (config, expires) = read(&files)?;
-        Ok(Self {
-            files,
-            config,
-            expires,
-            seen,
-            next_look_ns: 0,
-            next_warning_ns: 0,
-            has_failed: false,
-        })
+        let (config, validity) = read(&files)?;
+        Ok(Self { files, config, validity, seen, next_look_ns: 0, has_failed: false })
     }
 
     /// For new connections.
@@ -100,9 +89,9 @@ impl Certificates {
         Arc::clone(&self.config)
     }
 
-    /// Reads the files again if they have changed. What cannot be used is logged, and the last
+    /// Reads the files again if they have changed. What cannot be used is a problem, and the last
     /// certificate stays in use.
-    pub(super) fn look(&mut self) {
+    pub fn look(&mut self) {
         let now = monotonic_ns();
         if now < self.next_look_ns {
             return;
@@ -111,13 +100,13 @@ impl Certificates {
         let state = state_of(&self.files);
         if state != self.seen {
             match read(&self.files) {
-                Ok((config, expires)) => {
+                Ok((config, validity)) => {
                     self.config = config;
-                    self.expires = expires;
+                    self.validity = validity;
                     self.seen = state;
                     self.has_failed = false;
-                    self.next_warning_ns = 0;
-                    let days = self.days_left();
+                    ProblemKind::ReloadFails.clear("TLS");
+                    let days = validity.days_left(since_1970());
                     tracing::info!("TLS: new certificate in use. It expires in {days} days");
                 }
                 // Certificate and key are replaced one after the other: the next look decides.
@@ -125,21 +114,12 @@ impl Certificates {
                 Err(error) => {
                     self.seen = state;
                     self.has_failed = false;
-                    tracing::error!("TLS: the changed files are not used: {error}");
+                    ProblemKind::ReloadFails
+                        .raise("TLS", format!("TLS: the changed files are not used: {error}"));
                 }
             }
         }
-        let left = self.expires.saturating_sub(since_1970());
-        if left < WARN_BEFORE && now >= self.next_warning_ns {
-            self.next_warning_ns = now + DAY_NS;
-            let file = self.files.certificate.display();
-            let days = self.days_left();
-            tracing::warn!("TLS: {file} expires in {days} days. Replace it; no restart is needed");
-        }
-    }
-
-    fn days_left(&self) -> u64 {
-        self.expires.saturating_sub(since_1970()).as_secs() / 86_400
+        self.validity.report(&self.files.certificate, since_1970());
     }
 }
 
@@ -157,7 +137,7 @@ fn state_of(files: &CertificateFiles) -> Vec<Option<(i64, i64, u64)>> {
     paths.into_iter().flatten().map(state).collect()
 }
 
-fn read(files: &CertificateFiles) -> Result<(Arc<ServerConfig>, Duration), CertificateError> {
+fn read(files: &CertificateFiles) -> Result<(Arc<ServerConfig>, Validity), CertificateError> {
     const MAKE: &str = "use a PEM file with BEGIN CERTIFICATE, the venue's own certificate first";
     let chain = certificates(Part::Certificate, &files.certificate)?;
     let name = files.certificate.display();
@@ -199,7 +179,7 @@ fn read(files: &CertificateFiles) -> Result<(Arc<ServerConfig>, Duration), Certi
             wrong(Part::Key, format!("{name} cannot be used: {other}"), fix)
         }
     })?;
-    Ok((Arc::new(config), expires))
+    Ok((Arc::new(config), Validity { begins, expires }))
 }
 
 fn verifier(

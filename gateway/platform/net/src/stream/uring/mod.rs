@@ -15,6 +15,7 @@
 //! `files.rs` writes files, `provided.rs` manages the receive buffers, `operation.rs` identifies
 //! completions, and `stream/connections.rs` is the table. Contract: `stream/transport.rs`.
 
+use problems::ProblemKind;
 use std::io;
 use std::mem::ManuallyDrop;
 use std::net::SocketAddr;
@@ -173,7 +174,10 @@ impl UringTransport {
             self.ring.submitter().register_enable_rings()?;
             self.enabled = true;
             if let Err(error) = setup::confine_workers(&self.ring) {
-                tracing::warn!("io_uring's worker threads may run on any core: {error}");
+                ProblemKind::SetupIsLimited.raise(
+                    "io_uring workers",
+                    format!("io_uring's worker threads may run on any core: {error}"),
+                );
             }
             self.arm_doorbell();
         }

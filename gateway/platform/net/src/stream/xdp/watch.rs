@@ -4,6 +4,7 @@
 //! when the interface has been replaced or reconfigured, and the connections survive that. It
 //! writes each connection's next hop into its `FlowRecord`.
 
+use problems::ProblemKind;
 use std::collections::HashMap;
 use std::io;
 use std::net::Ipv4Addr;
@@ -106,7 +107,7 @@ pub(super) fn start(
     };
     let card = Card::with(fence.address)?;
     if let Some(problem) = arp::problem_on_this_host(&card.interface.name) {
-        tracing::warn!("AF_XDP: {problem}\n  fix: {}", arp::FIX);
+        ProblemKind::SetupIsLimited.raise("ARP", format!("AF_XDP: {problem}\n  fix: {}", arp::FIX));
     }
     watch.attach(fence, &card.interface)?;
     let fence = Arc::downgrade(fence);

@@ -1,0 +1,185 @@
+//! Problems as responses show them, and those that an engine's state reveals.
+
+use crate::inspect::VenueStatus;
+use engine::Engine;
+use engine::rules::market::extension::{is_extended_by_range, waits_for_operator};
+use engine::state::inspection::{Capacity, capacities};
+use engine::state::partitions::{LinkStatus, links};
+use engine::state::recovery::{Causes, causes_of};
+use problems::{Problem, ProblemKind, Severity};
+use sbe_schemas::header::text;
+use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// A lasting condition that needs a person.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct CurrentProblem {
+    /// The name of its alert. Later releases add kinds.
+    pub kind: String,
+    /// `page`, `warning` or `advice`. A venue with only advice is healthy.
+    pub severity: String,
+    /// What tells it from others of its kind, such as a symbol. It may be empty.
+    pub subject: String,
+    /// The particulars.
+    pub text: String,
+    /// What to do.
+    pub remedy: String,
+    /// Null without partitions, and for a problem of a service.
+    pub partition: Option<u8>,
+    /// The member of a cluster, or the service, that has it. Null: it concerns no single one.
+    pub host: Option<String>,
+}
+
+/// The health of a venue, as its leader sees it, or another host if there is no leader.
+#[derive(Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "VenueStatus")]
+#[non_exhaustive]
+pub struct StatusWithProblems {
+    /// Of one partition.
+    #[serde(flatten)]
+    pub status: VenueStatus,
+    /// Of all hosts, most urgent first. Partition 1 adds those of the others.
+    pub current_problems: Vec<CurrentProblem>,
+}
+
+impl StatusWithProblems {
+    /// Both in one response.
+    pub fn new(status: VenueStatus, current_problems: Vec<CurrentProblem>) -> Self {
+        Self { status, current_problems }
+    }
+}
+
+impl From<Problem> for CurrentProblem {
+    fn from(Problem { kind, subject, text }: Problem) -> Self {
+        Self {
+            kind: kind.name().into(),
+            severity: kind.severity().name().into(),
+            subject,
+            text,
+            remedy: kind.remedy().into(),
+            partition: None,
+            host: None,
+        }
+    }
+}
+
+impl CurrentProblem {
+    /// One of a later release counts as a warning.
+    pub fn known_severity(&self) -> Severity {
+        let mut others = [Severity::Page, Severity::Advice].into_iter();
+        others.find(|severity| severity.name() == self.severity).unwrap_or(Severity::Warning)
+    }
+}
+
+/// Without the remedy.
+impl fmt::Display for CurrentProblem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.severity, self.kind)?;
+        if let Some(partition) = self.partition {
+            write!(f, " in partition {partition}")?;
+        }
+        if let Some(host) = &self.host {
+            write!(f, " on {host}")?;
+        }
+        write!(f, ": {}", self.text)
+    }
+}
+
+/// What an engine knows about the health of its partition.
+#[derive(Clone, Default)]
+pub struct TradingHealth {
+    /// Why it takes only cancels.
+    pub recovery: Causes,
+    /// The symbols whose auction goes on, because its price is outside its range.
+    pub extended_auctions: Vec<String>,
+    /// Such auctions last until they are released.
+    pub auctions_wait_for_operator: bool,
+    /// When the oldest pending approval began to wait.
+    pub approvals_since: Option<u64>,
+    /// To the other partitions.
+    pub links: Vec<LinkStatus>,
+    /// Its bounded tables.
+    pub capacities: Vec<Capacity>,
+}
+
+impl TradingHealth {
+    /// Reads it.
+    pub fn of(engine: &Engine) -> Self {
+        let instruments = engine.instruments();
+        let extended = (0..instruments.len()).filter(|index| is_extended_by_range(engine, *index));
+        let symbol =
+            |index: usize| String::from_utf8_lossy(text(&instruments[index].symbol)).into_owned();
+        Self {
+            recovery: causes_of(engine),
+            extended_auctions: extended.map(symbol).collect(),
+            auctions_wait_for_operator: waits_for_operator(engine),
+            approvals_since: engine
+                .admin()
+                .pending_approvals()
+                .values()
+                .next()
+                .map(|oldest| oldest.time),
+            links: links(engine).collect(),
+            capacities: capacities(engine),
+        }
+    }
+
+    /// `now` is the log's time.
+    pub fn problems(&self, now: u64) -> Vec<Problem> {
+        let mut found = Vec::new();
+        for cause in self.recovery.names() {
+            found.push(
+                ProblemKind::RecoveryLasts
+                    .of(cause, format!("recovery ({cause}): only cancels are accepted")),
+            );
+        }
+        if self.auctions_wait_for_operator {
+            for symbol in &self.extended_auctions {
+                let text = format!(
+                    "the auction of {symbol} is outside its range, and waits for its release"
+                );
+                found.push(ProblemKind::AuctionExtended.of(symbol, text));
+            }
+        }
+        if self.approvals_since.is_some_and(|since| now > since + NS_PER_DAY) {
+            found.push(
+                ProblemKind::ApprovalOverdue
+                    .of("", "a command has waited for a second key for more than a day"),
+            );
+        }
+        for Capacity { name, used, limit } in &self.capacities {
+            if is_nearly_full(*used as u64, *limit as u64) {
+                found.push(
+                    ProblemKind::CapacityNearlyFull
+                        .of(name, format!("{name}: {used} of {limit} are used")),
+                );
+            }
+        }
+        self.links.iter().for_each(|link| check_link(link, now, &mut found));
+        found
+    }
+}
+
+/// Whether more than 80 % of a limit is used.
+pub fn is_nearly_full(used: u64, limit: u64) -> bool {
+    u128::from(used) * 5 > u128::from(limit) * 4
+}
+
+fn check_link(link: &LinkStatus, now: u64, found: &mut Vec<Problem>) {
+    let LinkStatus { peer, queue_bytes, queue_bytes_max, .. } = *link;
+    let lag_ns = link.oldest_time.map_or(0, |oldest| now.saturating_sub(oldest));
+    if !link.is_up {
+        found.push(ProblemKind::LinkDown.of(peer, format!("the link to partition {peer} is down")));
+    } else if lag_ns > NS_PER_S {
+        let text = format!("partition {peer} lags behind the link by {} s", lag_ns / NS_PER_S);
+        found.push(ProblemKind::LinkLags.of(peer, text));
+    }
+    if queue_bytes > queue_bytes_max / 4 {
+        let text =
+            format!("the queue to partition {peer} has {queue_bytes} of {queue_bytes_max} bytes");
+        found.push(ProblemKind::LinkQueueFilling.of(peer, text));
+    }
+}
