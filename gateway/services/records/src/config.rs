@@ -3,6 +3,7 @@
 use crate::failure::Failure;
 use anyhow::{Context, anyhow, bail, ensure};
 use app::keys::log_stream_key;
+use problems::ProblemKind;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -247,7 +248,10 @@ impl StoreTable {
             "shared_topics is for kafka\n  fix: remove it"
         );
         if self.keep_days.is_some() && !self.is_database() {
-            tracing::warn!("store {}: keep_days applies only to databases", self.name);
+            ProblemKind::SetupIsLimited.raise(
+                format!("{}: keep_days", self.name),
+                format!("store {}: keep_days applies only to databases", self.name),
+            );
         }
         let Some(namespace) = &self.namespace else { return Ok(()) };
         ensure!(

@@ -2,7 +2,7 @@
 
 use crate::backoff::pause;
 use crate::config::{Config, StoreTable};
-use crate::health::{self, Progress, Status};
+use crate::health::{self, Checked, LagLimits, Progress};
 use crate::log::Log;
 use crate::log::copy::Copier;
 use crate::log::venue::ACKNOWLEDGE_INTERVAL;
@@ -10,6 +10,7 @@ use crate::stores::connector;
 use crate::stores::sql::venue_views;
 use crate::stores::writer::StoreWriter;
 use anyhow::ensure;
+use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, sync_channel};
@@ -57,9 +58,14 @@ pub fn run(config: &Config, stop: &Arc<AtomicBool>) -> anyhow::Result<()> {
     }
     while !stop.load(Ordering::Relaxed) {
         let mut statuses = Vec::new();
+        let mut observed = Vec::new();
         for recording in &all {
-            statuses.extend(recording.supervise(config, stop)?);
+            for Checked { status, problems } in recording.supervise(config, stop)? {
+                statuses.push(status);
+                observed.extend(problems);
+            }
         }
+        problems::set_observed(observed);
         if let Some(listener) = &listener {
             let is_retained = all.iter().all(|it| it.log.venue.retains_log());
             listener.respond(|path| health::respond(path, &statuses, is_retained));
@@ -117,15 +123,18 @@ impl Recording {
     }
 
     /// Releases what the stores have, and returns their status.
-    fn supervise(&self, config: &Config, stop: &AtomicBool) -> anyhow::Result<Vec<Status>> {
+    fn supervise(&self, config: &Config, stop: &AtomicBool) -> anyhow::Result<Vec<Checked>> {
         release(&self.log, &self.stores);
         let has_panicked = |store: &&Running| store.thread.is_finished() && store.progress.is_up();
         if let Some(Running { name, .. }) = self.stores.iter().find(has_panicked) {
             ensure!(stop.load(Ordering::Relaxed), "the thread of store {name} has panicked");
         }
         let status = |store: &Running| {
-            let lag_max = Duration::from_secs(config.lag_max_s) + store.table.write_interval();
-            store.progress.status(&store.name, &self.log, lag_max)
+            let limits = LagLimits {
+                lag_max: Duration::from_secs(config.lag_max_s),
+                write_interval: store.table.write_interval(),
+            };
+            store.progress.status(&store.name, &self.log, limits)
         };
         Ok(self.stores.iter().map(status).collect())
     }
@@ -133,16 +142,20 @@ impl Recording {
 
 /// Waits for the tables of all partitions.
 fn create_venue_views(store: &StoreTable, count: u32, stop: &AtomicBool) {
-    let mut reported = None;
+    let subject = format!("{}: views of all partitions", store.name);
     while !stop.load(Ordering::Relaxed) {
-        match venue_views::create(store, count).map_err(|failure| failure.to_string()) {
+        match venue_views::create(store, count) {
             Ok(true) => {
+                ProblemKind::HousekeepingIsPostponed.clear(&subject);
                 return tracing::info!("{}: the views of all partitions are ready", store.name);
             }
-            Err(why) if reported.replace(why.clone()).as_ref() != Some(&why) => {
-                tracing::warn!("{}: no views of all partitions yet: {why}", store.name);
+            Err(why) => {
+                ProblemKind::HousekeepingIsPostponed.raise(
+                    &subject,
+                    format!("{}: no views of all partitions yet: {why}", store.name),
+                );
             }
-            _ => {}
+            Ok(false) => {}
         }
         pause(VIEWS_INTERVAL, stop);
     }

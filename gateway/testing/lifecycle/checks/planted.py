@@ -52,7 +52,8 @@ def lost_fill(world: World) -> Iterator[list[Compare]]:
 def deleted_record(world: World) -> Iterator[list[Compare]]:
     trade_id, _ = world.random.choice(list(world.trading.fills))
     # A database that release 0.2.0 has begun has the compact layout, where `fills` is a view.
-    is_compact = records.sql(world, "SELECT is_compact FROM progress") == [(1,)]
+    layout = "SELECT (SELECT is_compact FROM progress) FROM (SELECT 1 AS is_compact) a"
+    is_compact = records.sql(world, layout) == [(1,)]
     table = "fills_stored" if is_compact else "fills"
     one_side = f"trade_id = ?1 AND side = (SELECT MIN(side) FROM {table} WHERE trade_id = ?1)"
     (row,) = records.sql(world, f"DELETE FROM {table} WHERE {one_side} RETURNING *", trade_id)

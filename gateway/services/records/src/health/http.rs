@@ -1,12 +1,23 @@
 //! The recorder's HTTP endpoint, and its client for `portcullis-records status`.
 
 use crate::health::Status;
+use admin::current_problems::CurrentProblem;
 use anyhow::{Context, anyhow};
 use app::health::{HealthListener, HealthResponse};
 use app::metrics::Scrape;
+use problems::ProblemKind;
+use serde::Serialize;
 use std::fmt::Write;
 use std::net::SocketAddr;
 use std::time::Duration;
+
+/// These are a store's trouble too, although it records and stays ready.
+const BESIDE_THE_RECORDING: [ProblemKind; 4] = [
+    ProblemKind::RetentionFails,
+    ProblemKind::HousekeepingIsPostponed,
+    ProblemKind::ViewBypassesPolicy,
+    ProblemKind::SubscriberIsStalled,
+];
 
 /// # Errors
 /// The address cannot be used.
@@ -21,9 +32,42 @@ pub fn listen(address: SocketAddr) -> anyhow::Result<HealthListener> {
 pub(crate) fn respond(path: &str, all: &[Status], is_retained: bool) -> HealthResponse {
     let text = match path {
         "/metrics" => metrics(all, is_retained),
-        _ => serde_json::json!(all).to_string() + "\n",
+        _ => serde_json::json!(with_problems(all)).to_string() + "\n",
     };
     HealthResponse { is_ok: path != "/ready" || all.iter().all(|status| status.healthy), text }
+}
+
+#[derive(Serialize)]
+struct StatusWithProblems {
+    #[serde(flatten)]
+    status: Status,
+    problems: Vec<CurrentProblem>,
+}
+
+/// A subject begins with the name of its store. Any other problem is listed with the first store.
+fn with_problems(all: &[Status]) -> Vec<StatusWithProblems> {
+    let empty =
+        |status: &Status| StatusWithProblems { status: status.clone(), problems: Vec::new() };
+    let mut listed = Vec::from_iter(all.iter().map(empty));
+    for problem in problems::current() {
+        let name = problem.subject.split(": ").next();
+        let position = all.iter().position(|status| Some(&*status.store) == name);
+        let Some(StatusWithProblems { status, problems }) = listed.get_mut(position.unwrap_or(0))
+        else {
+            break;
+        };
+        if BESIDE_THE_RECORDING.contains(&problem.kind) {
+            let separator = if status.trouble.is_empty() { "" } else { "\n" };
+            let _ = write!(
+                status.trouble,
+                "{separator}{}\n  fix: {}",
+                problem.text,
+                problem.kind.remedy()
+            );
+        }
+        problems.push(problem.into());
+    }
+    listed
 }
 
 fn metrics(all: &[Status], is_retained: bool) -> String {
@@ -50,6 +94,7 @@ fn metrics(all: &[Status], is_retained: bool) -> String {
             scrape.gauge_with("differences", "Balances that differed", store, status.differences);
         }
     }
+    scrape.add_problems();
     scrape.encode()
 }
 

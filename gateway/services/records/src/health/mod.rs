@@ -11,9 +11,25 @@ use crate::failure::Failure;
 use crate::log::{Log, lock};
 use crate::position::Position;
 use crate::stores::Findings;
+use problems::{Problem, ProblemKind};
 use serde::{Deserialize, Serialize};
 use std::sync::Mutex;
 use std::time::Duration;
+
+const ALERT_LAG: Duration = Duration::from_secs(300);
+
+/// A store that lags by more than their sum has trouble.
+#[derive(Clone, Copy)]
+pub(crate) struct LagLimits {
+    pub(crate) lag_max: Duration,
+    pub(crate) write_interval: Duration,
+}
+
+/// A store's status, with the problems that follow from it.
+pub(crate) struct Checked {
+    pub(crate) status: Status,
+    pub(crate) problems: Vec<Problem>,
+}
 
 /// How far a store is, and what is wrong with it.
 #[derive(Debug, Default)]
@@ -51,7 +67,7 @@ pub struct Status {
     pub set_aside: u64,
     /// Everything that is wrong, with its fix; empty: nothing.
     pub trouble: String,
-    /// It has been checked, and has no trouble.
+    /// It has been checked, and is recorded completely and in time.
     pub healthy: bool,
     /// It accepts writes.
     pub up: bool,
@@ -141,8 +157,7 @@ impl Progress {
         state.is_verified.then_some(state.position)
     }
 
-    /// A store that lags by more than `lag_max` has trouble.
-    pub(crate) fn status(&self, store: &str, log: &Log, lag_max: Duration) -> Status {
+    pub(crate) fn status(&self, store: &str, log: &Log, limits: LagLimits) -> Checked {
         let end_seq = log.venue.committed_seq().unwrap_or(0).max(log.end_seq());
         let now_ns = log.venue.now_ns();
         let of_venue = log.venue.trouble();
@@ -152,32 +167,31 @@ impl Progress {
         let lag =
             Duration::from_nanos(now_ns.saturating_sub(state.waiting_since_ns.unwrap_or(now_ns)));
         let findings = &state.findings;
-        let problems = [
-            of_venue.clone(),
-            state.failure.clone().filter(|why| !why.is_empty()),
-            (findings.dead_letters > 0).then(|| {
-                format!(
-                    "the rows of {} commands were rejected, and are in the table set_aside\n  fix: \
-                     remove the cause and run `portcullis-records retry`",
-                    findings.set_aside
-                )
-            }),
-            (findings.differences > 0).then(|| describe_differences(findings)),
-            (usize::from(state.partitions) > log.recorded_partitions).then(|| {
-                let first = log.recorded_partitions + 1;
-                let fix = "add a [[partition]] table for each further one";
-                format!("partition {first} of {} is not recorded\n  fix: {fix}", state.partitions)
-            }),
-            (lag > lag_max).then(|| format!("it lags by {} s", lag.as_secs())),
-        ];
-        let trouble = problems.into_iter().flatten().collect::<Vec<_>>().join("\n");
-        Status {
+        let mut problems = state.problems(store, log.recorded_partitions);
+        problems.splice(
+            ..0,
+            of_venue.iter().map(|why| ProblemKind::RecorderHasLostTheVenue.of(store, why)),
+        );
+        let mut trouble = Vec::from_iter(problems.iter().map(|problem| problem.text.clone()));
+        if lag > limits.lag_max + limits.write_interval {
+            trouble.push(format!("it lags by {} s", lag.as_secs()));
+        }
+        let is_recording = trouble.is_empty() && state.failure.is_some() && !log.venue.has_failed();
+        problems.extend(lag_problem(store, lag, limits.write_interval));
+        if of_venue.is_none() && !log.venue.retains_log() {
+            problems.push(
+                ProblemKind::LogIsNotRetained
+                    .of(store, "no host retains its log for this recorder"),
+            );
+        }
+        let trouble = trouble.join("\n");
+        let status = Status {
             store: store.to_owned(),
             position: state.position,
             behind,
             rows: state.rows,
             set_aside: findings.set_aside,
-            healthy: trouble.is_empty() && state.failure.is_some() && !log.venue.has_failed(),
+            healthy: is_recording,
             trouble,
             up: state.failure.as_ref().is_none_or(String::is_empty),
             venue_up: of_venue.is_none(),
@@ -185,8 +199,42 @@ impl Progress {
             dead_letters: findings.dead_letters,
             reconciled: findings.reconciled_seq,
             differences: findings.differences,
-        }
+        };
+        Checked { status, problems }
     }
+}
+
+impl State {
+    fn problems(&self, store: &str, recorded_partitions: usize) -> Vec<Problem> {
+        let mut found = Vec::new();
+        if let Some(why) = self.failure.as_ref().filter(|why| !why.is_empty()) {
+            found.push(ProblemKind::StoreIsFailing.of(store, why));
+        }
+        if self.findings.dead_letters > 0 {
+            let text = format!(
+                "the rows of {} commands were rejected, and are in the table set_aside\n  fix: \
+                 remove the cause and run `portcullis-records retry`",
+                self.findings.set_aside
+            );
+            found.push(ProblemKind::DeadLetters.of(store, text));
+        }
+        if self.findings.differences > 0 {
+            found.push(ProblemKind::BalancesDiffer.of(store, describe_differences(&self.findings)));
+        }
+        if usize::from(self.partitions) > recorded_partitions {
+            let first = recorded_partitions + 1;
+            let fix = "add a [[partition]] table for each further one";
+            let text =
+                format!("partition {first} of {} is not recorded\n  fix: {fix}", self.partitions);
+            found.push(ProblemKind::PartitionIsNotRecorded.of(store, text));
+        }
+        found
+    }
+}
+
+fn lag_problem(store: &str, lag: Duration, write_interval: Duration) -> Option<Problem> {
+    let problem = || ProblemKind::StoreLags.of(store, format!("it lags by {} s", lag.as_secs()));
+    (lag > ALERT_LAG + write_interval).then(problem)
 }
 
 fn describe_differences(findings: &Findings) -> String {
@@ -202,3 +250,32 @@ fn describe_differences(findings: &Findings) -> String {
 
 #[doc(hidden)]
 pub use crate::compat::in_health::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_problem_of_a_store_is_raised_and_clears() {
+        let progress = Progress::default();
+        let kinds = || {
+            Vec::from_iter(lock(&progress.0).problems("a", 1).iter().map(|problem| problem.kind))
+        };
+        progress.on_failure("a", &Failure::Conflict);
+        assert_eq!(kinds(), [ProblemKind::StoreIsFailing]);
+        progress.on_success("a");
+        progress
+            .on_findings("a", Findings { dead_letters: 1, differences: 1, ..Findings::default() });
+        assert_eq!(kinds(), [ProblemKind::DeadLetters, ProblemKind::BalancesDiffer]);
+        progress.on_findings("a", Findings::default());
+        progress.on_partitions(2);
+        assert_eq!(kinds(), [ProblemKind::PartitionIsNotRecorded]);
+        assert_eq!(lock(&progress.0).problems("a", 2), []);
+
+        assert_eq!(
+            lag_problem("a", 2 * ALERT_LAG, Duration::ZERO).unwrap().kind,
+            ProblemKind::StoreLags
+        );
+        assert_eq!(lag_problem("a", 2 * ALERT_LAG, ALERT_LAG), None);
+    }
+}

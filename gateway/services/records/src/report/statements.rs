@@ -91,7 +91,7 @@ fn open_parts(
             Dialect::Sqlite => "BEGIN",
         })?;
         let layout = Layout::of(&mut *database, VERSION)?;
-        let lacks_cl_ord_ids = backfill::is_pending(&mut *database)?;
+        let lacks_cl_ord_ids = layout == Layout::Plain && backfill::is_pending(&mut *database)?;
         let day = match Day::find(&mut *database, layout, date) {
             Err(error) if partition > 1 && error.is::<BeginsLater>() => continue,
             day => day.with_context(|| format!("{}: {date}", store.name))?,

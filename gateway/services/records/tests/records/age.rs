@@ -5,6 +5,7 @@ use crate::recorder::{Members, Recorder, venue};
 use crate::servers::postgres;
 use serde_json::{Value, json};
 use testkit::rig::URING;
+use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::{Venue, wait_until};
 
 const DAYS: u64 = 400;
@@ -104,9 +105,12 @@ fn a_foreign_key_delays_keep_days_only_while_a_row_needs_it_and_never_the_record
     recorder.start();
     venue.operate_ok("set fees tiers=[{maker_ppm=1,taker_ppm=2}]");
     recorder.await_current(&venue);
+    await_raised("RetentionFails", || recorder.problems());
+    recorder.await_trouble("notes");
     recorder.stop();
     assert!(days_with_fills(&books) > 21);
     books.rows("DELETE FROM notes");
     recorder.start();
     wait_until("old rows are deleted", || days_with_fills(&books) <= 21);
+    await_cleared("RetentionFails", || recorder.problems());
 }

@@ -54,7 +54,8 @@ impl Books {
 
     pub fn await_backfill(&self) {
         wait_until("earlier rows are complete", || {
-            self.rows("SELECT backfill_trade_id FROM progress") == ["null"]
+            self.stored("fills") != "fills"
+                || self.rows("SELECT backfill_trade_id FROM progress") == ["null"]
         });
     }
 

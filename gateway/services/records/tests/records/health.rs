@@ -3,6 +3,7 @@
 use crate::books::Books;
 use crate::recorder::{Members, Recorder, venue};
 use testkit::rig::MIO;
+use testkit::rig::problems::{await_cleared, await_raised};
 
 #[test]
 fn a_changed_balance_and_an_unreachable_venue_are_reported_until_they_are_corrected() {
@@ -52,6 +53,25 @@ fn a_changed_balance_and_an_unreachable_venue_are_reported_until_they_are_correc
 
     venue.kill_9();
     assert_reported("the venue is unreachable", "portcullis_records_venue_up 0");
+    await_raised("RecorderHasLostTheVenue", || recorder.problems());
     venue.launch();
     assert_healthy(&venue);
+    await_cleared("RecorderHasLostTheVenue", || recorder.problems());
+}
+
+#[test]
+fn the_log_is_not_retained_for_a_second_recorder_of_the_same_name() {
+    let venue = venue(MIO);
+    let [mut first, mut second] = [0; 2].map(|_| Recorder::new(&venue, "sqlite = \"records.db\""));
+    first.start();
+    first.await_current(&venue);
+    await_cleared("LogIsNotRetained", || first.problems());
+    second.start();
+    second.await_current(&venue);
+    await_raised("LogIsNotRetained", || second.problems());
+    second.stop();
+    second.configure(|config| config.merge("name = \"second\""));
+    second.start();
+    second.await_current(&venue);
+    await_cleared("LogIsNotRetained", || second.problems());
 }

@@ -152,6 +152,13 @@ impl Recorder {
         });
     }
 
+    /// Of its first store.
+    pub fn problems(&self) -> Value {
+        let all =
+            self.get("status").map_or(Value::Null, |text| serde_json::from_str(&text).unwrap());
+        all[0]["problems"].clone()
+    }
+
     pub fn await_trouble(&self, text: &str) {
         self.await_status(text, |all| {
             all.iter().any(|it| it["trouble"].as_str().unwrap().contains(text))

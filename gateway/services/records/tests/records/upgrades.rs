@@ -5,6 +5,7 @@ use crate::recorder::{Members, Recorder, from_fixture};
 use crate::servers::{Server, postgres};
 use std::process::Command;
 use testkit::rig::MIO;
+use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::{Venue, wait_until};
 
 /// The fixtures with the tables of 0.1.0, 0.2.0 and 0.3.0. Each has three trades.
@@ -154,9 +155,40 @@ fn a_policy_that_is_added_after_the_upgrade_of_a_compact_database_applies() {
         "ALTER TABLE fills_stored ENABLE ROW LEVEL SECURITY;
          CREATE POLICY own ON fills_stored USING (account = 1)",
     );
-    assert_eq!(books.rows("SET ROLE member; SELECT DISTINCT account FROM fills"), ["1"]);
     let firms = "SET ROLE member; SELECT DISTINCT firm FROM statement WHERE cause = 'trade'";
     wait_until("the recorder has noticed the policy", || books.rows(firms) == ["1"]);
+    assert_eq!(books.rows("SET ROLE member; SELECT DISTINCT account FROM fills"), ["1"]);
+    await_cleared("ViewBypassesPolicy", || recorder.problems());
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn a_granted_view_that_ignores_a_policy_is_a_problem() {
+    let Some(server) = postgres() else { return };
+    let (venue, mut recorder, books) = released_postgres(&server, RELEASES[2]);
+    books.rows("CREATE ROLE member; GRANT SELECT ON trades TO member; ALTER TABLE fills ENABLE ROW LEVEL SECURITY");
+    upgrade_and_trade(&venue, &mut recorder, &books);
+    let problem = await_raised("ViewBypassesPolicy", || recorder.problems());
+    assert!(problem["text"].as_str().unwrap().ends_with("policies: trades"), "{problem}");
+    books.rows("ALTER VIEW trades SET (security_invoker = true)");
+    await_cleared("ViewBypassesPolicy", || recorder.problems());
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn the_upgrade_of_a_compact_database_adds_no_column_and_keeps_a_users_column_in_a_view() {
+    let Some(server) = postgres() else { return };
+    let (venue, mut recorder, books) = released_postgres(&server, RELEASES[1]);
+    let query = books.rows("SELECT rtrim(pg_get_viewdef('trades'), ';')").remove(0);
+    books.rows(&format!("CREATE OR REPLACE VIEW trades AS SELECT *, 7 AS own FROM ({query}) t"));
+    let columns = "SELECT relname, relnatts FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p')";
+    let before = books.rows(columns);
+    upgrade_and_trade(&venue, &mut recorder, &books);
+    assert_contains_all(&books.rows(columns), &before);
+    assert_eq!(books.rows("SELECT SUM(own) FROM trades"), ["28"]);
+    assert_eq!(await_raised("SetupIsLimited", || recorder.problems())["subject"], "view trades");
+    let day = books.rows("SELECT MIN(day) FROM trading_days").remove(0);
+    recorder.run(&format!("report records.toml --day {day}")).unwrap();
 }
 
 #[test]
@@ -181,11 +213,13 @@ fn an_upgrade_yields_to_a_reader_and_records_although_earlier_rows_cannot_change
     let trades = recorder.directory.join(format!("reports/{day}/firm-70/trades.csv"));
     assert!(std::fs::read_to_string(trades).unwrap().contains("\"resting\""));
 
+    await_raised("HousekeepingIsPostponed", || recorder.problems());
     recorder.stop();
     books.rows("DROP PUBLICATION one");
     recorder.start();
     books.await_backfill();
     recorder.await_current(&venue);
+    await_cleared("HousekeepingIsPostponed", || recorder.problems());
     books.assert_equal_to_new(&venue);
     recorder.run("compact records.toml").unwrap();
     assert_eq!(

@@ -20,6 +20,7 @@ use crate::position::Position;
 use crate::stores::lost::{LOST_FILLS, Lost, LostFill};
 use crate::stores::{Connect, End, Failure, Jump, Part, Store};
 use engine::Engine;
+use problems::ProblemKind;
 use rdkafka::config::ClientConfig;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::message::{Header, Message, OwnedHeaders};
@@ -111,11 +112,9 @@ fn destinations(store: &StoreTable, topics: &Topics) -> Result<Vec<Namespace>, F
     if store.shared_topics {
         return Ok(vec![own, of_venue]);
     }
-    tracing::warn!(
-        "{}: it continues {own_trades}, so {} lacks this partition\n  fix: set shared_topics = true",
+    ProblemKind::SetupIsLimited.raise(format!("{}: topics", store.name), format!("{}: it continues {own_trades}, so {} lacks this partition\n  fix: set shared_topics = true",
         store.name,
-        of_venue.name(TRADES)
-    );
+        of_venue.name(TRADES)));
     Ok(vec![own])
 }
 

@@ -10,12 +10,14 @@
 //! | yes | yes | shows only the rows whose addresses the reader can see |
 //! | yes | no | stays as it is, until row security is enabled |
 //!
+//! An upgrade leaves a view without row security alone, so that a grant of it still admits a reader.
 //! A reader that loses a view also loses the stored columns that it got with it.
 
 use super::layout::shown_tables;
 use super::views;
 use crate::database::{Database, Dialect};
 use crate::failure::Failure;
+use problems::ProblemKind;
 
 /// The first version with `security_invoker`, as in `server_version_num`.
 const SERVER_VERSION_MIN: u32 = 150_000;
@@ -56,6 +58,29 @@ pub(super) fn bypasses_policies(database: &mut dyn Database, view: &str) -> Resu
     Ok(!is_filtered && sources.iter().any(|(_, has_row_security)| *has_row_security))
 }
 
+/// Our views that read a table with row security as their owner, and that another role may read.
+/// Any explicit `security_invoker` is the user's decision.
+pub(super) fn views_that_bypass_policies(
+    database: &mut dyn Database,
+) -> Result<Vec<String>, Failure> {
+    let tables = super::schema::readable_tables().map(|table| table.name);
+    let names = Vec::from_iter(tables.chain(views::derived().map(|(name, _)| name))).join("', '");
+    database.texts(&format!(
+        "WITH RECURSIVE above (view, id) AS (
+            SELECT v.oid, v.oid FROM {VIEW_DEPENDENCIES}
+            JOIN pg_class t ON t.oid = d.refobjid JOIN pg_class v ON v.oid = r.ev_class
+            WHERE t.relrowsecurity AND t.relnamespace = quote_ident(current_schema())::regnamespace
+            AND v.relowner = t.relowner AND v.relkind = 'v' AND v.relname IN ('{names}')
+            AND COALESCE(v.reloptions::text, '') NOT LIKE '%security_invoker%'
+            AND NOT EXISTS (SELECT 1 FROM pg_depend f JOIN pg_class filter ON filter.oid = f.refobjid
+                WHERE f.classid = d.classid AND f.objid = r.oid AND filter.relname = t.relname || '_visible')
+            UNION SELECT view, r.ev_class FROM {VIEW_DEPENDENCIES} JOIN above ON id = d.refobjid)
+         SELECT DISTINCT view::regclass::text FROM above JOIN pg_class ON oid = id
+         WHERE EXISTS (SELECT 1 FROM aclexplode(relacl) WHERE grantee <> relowner)
+            OR EXISTS (SELECT 1 FROM pg_attribute WHERE attrelid = id AND attacl IS NOT NULL) ORDER BY 1"
+    ))
+}
+
 /// Applies the table at the top of this file to a view, within a transaction.
 pub(super) fn secure(database: &mut dyn Database, view: &str) -> Result<(), Failure> {
     if database.dialect() == Dialect::Sqlite || is_invoker(database, view)? {
@@ -76,11 +101,9 @@ pub(super) fn secure(database: &mut dyn Database, view: &str) -> Result<(), Fail
     }
     if bypasses_policies(database, view)? {
         filter_rows(database, view)?;
-        tracing::warn!(
-            "the view {view} checks row policies row by row, which is slow, because these roles may \
+        ProblemKind::SetupIsLimited.raise(format!("view {view}"), format!("the view {view} checks row policies row by row, which is slow, because these roles may \
              read only a part of it: {}. The plain layout has no such cost",
-            restricted.join(", ")
-        );
+            restricted.join(", ")));
     }
     Ok(())
 }

@@ -7,6 +7,7 @@ use crate::database::{Arrival, Database};
 use crate::facts::table::Record;
 use crate::facts::tables::LedgerEntry;
 use crate::failure::Failure;
+use problems::ProblemKind;
 use sbe_schemas::internal::NS_PER_DAY;
 use std::collections::BTreeMap;
 
@@ -22,11 +23,9 @@ pub(super) fn delete_before(rows: RowWriter<'_>, midnight_ns: u64) -> Result<(),
     let RowWriter { database, partitions, layout } = rows;
     let before_ns = partitions::expiry_limit(database, &layout.partitioned(), midnight_ns)?;
     if before_ns < midnight_ns {
-        tracing::warn!(
-            "all tables keep {} days more than `keep_days`, because a published table loses only \
+        ProblemKind::SetupIsLimited.raise("keep_days", format!("all tables keep {} days more than `keep_days`, because a published table loses only \
              whole partitions. To delete to the day, publish no deletions",
-            (midnight_ns - before_ns).div_ceil(NS_PER_DAY)
-        );
+            (midnight_ns - before_ns).div_ceil(NS_PER_DAY)));
     }
     let (kept_from_ns,): (Option<u64>,) =
         database.one("SELECT kept_from_ns FROM progress")?.unwrap_or_default();

@@ -38,14 +38,22 @@ impl Layout {
         let is_compact = match version {
             ..=4 => false,
             5 => true,
-            _ => database.one("SELECT is_compact FROM progress")? == Some((true,)),
+            // Where `progress` lacks the column, the name refers to the outer query's.
+            _ => {
+                let sql =
+                    "SELECT (SELECT is_compact FROM progress) FROM (SELECT 1 AS is_compact) absent";
+                database.one(sql)? == Some((true,))
+            }
         };
         Ok(if is_compact { Self::Compact } else { Self::Plain })
     }
 
-    /// Its value of `progress.is_compact`.
-    pub(super) fn flag(self) -> u8 {
-        u8::from(self == Self::Compact)
+    /// SQL for the row of `progress`, unless a conversion has changed the layout.
+    pub(super) fn is_unchanged(self) -> &'static str {
+        match self {
+            Self::Plain => "is_compact = 0",
+            Self::Compact => "true",
+        }
     }
 
     pub(super) fn orders(self) -> &'static Table {

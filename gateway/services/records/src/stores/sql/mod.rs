@@ -33,6 +33,7 @@ mod reconcile;
 mod rows;
 pub(crate) mod schema;
 mod store;
+mod subscribers;
 mod trading_days;
 mod triggers;
 mod upgrade;

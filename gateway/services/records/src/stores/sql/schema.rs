@@ -31,6 +31,7 @@ const PROGRESS_COLUMNS: [(&str, &str); 10] = [
     ("lists_from_ns", "BIGINT"),
     // A version before 5 has recorded days, which may lack their ends.
     ("is_migrated", "BIGINT NOT NULL DEFAULT 0"),
+    // A database that was compact in version 5 lacks this column and the following ones.
     ("is_compact", "BIGINT NOT NULL DEFAULT 0"),
     // The position of `backfill.rs`.
     ("backfill_order_id", "BIGINT"),
@@ -109,7 +110,8 @@ pub(super) fn create(database: &mut dyn Database, layout: Layout) -> Result<(), 
     for (name, query) in views::derived_for(layout, dialect) {
         views::replace(database, name, &query)?;
     }
-    set_version(database, layout)
+    set_layout(database, layout)?;
+    set_version(database)
 }
 
 /// Adds the columns that `progress` lacks.
@@ -170,10 +172,14 @@ pub(super) fn create_typed_tables(database: &mut dyn Database) -> Result<(), Fai
     Ok(())
 }
 
-pub(super) fn set_version(database: &mut dyn Database, layout: Layout) -> Result<(), Failure> {
+pub(super) fn set_version(database: &mut dyn Database) -> Result<(), Failure> {
+    database.execute(&format!("UPDATE progress SET version = {VERSION}"))
+}
+
+pub(super) fn set_layout(database: &mut dyn Database, layout: Layout) -> Result<(), Failure> {
     database.execute(&format!(
-        "UPDATE progress SET version = {VERSION}, is_compact = {}",
-        layout.flag()
+        "UPDATE progress SET is_compact = {}",
+        u8::from(layout == Layout::Compact)
     ))
 }
 

@@ -17,6 +17,7 @@ use crate::stores::{Connect, End, Failure, Findings, Jump, Part, Store, transact
 use connection::FileLock;
 use engine::Engine;
 use engine::log::Tail;
+use problems::ProblemKind;
 use std::time::{Duration, Instant};
 
 /// For statements that read whole tables.
@@ -83,7 +84,10 @@ fn warn_of_other_layout(store: &StoreTable, actual: Layout) {
         }
         _ => return,
     };
-    tracing::warn!("{}: `layout` applies to a new database. This one {advice}", store.name);
+    ProblemKind::SetupIsLimited.raise(
+        format!("{}: layout", store.name),
+        format!("{}: `layout` applies to a new database. This one {advice}", store.name),
+    );
 }
 
 impl SqlStore {
@@ -148,9 +152,9 @@ impl SqlStore {
         let Position { seq, time_ns, .. } = to;
         let moved: Option<(u32,)> = self.database.one(&format!(
             "UPDATE progress SET position = {seq}, time_ns = {time_ns}, history = '{history}'
-             WHERE position = {} AND is_compact = {} RETURNING one",
+             WHERE position = {} AND {} RETURNING one",
             from.seq,
-            self.layout.flag()
+            self.layout.is_unchanged()
         ))?;
         moved.map(drop).ok_or(Failure::Conflict)
     }

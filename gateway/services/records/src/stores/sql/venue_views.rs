@@ -16,6 +16,7 @@ use std::path::Path;
 pub(crate) fn create(store: &StoreTable, count: u32) -> Result<bool, Failure> {
     let stores = Vec::from_iter((1..=count).map(|number| store.of_partition(number)));
     let mut schemas = Vec::new();
+    let mut databases = Vec::new();
     for (own, number) in stores.iter().zip(1..) {
         if own.sqlite.as_ref().is_some_and(|path| !path.exists()) {
             return Ok(false);
@@ -30,9 +31,10 @@ pub(crate) fn create(store: &StoreTable, count: u32) -> Result<bool, Failure> {
                 .one("SELECT quote_ident(current_schema())")?
                 .map_or(String::new(), |(it,)| it),
         });
+        databases.push(database);
     }
-    let mut first = connection::open(store)?;
-    let views = queries(&mut *first, &schemas)?;
+    let views = queries(&mut databases, &schemas)?;
+    let mut first = databases.swap_remove(0);
     match &store.sqlite {
         Some(path) => write_script(path, &stores, &views)?,
         None => {
@@ -44,7 +46,9 @@ pub(crate) fn create(store: &StoreTable, count: u32) -> Result<bool, Failure> {
             first.execute(&format!("SET search_path = \"{schema}\""))?;
             // One at a time, so that no reader of several views deadlocks with it.
             for (name, sql) in views {
-                views::replace(&mut *first, name, &sql)?;
+                first.begin()?;
+                views::update(&mut *first, name, &sql)?;
+                first.execute("COMMIT")?;
             }
         }
     }
@@ -53,17 +57,17 @@ pub(crate) fn create(store: &StoreTable, count: u32) -> Result<bool, Failure> {
 
 /// Name and query of each view. Numbers of accounts and sequences hold within a partition only.
 fn queries(
-    first: &mut dyn Database,
+    databases: &mut [Box<dyn Database>],
     schemas: &[String],
 ) -> Result<Vec<(&'static str, String)>, Failure> {
     let tables = schema::readable_tables().map(|table| table.name).chain(["progress"]);
     let mut all = Vec::new();
     for name in tables.chain(views::derived().map(|(name, _)| name)) {
-        // One partition's plain table may have a user's columns, which the others lack.
+        // One partition's table or view may have a user's columns, which the others lack.
         let columns = match shown_tables().into_iter().find(|table| table.name == name) {
             Some(table) => table.column_list(),
             None if name == "progress" => "position, time_ns, differences".into(),
-            None => first.columns_of(name)?.join(", "),
+            None => common_columns(databases, name)?.join(", "),
         };
         let part = |(schema, number)| {
             format!("SELECT {number} AS partition, {columns} FROM {schema}.{name}")
@@ -80,6 +84,15 @@ fn queries(
     );
     all.extend([("total_balances", total.into()), ("in_transit", in_transit)]);
     Ok(all)
+}
+
+fn common_columns(databases: &mut [Box<dyn Database>], name: &str) -> Result<Vec<String>, Failure> {
+    let mut common = databases[0].columns_of(name)?;
+    for database in &mut databases[1..] {
+        let own = database.columns_of(name)?;
+        common.retain(|column| own.contains(column));
+    }
+    Ok(common)
 }
 
 fn write_script(

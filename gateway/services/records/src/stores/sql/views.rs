@@ -15,6 +15,7 @@ use crate::facts::stored::NO_PRICE;
 use crate::facts::tables::{EXECUTIONS, LEDGER};
 use crate::failure::Failure;
 use admin::order_numbers::OrderNumbers;
+use problems::ProblemKind;
 
 /// The column `cl_ord_id` of `orders`. It has an index.
 pub(super) const LATEST_CL_ORD_ID: &str = "CAST(COALESCE(last_cl_ord_id, cl_ord_id) AS TEXT)";
@@ -45,6 +46,28 @@ pub(super) fn replace(database: &mut dyn Database, name: &str, query: &str) -> R
          WHERE oid = to_regclass('{name}') AND reloptions IS NOT NULL"
     ))?;
     database.execute(&format!("CREATE OR REPLACE VIEW {name} {} AS {query}", options.concat()))
+}
+
+/// As [`replace`], within a transaction. A view to which a user has added a column stays as it is.
+pub(super) fn update(database: &mut dyn Database, name: &str, query: &str) -> Result<(), Failure> {
+    let before = database.columns_of(name)?;
+    let named = |failure: Failure| match failure.is_lock_timeout() {
+        true => failure,
+        false => Failure::Away(format!("the view {name} cannot be replaced: {failure}")),
+    };
+    if !before.is_empty() {
+        database.execute(&format!("CREATE VIEW {name}_next AS {query}")).map_err(named)?;
+        let after = database.columns_of(&format!("{name}_next"))?;
+        database.execute(&format!("DROP VIEW {name}_next"))?;
+        if let Some(column) = before.iter().find(|column| !after.contains(column)) {
+            let text = format!(
+                "the view {name} keeps its definition, because it has the user's column {column}"
+            );
+            ProblemKind::SetupIsLimited.raise(format!("view {name}"), text);
+            return Ok(());
+        }
+    }
+    replace(database, name, query).map_err(named)
 }
 
 /// Name and query of each view of `views.sql`.

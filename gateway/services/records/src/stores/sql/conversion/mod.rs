@@ -82,7 +82,7 @@ fn change_layout(
     if !obstacles.is_empty() {
         return Ok(Outcome::Blocked(obstacles));
     }
-    schema::set_version(database, Layout::Compact)?;
+    schema::set_layout(database, Layout::Compact)?;
     Ok(Outcome::Converted)
 }
 

@@ -11,7 +11,10 @@ mod early;
 mod summaries;
 
 use super::chunks::{self, Cursor};
-use super::{access, backfill, indexes, layout, partitions, schema, trading_days, triggers, views};
+use super::{
+    access, backfill, indexes, layout, partitions, schema, subscribers, trading_days, triggers,
+    views,
+};
 use crate::config::Layout;
 use crate::database::{Database, Dialect};
 use crate::facts::table::Table;
@@ -58,8 +61,7 @@ impl Upgrade {
     pub(super) fn plan(database: &mut dyn Database, from_version: i64) -> Result<Self, Failure> {
         let layout = Layout::of(database, from_version)?;
         clashes::check(database)?;
-        let mut steps = VecDeque::from([Step::ExtendProgress]);
-        steps.extend(match layout {
+        let mut steps = VecDeque::from(match layout {
             Layout::Plain => plain_steps(database, from_version)?,
             Layout::Compact => compact_steps(database)?,
         });
@@ -90,8 +92,12 @@ impl Upgrade {
             Step::ExtendProgress => schema::extend_progress(database)?,
             Step::ExtendTable(table) => schema::add_missing(database, table)?,
             Step::ReachVersion4 => early::reach_version_4(database, self.from_version)?,
-            Step::ReplaceView(name, query) => views::replace(database, name, query)?,
-            Step::SecureView(name) => access::secure(database, name)?,
+            Step::ReplaceView(name, query) => views::update(database, name, query)?,
+            Step::SecureView(name) => {
+                if access::bypasses_policies(database, name)? {
+                    access::secure(database, name)?;
+                }
+            }
             Step::CreateIndex(sql) => {
                 database.limit_lock_wait("0")?; // Its lock blocks no reader.
                 database.execute(sql)?;
@@ -136,12 +142,13 @@ impl Upgrade {
         for (from, to) in SHARED_READERS {
             access::share_readers(database, from, to)?;
         }
-        schema::set_version(database, self.layout)
+        subscribers::note_upgrade(database, self.layout)?;
+        schema::set_version(database)
     }
 }
 
 fn plain_steps(database: &mut dyn Database, from_version: i64) -> Result<Vec<Step>, Failure> {
-    let mut steps = Vec::new();
+    let mut steps = vec![Step::ExtendProgress];
     // Release 0.2.0 has begun to copy the tables, and has not finished.
     if clashes::has_column(database, "migration", "rows_copied")? {
         steps.push(Step::Execute(
@@ -155,6 +162,7 @@ fn plain_steps(database: &mut dyn Database, from_version: i64) -> Result<Vec<Ste
     Ok(steps)
 }
 
+/// No table gets a column, because that would stop its logical subscribers.
 fn compact_steps(database: &mut dyn Database) -> Result<Vec<Step>, Failure> {
     let mut steps = vec![Step::ExtendTable(&REGULATORY_FIELDS)];
     if database.dialect() == Dialect::Postgres {
