@@ -17,6 +17,7 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use problems::ProblemKind;
 use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::Arc;
@@ -78,9 +79,7 @@ pub(crate) fn possible(wanted: usize) -> usize {
     let needed = wanted + SPARE_FILES;
     let Err(limit) = sys::host::raise_open_files(needed as u64) else { return wanted };
     let possible = (limit as usize).saturating_sub(SPARE_FILES).max(limit as usize / 2);
-    tracing::warn!(
-        "only {possible} connections are possible; for {wanted}, raise LimitNOFILE or `ulimit -Hn` to {needed}"
-    );
+    ProblemKind::SetupIsLimited.raise("open files", format!("only {possible} connections are possible; for {wanted}, raise LimitNOFILE or `ulimit -Hn` to {needed}"));
     possible
 }
 
@@ -96,6 +95,11 @@ pub(crate) async fn serve(
 ) -> anyhow::Result<()> {
     let scheme = if tls.is_some() { "https" } else { "http" };
     let tls = tls.map(Arc::new);
+    let watched = Arc::clone(&app);
+    let certificate = tls.clone();
+    sys::threads::thread::spawn("problems", move || {
+        crate::monitoring::diagnosis::watch(&watched, certificate)
+    });
     let mut stops = [signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?];
     let listener = listen(address, "--listen")?;
     let mut public = router();

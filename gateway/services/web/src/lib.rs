@@ -377,6 +377,14 @@ fn start_partition(
     Ok(())
 }
 
+/// A new log does not say at once whose it is.
+fn awaits_definition(app: &App) -> bool {
+    let is_undefined = |engine: &engine::Engine| {
+        engine::state::partitions::partition_of(engine).is_none() && engine.instruments().is_empty()
+    };
+    app.has_siblings() && app.exchange().engine().is_none_or(is_undefined)
+}
+
 /// Fails if a log is that of another partition than the options say.
 fn check_partition(app: &App, source: &Source) -> anyhow::Result<()> {
     let known = app.exchange().engine().and_then(engine::state::partitions::partition_of);
@@ -441,7 +449,8 @@ fn follow(app: &App, source: Source) -> anyhow::Result<()> {
             past.require_log(id);
         }
         let is_first = !app.is_current();
-        if batches.lag().is_some_and(|lag| lag <= LAG_MAX) {
+        if batches.lag().is_some_and(|lag| lag <= LAG_MAX) && !(is_first && awaits_definition(app))
+        {
             if is_first {
                 check_partition(app, &source)?;
             }

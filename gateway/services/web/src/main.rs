@@ -8,6 +8,7 @@ use app::manual;
 use clap::builder::RangedU64ValueParser;
 use clap::{CommandFactory, Parser};
 use ipnet::IpNet;
+use problems::ProblemKind;
 use std::io::IsTerminal;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -162,7 +163,10 @@ fn run() -> anyhow::Result<()> {
         .map_err(|[problem, fix]| anyhow!("--key: {problem}\n  fix: {fix}"))?;
     options.sandbox.into_iter().for_each(web::sandbox::join);
     if options.demo_admin_token.is_some() && options.sandbox.is_none() {
-        tracing::warn!("every visitor of the operator console gets the --demo-admin-token");
+        ProblemKind::SetupIsLimited.raise(
+            "--demo-admin-token",
+            "every visitor of the operator console gets the --demo-admin-token",
+        );
     }
     options.demo_admin_token.into_iter().for_each(web::page::offer_admin_token);
     let keys = options.accounts.map(|file| Keys::read(&file)).transpose()?;

@@ -20,6 +20,7 @@ use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
 use engine::Event;
 use engine::log::Rules;
+use problems::ProblemKind;
 use std::collections::{BTreeMap, HashSet};
 use std::hash::{BuildHasher, RandomState};
 use std::io;
@@ -269,10 +270,10 @@ impl Entry {
         for host in venue.hosts.iter().cycle() {
             match read_password() {
                 Ok(password) => venue.password = password,
-                Err(error) if reported.insert(error.to_string()) => {
-                    tracing::warn!("{error:#}. Using the previous password")
-                }
-                Err(_) => {}
+                Err(error) => ProblemKind::ReloadFails.raise_briefly(
+                    "venue.password",
+                    format!("{error:#}. Using the previous password"),
+                ),
             }
             let mut connection = Connection { venue: &venue, number: 0, out: Vec::new() };
             let error = match self.serve(host, &mut connection, &mut queue).await {

@@ -6,10 +6,14 @@ use super::keys::{CompId, Key, Keys};
 use admin::Kind;
 use admin::secrets::SecretsKey;
 use engine::Engine;
+use problems::ProblemKind;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use tokio::sync::watch;
+
+/// The unreadable keys that a problem names.
+const NAMED_KEYS_MAX: usize = 10;
 
 /// Why a key cannot be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,14 +34,14 @@ struct State {
     secrets_key: Option<SecretsKey>,
     catalog: HashMap<String, Result<Arc<Key>, KeyError>>,
     catalog_version: u64,
-    /// Unreadable keys that have not been logged yet.
-    unreported: BTreeMap<String, &'static str>,
+    /// By name, with the reason.
+    unreadable: BTreeMap<String, &'static str>,
 }
 
 impl Keyring {
     pub(crate) fn new(file: Arc<Keys>, secrets_key: Option<SecretsKey>) -> Self {
-        let (catalog, unreported) = Default::default();
-        let state = State { file, secrets_key, catalog, catalog_version: 0, unreported };
+        let (catalog, unreadable) = Default::default();
+        let state = State { file, secrets_key, catalog, catalog_version: 0, unreadable };
         Self { state: RwLock::new(state), changes: watch::Sender::new(()) }
     }
 
@@ -96,8 +100,8 @@ impl Keyring {
             let (session, key) = Key::of_catalog(entry.value(), engine, state.secrets_key.as_ref());
             sessions.extend(session);
             match key {
-                Err(KeyError::Unreadable(reason)) => state.unreported.insert(id.clone(), reason),
-                _ => state.unreported.remove(&id),
+                Err(KeyError::Unreadable(reason)) => state.unreadable.insert(id.clone(), reason),
+                _ => state.unreadable.remove(&id),
             };
             let is_in_file = state.file.get(&id).is_some();
             if state.catalog.insert(id, key.map(Arc::new)).is_some() || is_in_file {
@@ -108,12 +112,19 @@ impl Keyring {
         sessions
     }
 
-    /// Logs each unreadable key once. Not during replay, where a later entry may replace it.
+    /// Not during replay, where a later entry may replace an unreadable key.
     pub(super) fn report_unreadable(&self) {
-        let unreported = std::mem::take(&mut self.write().unreported);
-        for (name, reason) in unreported {
-            tracing::error!("API key {name} cannot be used: {reason}");
+        let state = self.read();
+        let mut lines = Vec::new();
+        for (name, reason) in state.unreadable.iter().take(NAMED_KEYS_MAX) {
+            lines.push(format!("API key {name} cannot be used: {reason}"));
         }
+        if state.unreadable.len() > NAMED_KEYS_MAX {
+            lines.push(format!("and {} more keys", state.unreadable.len() - NAMED_KEYS_MAX));
+        }
+        drop(state);
+        ProblemKind::ApiKeyIsUnusable
+            .set("--secrets-key", (!lines.is_empty()).then(|| lines.join("\n")));
     }
 
     fn read(&self) -> RwLockReadGuard<'_, State> {

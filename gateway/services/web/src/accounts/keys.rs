@@ -57,7 +57,7 @@ struct VenueTable {
     password: String,
     /// Data directory of a venue on this host, for operators.
     data: Option<PathBuf>,
-    /// Release 0.2.0 needed it.
+    /// The place of an admin token, for transfers while a partition runs release 0.2.0.
     transfer_token: Option<String>,
 }
 
@@ -189,6 +189,7 @@ pub struct Keys {
     keys: HashMap<String, Arc<Key>>,
     password_place: String,
     partitions: Vec<PartitionTable>,
+    transfer_token_place: Option<String>,
 
     /// The file, and its version before it was read.
     pub(super) origin: (PathBuf, Option<FileVersion>),
@@ -214,6 +215,11 @@ impl Keys {
         Ok(Self { origin, ..Self::parse(&text).with_context(name)? })
     }
 
+    pub(crate) fn read_transfer_token(&self) -> Option<String> {
+        let token = text_at(self.transfer_token_place.as_ref()?);
+        token.inspect_err(|error| tracing::warn!("venue.transfer_token: {error:#}")).ok()
+    }
+
     fn parse(text: &str) -> anyhow::Result<Self> {
         let File { venue, key, partition: partitions } = toml::from_str(text).map_err(|error| {
             // The error's own text quotes the line, which may hold a secret.
@@ -230,7 +236,8 @@ impl Keys {
             venue;
         if transfer_token.is_some() {
             tracing::warn!(
-                "venue.transfer_token is no longer used: remove it, and close its admin key"
+                "venue.transfer_token is no longer used once no partition runs release 0.2.0: then \
+                 remove it, and close its admin key"
             );
         }
         for (at, PartitionTable { number, hosts }) in partitions.iter().enumerate() {
@@ -281,6 +288,7 @@ impl Keys {
             keys,
             password_place,
             partitions,
+            transfer_token_place: transfer_token,
             origin: Default::default(),
             demo: demo.into(),
         })

@@ -5,6 +5,7 @@ use super::keys::{Keys, Venue};
 use crate::json::unpadded;
 use crate::{App, Trading};
 use admin::secrets::SecretsKey;
+use problems::ProblemKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
@@ -53,38 +54,50 @@ pub(crate) async fn watch(app: &App, secrets_key: Option<&str>, mut hangups: Sig
                 reload_file(app, trading, &path);
             }
             previous = version;
-            if app.is_current() {
+            // The other partitions copy their keys and sessions from the first.
+            if app.is_current() && app.number == 1 {
                 trading.keys.report_unreadable();
-                // The others copy their sessions from it.
-                if app.number == 1 && !std::mem::replace(&mut is_checked, true) {
-                    report_unknown_sessions(app, &trading.keys.file());
+                if !is_checked {
+                    is_checked = !report_unknown_sessions(app, &trading.keys.file());
                 }
             }
         });
     }
 }
 
-/// Such a key stays loaded, since its session may be created later.
-fn report_unknown_sessions(app: &App, keys: &Keys) {
+/// Such a key stays loaded, since its session may be created later. Returns whether there is one.
+fn report_unknown_sessions(app: &App, keys: &Keys) -> bool {
     let exchange = app.exchange();
-    for (name, session) in keys.with_sessions().filter(|(_, it)| exchange.history(it).is_none()) {
-        let session = unpadded(&session);
-        tracing::warn!("API key {name} cannot be used: the venue has no trading session {session}");
-    }
+    let unknown = keys.with_sessions().filter(|(_, session)| exchange.history(session).is_none());
+    let mut lines = Vec::from_iter(unknown.map(|(name, session)| {
+        format!(
+            "API key {name} cannot be used: the venue has no trading session {}",
+            unpadded(&session)
+        )
+    }));
+    lines.sort();
+    ProblemKind::ApiKeyIsUnusable.set("--accounts", (!lines.is_empty()).then(|| lines.join("\n")));
+    !lines.is_empty()
 }
 
 fn reload_file(app: &App, trading: &Trading, path: &Path) {
+    let subject = if app.number == 1 {
+        "--accounts".into()
+    } else {
+        format!("--accounts, partition {}", app.number)
+    };
     let keys = match Keys::read(path) {
         Ok(keys) => keys,
-        Err(error) => return tracing::error!("{error:#}. The previous API keys stay in effect"),
+        Err(error) => {
+            return ProblemKind::ReloadFails
+                .raise(&subject, format!("{error:#}. The previous API keys stay in effect"));
+        }
     };
     let password = trading.venue.password.clone();
-    if keys.venue_of(app.number).map(|venue| Venue { password, ..venue }).as_ref()
-        != Some(&trading.venue)
-    {
-        let path = path.display();
-        tracing::warn!("{path}: changes of [venue] need a restart, except `password`");
-    }
+    let venue = keys.venue_of(app.number).map(|venue| Venue { password, ..venue });
+    let describe =
+        || format!("{}: changes of [venue] need a restart, except `password`", path.display());
+    ProblemKind::ReloadFails.set(&subject, (venue.as_ref() != Some(&trading.venue)).then(describe));
     app.exchange_mut().follow_keys(keys.sessions());
     trading.keys.set_file(keys);
     tracing::info!("{}: reloaded the API keys", path.display());
@@ -93,9 +106,13 @@ fn reload_file(app: &App, trading: &Trading, path: &Path) {
 fn reload_secrets_key(app: &App, keys: &Keyring, place: &str) {
     match SecretsKey::read(place) {
         Ok(key) => {
+            ProblemKind::ReloadFails.clear("--secrets-key");
             keys.set_secrets_key(key);
             app.exchange_mut().follow_keys([]);
         }
-        Err(error) => tracing::error!("--secrets-key: {error:#}. The previous key stays in effect"),
+        Err(error) => ProblemKind::ReloadFails.raise(
+            "--secrets-key",
+            format!("--secrets-key: {error:#}. The previous key stays in effect"),
+        ),
     }
 }

@@ -122,8 +122,13 @@ impl Input {
 
     pub(super) fn into_request(self, build: &Build, token: String) -> Result<Request, Reply> {
         let operation = build(&self)?;
-        let operation =
-            if self.covers_venue { Operation::Venue(operation.into()) } else { operation };
+        // The status of partition 1 has the problems of all.
+        let is_status = matches!(operation, Operation::Query(Query::Status));
+        let operation = if self.covers_venue && !is_status {
+            Operation::Venue(operation.into())
+        } else {
+            operation
+        };
         let request = Request::new(self.request_id, Caller::Token(token), operation);
         Ok(Request { dry_run: self.dry_run, ..request })
     }

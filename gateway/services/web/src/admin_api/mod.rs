@@ -26,8 +26,8 @@ mod tokens;
 mod trades;
 mod venue;
 
-use crate::admission::Payer;
-use crate::monitoring::{Api, Handled};
+use crate::admission::{Lane, Payer};
+use crate::monitoring::{Api, Handled, diagnosis};
 use crate::{App, dispatch, page};
 use axum::Router;
 use axum::extract::rejection::PathRejection;
@@ -55,6 +55,16 @@ pub(crate) struct AdminApi {
 impl AdminApi {
     pub(crate) fn new(source: Source) -> Self {
         Self { tokens: Tokens::default(), relay: Relay::new(source) }
+    }
+
+    /// Sends a command with the gateway's own token. Returns the response's JSON.
+    pub(crate) async fn command(&self, token: String, command: admin::command::Command) -> String {
+        let operation = admin::envelope::Operation::Command(command);
+        let request = admin::envelope::Request::new(None, admin::Caller::Token(token), operation);
+        match relay::queued(self.relay.permit(Lane::AdminCommand)).await {
+            Ok(permit) => self.relay.send(permit, || Ok(request)).await.body,
+            Err(busy) => busy.body,
+        }
     }
 
     /// Applies the changes of admin keys. Called by the thread that follows the log.
@@ -112,10 +122,32 @@ async fn respond(
     let _pass = relay::queued(app.admission.enter(&payer, route.lane)).await?;
     let reply = match &route.handler {
         Handler::Venue(build) => {
+            if input.covers_venue && path != "status" {
+                check_reads_venue(app)?;
+            }
             let permit = relay::queued(relay.permit(route.lane)).await?;
             relay.send(permit, move || input.into_request(build, token)).await
         }
         Handler::Local(read) => venue::read(app, route, *read, input).await?,
     };
-    Ok(reply.into_response())
+    Ok(if path == "status" { with_own_problems(app, reply) } else { reply }.into_response())
+}
+
+fn with_own_problems(app: &App, reply: Reply) -> Reply {
+    let Ok(mut response) = serde_json::from_str::<admin::Response>(&reply.body) else {
+        return reply;
+    };
+    let Some(status) = &mut response.data else { return reply };
+    let of_venue = serde_json::from_value(status["current_problems"].take()).ok();
+    status["current_problems"] = serde_json::json!(diagnosis::with_own(app, of_venue));
+    response.into()
+}
+
+/// Release 0.2.0 cannot read all partitions, and would call the request malformed.
+fn check_reads_venue(app: &App) -> Result<(), Reply> {
+    if app.exchange().engine().is_some_and(|engine| !engine.active_rules().shares_funds()) {
+        let error = "partition=all needs the upgrade of partition 1; name one partition until then";
+        return Err(Reply::rejected(StatusCode::UNPROCESSABLE_ENTITY, "UpgradeFirst", error));
+    }
+    Ok(())
 }

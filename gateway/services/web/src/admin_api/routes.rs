@@ -11,8 +11,9 @@ use admin::audit_entry::AuditEntry;
 use admin::booking::Booking;
 use admin::client::REQUEST_BYTES_MAX;
 use admin::command::Command;
+use admin::current_problems::StatusWithProblems;
 use admin::envelope::{ExportPage, Operation};
-use admin::inspect::{Messages, Subject, VenueStatus};
+use admin::inspect::{Messages, Subject};
 use admin::response::{Drift, Page, Table};
 use admin::state_table::{StateTable, TableName};
 use admin::{Key, Kind, Query};
@@ -184,7 +185,7 @@ fn queries() -> Vec<Route> {
         )
         .with(PAGED),
         Route::query("drift", "Get drift", Shape::of::<Drift>(), |_| Query::Drift),
-        Route::query("status", "Get status", Shape::of::<VenueStatus>(), |_| Query::Status),
+        Route::query("status", "Get status", Shape::of::<StatusWithProblems>(), |_| Query::Status),
         Route::query("audit/recent", "Search requests", Shape::of::<Page<AuditEntry>>(), recent)
             .with(SEARCHED),
         Route::query("messages/{id}", "Get messages", Shape::of::<Messages>(), messages)

@@ -14,6 +14,7 @@ use tokio::time::{Instant, sleep};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
+const PROBE_INTERVAL: Duration = Duration::from_secs(60);
 /// How long a request waits for the reload after a bust.
 const RELOAD_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -22,9 +23,7 @@ pub(crate) async fn run(app: Arc<App>, past: Arc<Past>) {
     while !app.is_current() {
         sleep(POLL_INTERVAL).await;
     }
-    // Otherwise an instance that has the whole log would not notice a wrong database for days.
-    let probe = Arc::clone(&past);
-    tokio::spawn(async move { probe.read(0, |_| Ok(())).await });
+    tokio::spawn(probe(Arc::clone(&past)));
     loop {
         let result = load(&app, &past).await;
         if result.is_ok() {
@@ -37,6 +36,19 @@ pub(crate) async fn run(app: Arc<App>, past: Arc<Past>) {
             );
         }
         sleep(if result.is_ok() { POLL_INTERVAL } else { RETRY_INTERVAL }).await;
+    }
+}
+
+/// An instance that has the whole log may not query the records for days. It would not notice a wrong
+/// database, nor one that has been created or repaired since.
+async fn probe(past: Arc<Past>) {
+    loop {
+        let _ = past.read_unhurried(0, |_| Ok(())).await;
+        let due = Instant::now() + PROBE_INTERVAL;
+        sleep(RETRY_INTERVAL).await;
+        while past.failure().is_none() && Instant::now() < due {
+            sleep(RETRY_INTERVAL).await;
+        }
     }
 }
 

@@ -56,6 +56,7 @@ pub(crate) async fn serve(State(app): State<Arc<App>>) -> impl IntoResponse {
     add_state(&app, &mut scrape);
     add_capacities(&app, &mut scrape);
     add_requests(&app, &mut scrape);
+    scrape.add_problems();
     ([(CONTENT_TYPE, "text/plain; version=0.0.4"), (CACHE_CONTROL, "no-store")], scrape.encode())
 }
 
@@ -71,7 +72,11 @@ fn add_state(app: &App, scrape: &mut Scrape) {
         scrape.gauge("order_entry_up", help, trading.entry.is_ready());
     }
     if let Some(past) = &app.past {
-        scrape.gauge("records_up", "Whether the last query of the records succeeded", past.is_up());
+        scrape.gauge(
+            "records_up",
+            "Whether the last query of the records succeeded",
+            past.failure().is_none(),
+        );
     }
     for partition in app.partitions().iter().filter(|it| it.has_siblings()) {
         let labels = [("partition", &*partition.number.to_string())];

@@ -1,5 +1,7 @@
-//! What an operator sees of an instance: `metrics.rs` and `request_log.rs`.
+//! What an operator sees of an instance: `metrics.rs`, its problems in `diagnosis.rs`, and
+//! `request_log.rs`.
 
+pub(crate) mod diagnosis;
 pub(crate) mod metrics;
 mod request_log;
 

@@ -123,6 +123,10 @@ impl ApiError {
         Self::new(-5015, format!("Asset transfer failed: {cause}"))
     }
 
+    pub(crate) fn transfer_uncovered() -> Self {
+        Self::new(-5013, "Asset transfer failed: insufficient balance.")
+    }
+
     /// Too many requests with this key, or from this address.
     pub fn too_many(limit: u32) -> Self {
         let message = format!(
@@ -328,7 +332,7 @@ impl ApiError {
     /// many requests are queued in the engine.
     pub fn business_rejected(reject: &oe::BusinessReject) -> Self {
         match reject.reason {
-            NOT_AT_HAND => return Self::new(-5013, "Asset transfer failed: insufficient balance."),
+            NOT_AT_HAND => return Self::transfer_uncovered(),
             PARTITION_DOWN | DELAYED => {
                 return Self::new(
                     -2010,

@@ -3,8 +3,9 @@
 use crate::admin_rig::{self, Admin, SECRETS_KEY, TOKEN};
 use crate::request::{Request, now_ms, signed};
 use crate::socket::{authenticated, call, close_code, connect, sign};
-use crate::web::Web;
+use crate::web::{Web, accounts, accounts_file};
 use serde_json::{Value, json};
+use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::rig::{MIO, http};
 use testkit::wait_until;
 use tungstenite::protocol::frame::coding::CloseCode;
@@ -113,4 +114,27 @@ fn a_key_works_only_from_its_addresses_and_until_it_expires() {
     assert_eq!(close_code(&mut socket), CloseCode::Policy);
     let message = || from("192.0.3.7", "account").1["msg"].take();
     wait_until("it expires", || message().as_str().is_some_and(|it| it.contains("expired at")));
+}
+
+#[test]
+fn the_status_has_the_gateways_problems_and_its_orders_latency() {
+    let venue = admin_rig::venue(MIO);
+    let web = admin_rig::web(&venue, "WEB1");
+    let status = || Admin::of(&web).data("status?partition=all");
+    let samples = || status()["timings"]["commit_and_match"]["count"].as_u64().unwrap();
+    let before = samples();
+    for price in 0..10 {
+        let order = signed("POST", "CLIENT1", "order", &format!("{ORDER}{price}"));
+        let response =
+            http::send(&web.address, "POST", &order.target, &[("X-MBX-APIKEY", "CLIENT1")], "");
+        assert_eq!(response.unwrap().status, 200);
+    }
+    wait_until("each order has a sample", || samples() >= before + 10);
+
+    let key = "[[key]]\nkey = \"K1\"\nsession = \"LATER\"\nsecret = \"text:k1\"\n";
+    accounts(&venue, "WEB1").merge(key).write(&accounts_file(&venue, "WEB1"));
+    let problems = || status()["current_problems"].clone();
+    assert_eq!(await_raised("ApiKeyIsUnusable", problems)["host"], "the web gateway");
+    venue.operate_ok("create session LATER password=text:later");
+    await_cleared("ApiKeyIsUnusable", problems);
 }

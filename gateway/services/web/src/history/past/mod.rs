@@ -124,9 +124,9 @@ impl Past {
         result
     }
 
-    /// Whether the last query has succeeded.
-    pub(crate) fn is_up(&self) -> bool {
-        self.failure.lock().unwrap_or_else(PoisonError::into_inner).is_none()
+    /// Why the last query has failed.
+    pub(crate) fn failure(&self) -> Option<String> {
+        self.failure.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     fn log_change(&self, failure: Option<String>) {

@@ -7,6 +7,7 @@ use crate::rest::error::ApiError;
 use crate::rest::parameters::Parameters;
 use admin::Caller;
 use admin::command::Command;
+use admin::current_problems::CurrentProblem;
 use admin::envelope::{Operation, Request};
 use admin::secrets::{hex, sha256};
 use admin::words::parse_market_command;
@@ -37,6 +38,8 @@ responses! {
         timings: Option<BTreeMap<String, StageLatency>>,
         /// As `portcullis operate cluster` has it; null unless a node of a cluster is on this host
         cluster: Option<Map<String, Value>>,
+        /// As in the status of the admin API
+        current_problems: Vec<CurrentProblem>,
     }
 
     struct SessionStatus {
@@ -120,8 +123,10 @@ pub(super) async fn status(
     parameters: &Parameters,
 ) -> Result<VenueStatus, ApiError> {
     parameters.finish()?;
-    let timings = read(request, "timings").await;
-    let cluster = read(request, "cluster").await;
+    let timings = read(request, "timings", "timings").await;
+    let cluster = read(request, "cluster", "cluster").await;
+    let of_venue = read(request, "status", "current_problems").await;
+    let current_problems = crate::monitoring::diagnosis::with_own(request.app, of_venue);
     // It takes the exchange's lock itself.
     let is_ready = request.app.is_ready();
     let exchange = request.app.exchange();
@@ -140,6 +145,7 @@ pub(super) async fn status(
         instruments: instruments.map(|at| instrument(&exchange, engine, at)).collect(),
         timings,
         cluster,
+        current_problems,
     })
 }
 
@@ -189,8 +195,9 @@ fn request_id(key: &str, credentials: &Credentials) -> Option<String> {
 async fn read<T: DeserializeOwned>(
     request: &PrivateRequest<'_>,
     command_line: &'static str,
+    key: &str,
 ) -> Option<T> {
     let data = request.trading.venue.data.clone()?;
     let call = tokio::task::spawn_blocking(move || operator::request(&data, command_line));
-    T::deserialize(call.await.ok()?.ok()?.get(command_line)?).ok()
+    T::deserialize(call.await.ok()?.ok()?.get(key)?).ok()
 }
