@@ -47,6 +47,8 @@ pub(super) struct Link {
     /// Its logons get the credentials that the sandbox has given its member.
     is_signed: bool,
     has_logged_on: bool,
+    /// SBE: the client has only asked who leads, so the end of this connection ends no session.
+    is_search: bool,
     /// The venue has sent nothing since the client's logon.
     pub(super) awaits_logon: bool,
     /// The venue knows that the client has closed the connection.
@@ -74,6 +76,7 @@ impl Link {
             pipes: Default::default(),
             is_signed: false,
             has_logged_on: false,
+            is_search: false,
             is_finished: false,
             awaits_logon: false,
             is_half_closed: false,
@@ -125,6 +128,9 @@ impl Link {
     }
 
     fn record_close(&self, direction: Direction, transcript: &mut Transcript) {
+        if self.is_search {
+            return;
+        }
         let closed = Message::of(Kind::Disconnect, "(closes the connection)".into());
         self.record(direction, closed, None, transcript);
     }
@@ -151,6 +157,7 @@ impl Link {
     fn pass_to_venue(&mut self, mut frame: Vec<u8>, shared: &mut Shared<'_>) -> anyhow::Result<()> {
         let message = self.protocol.read(&frame);
         let is_logon = matches!(message.kind, Kind::Logon | Kind::Negotiate);
+        self.is_search = message.kind == Kind::Negotiate && !message.is_reset;
         if is_logon && self.session.is_empty() {
             self.admit(message.comp_id.clone().unwrap_or_default(), shared);
         }

@@ -67,7 +67,11 @@ fn name(field: &[u8]) -> Option<String> {
 }
 
 fn read_session(bytes: &[u8]) -> Option<Message> {
+    // Version 0 only asks who leads, and the leader's response is a reject.
+    let is_search = get::<oe::Negotiate>(bytes).is_some_and(|m| m.version_id.get() == 0)
+        || get::<oe::NegotiateReject>(bytes).is_some_and(|m| m.version_id.get() == 0);
     let kind = match MessageHeader::ref_from_prefix(bytes).ok()?.0.template_id.get() {
+        _ if is_search => Kind::Negotiate,
         oe::Negotiate::TEMPLATE_ID | oe::NegotiateResponse::TEMPLATE_ID => Kind::Negotiate,
         oe::Establish::TEMPLATE_ID | oe::EstablishAck::TEMPLATE_ID => Kind::Logon,
         oe::NegotiateReject::TEMPLATE_ID
@@ -83,8 +87,7 @@ fn read_session(bytes: &[u8]) -> Option<Message> {
     let session = (get::<oe::Negotiate>(bytes).map(|m| &m.session))
         .or_else(|| get::<oe::Establish>(bytes).map(|m| &m.session));
     let comp_id = session.and_then(|session| name(session));
-    let asks_who_leads = get::<oe::Negotiate>(bytes).is_some_and(|m| m.version_id.get() == 0);
-    let is_reset = kind == Kind::Negotiate && !asks_who_leads;
+    let is_reset = kind == Kind::Negotiate && !is_search;
     let keepalive_ms = get::<oe::Establish>(bytes).map(|m| m.keepalive_ms.get().into());
     let heartbeat_interval = keepalive_ms.map(Duration::from_millis);
     let next_seq = (get::<oe::EstablishAck>(bytes).map(|m| m.next_seq_no.get()))
