@@ -10,6 +10,8 @@ use crate::market::candles::{Candle, Interval, MINUTE};
 use crate::market::levels::Level;
 use crate::market::trades::{Aggregate, Trade};
 use crate::{App, market_now_ms};
+use sbe_schemas::amount::Amount;
+use sbe_schemas::internal::INDICATIVE;
 use sbe_schemas::types::Side;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -111,6 +113,13 @@ responses! {
         #[serde(rename = "T")] time: Time,
         #[serde(rename = "m")] is_buyer_maker: bool,
         #[serde(rename = "M")] is_best_match: bool,
+    }
+
+    struct Auction {
+        /// Null outside an auction, and if the feed has no indicative price
+        indicative_price: Option<Decimal>,
+        /// What would trade at that price
+        indicative_qty: Decimal,
     }
 
     struct AveragePrice {
@@ -279,4 +288,16 @@ pub(super) async fn average_price(
     let at = request.symbol.find(&app.exchange())?;
     history::seed::await_busts(app, &[at]).await?;
     Ok(AveragePrice::of(&app.exchange(), at))
+}
+
+pub(super) async fn auction(app: &App, request: SymbolRequest) -> Result<Auction, ApiError> {
+    let exchange = app.exchange();
+    let at = request.symbol.find(&exchange)?;
+    let recap = exchange.engine().ok_or_else(ApiError::not_ready)?.recap(at);
+    let mut auctions = recap.iter().flat_map(|recap| recap.auctions()).flatten();
+    let current = auctions.find(|auction| auction.state == INDICATIVE);
+    Ok(Auction {
+        indicative_price: current.and_then(|auction| auction.price.get()).map(Decimal::from),
+        indicative_qty: current.map_or(0, |auction| Amount::from(auction.qty).mantissa()).into(),
+    })
 }

@@ -1,14 +1,19 @@
 // The top bar: instrument, trading phase, 24-hour statistics and connection state.
 
 import { parse, percentChange } from "../common/decimal.js";
-import { element, facts, h, setChildren, setText } from "../shared.js";
+import { get } from "../common/rest.js";
+import { element, facts, h, setChildren, setText, sleep } from "../shared.js";
 import { on } from "./events.js";
 import { market } from "./market.js";
 
 /** @type {Record<string, string>} */
 const PHASES = { PRE_TRADING: "Pre-open", AUCTION_MATCH: "Auction", HALT: "Halted", BREAK: "Closed" };
 
+const AUCTION_POLL_MS = 1000;
+const auctionBanner = h("p", { id: "auction", hidden: true });
+
 function showInstrument() {
+  auctionBanner.hidden = true;
   const { instrument } = market;
   if (!instrument) return;
   setText(element("instrument"), instrument.name);
@@ -48,7 +53,32 @@ function showConnection() {
   document.body.classList.toggle("stale", !isLive);
 }
 
+const auctioned = () => (market.instrument?.status === "AUCTION_MATCH" ? market.instrument : undefined);
+
+async function showIndicativePrice() {
+  const instrument = auctioned();
+  if (!instrument) return;
+  const auction = await get("auction", { symbol: instrument.symbol }).catch(() => undefined);
+  if (instrument !== auctioned()) return;
+  let text = "There is no indicative auction price at the moment.";
+  if (auction?.indicativePrice) {
+    const quantity = `${instrument.quantity(parse(auction.indicativeQty))} ${instrument.base}`;
+    text = `Indicative auction price ${instrument.price(parse(auction.indicativePrice))}, for ${quantity}`;
+  }
+  setText(auctionBanner, text);
+  auctionBanner.hidden = false;
+}
+
+async function pollAuction() {
+  for (;;) {
+    await showIndicativePrice();
+    await sleep(AUCTION_POLL_MS);
+  }
+}
+
 export function startHeader() {
+  element("outage").before(auctionBanner);
+  pollAuction();
   on(["instrument", "phase"], showInstrument);
   on(["ticker", "trades"], showTicker);
   on(["connection"], showConnection);

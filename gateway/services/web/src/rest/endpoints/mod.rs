@@ -175,6 +175,8 @@ pub static ENDPOINTS: &[Endpoint] = endpoints! {
         Public(market_data::klines, 2): market_data::KlineRequest => Vec<market_data::Kline>;
     GET "avgPrice" "avgPrice" "Average price of five minutes"
         Public(market_data::average_price, 2): market_data::SymbolRequest => market_data::AveragePrice;
+    GET "auction" "auction" "Indicative price of the current auction"
+        Public(market_data::auction, 2): market_data::SymbolRequest => market_data::Auction;
     GET "ticker/24hr" "ticker.24hr" "Statistics of 24 hours"
         Public(tickers::day, tickers::TickerRequest::day_weight): tickers::TickerRequest => OneOrMany<tickers::Ticker>;
     GET "ticker/tradingDay" "ticker.tradingDay" "Statistics since midnight UTC"

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable
 
-from browser_rig import administer, click, dialog, enter, operator, problems, rows, visit
+from browser_rig import PUBLIC, administer, click, dialog, enter, operator, problems, rows, visit
 from playwright.sync_api import Locator, Page, Route, expect
 
 FIRST_STATUS = re.compile(r"/admin/v1/status$")
@@ -37,9 +37,10 @@ def expect_the_auction(console: Page) -> None:
     expect_state(console, "Needs action")
 
 
-def a_problem_shows_in_every_selection_and_without_partition_1(console: Page) -> None:
+def a_problem_shows_in_every_selection_and_without_partition_1(console: Page, trading: Page) -> None:
     expect_state(console, "Healthy")
     extend_an_auction_in_partition_2()
+    expect(trading.locator("#auction")).to_contain_text(re.compile(r"Indicative auction price 6,?000"))
     for partition in ("1", "2", "all"):
         selector(console).select_option(partition)
         expect_the_auction(console)
@@ -49,6 +50,7 @@ def a_problem_shows_in_every_selection_and_without_partition_1(console: Page) ->
     expect_the_auction(console)
     console.unroute(FIRST_STATUS)
     administer("POST", "uncross", {"instrument": "ETH-USD", "price": "6000"})
+    expect(trading.locator("#auction")).to_be_hidden()
     expect_state(console, "Healthy")
     expect(rows(console, "Events").first).to_contain_text("The venue is healthy again.")
 
@@ -96,7 +98,9 @@ def partition_1_is_selected_until_it_is_upgraded(console: Page) -> None:
 
 def check_problems(open_page: Callable[[str], Page]) -> None:
     console = operator(open_page)
-    a_problem_shows_in_every_selection_and_without_partition_1(console)
+    trading = open_page(f"{PUBLIC}#ETHUSD")
+    a_problem_shows_in_every_selection_and_without_partition_1(console, trading)
+    trading.close()
     a_changing_text_is_one_event_and_advice_is_none(console)
     partition_1_is_selected_until_it_is_upgraded(console)
     console.close()
