@@ -90,7 +90,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: >-
-            It expires within three days and the last tenth of its life, or has expired.
+            A TLS certificate has expired, or expires within three days and the last tenth of its life.
             {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with printf "count by (subject) (portcullis_problem{kind='CertificateExpiresSoon',subject!='',job=%q,instance=%q,partition=%q})"
@@ -105,7 +105,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            A changed certificate, key or accounts file is not in effect.
+            A certificate, key, token or accounts file cannot be read again.
             {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with printf "count by (subject) (portcullis_problem{kind='ReloadFails',subject!='',job=%q,instance=%q,partition=%q})"
@@ -123,7 +123,7 @@ groups:
             A partition is in recovery, and accepts only cancels.
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with $labels.cause }} Cause: {{ . }}.{{ end }}
-          remedy: "End the cause. After `operator`, run `portcullis operate reopen`."
+          remedy: "If the cause is `operator`, run `portcullis operate reopen`. Otherwise remove the cause."
       - alert: AuctionExtended
         expr: >-
           count by (job, partition) (portcullis_problem{kind="AuctionExtended"})
@@ -322,6 +322,17 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Find their addresses with `ss -tn`. Set `connections_per_address_max`, or raise `connections_max`."
+      - alert: ReaderLimitReached
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="ReaderLimitReached"}, "limit", "$1", "subject", "(.*?)"))
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The readers of market data or of the log have reached a limit in the last five minutes.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.limit }} Limit: {{ . }}.{{ end }}
+          remedy: "Raise that setting and restart, or disconnect readers that are not needed."
       - alert: OrderInterfaceIsDown
         expr: >-
           count without (kind, severity, subject) (max_over_time(portcullis_problem{kind="OrderInterfaceIsDown"}[5m]))

@@ -295,6 +295,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="FeedPacketsUnsent",kind="FeedPacketsUnsent",severity="warning",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="FeedReaderTooSlow",kind="FeedReaderTooSlow",severity="warning",subject="x"}', values: 1x11 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="LogonsEvicted",kind="LogonsEvicted",severity="warning",subject="x"}', values: 1x11 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ReaderLimitReached",kind="ReaderLimitReached",severity="warning",subject="limit 1"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="OrderInterfaceIsDown",kind="OrderInterfaceIsDown",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="OrderTrafficMissesXdp",kind="OrderTrafficMissesXdp",severity="warning",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="TracesLost",kind="TracesLost",severity="warning",subject="x"}', values: 1x6 stale }
@@ -398,6 +399,9 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="LogonsEvicted"}', eval_time: 11m,
           exp_samples: [{ labels: 'ALERTS{alertname="LogonsEvicted",job="j",instance="a",partition="LogonsEvicted",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="LogonsEvicted"}', eval_time: 12m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ReaderLimitReached"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ReaderLimitReached",job="j",instance="a",partition="ReaderLimitReached",limit="limit 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ReaderLimitReached"}', eval_time: 2m }
       - { expr: 'ALERTS{alertstate="firing",partition="OrderInterfaceIsDown"}', eval_time: 1m,
           exp_samples: [{ labels: 'ALERTS{alertname="OrderInterfaceIsDown",job="j",instance="a",partition="OrderInterfaceIsDown",severity="page",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="OrderInterfaceIsDown"}', eval_time: 7m }

@@ -25,6 +25,7 @@ DELAYS_S: dict[str, int | None] = {
     "FeedPacketsUnsent": 0,
     "FeedReaderTooSlow": 600,
     "LogonsEvicted": 600,
+    "ReaderLimitReached": 0,
     "OrderInterfaceIsDown": 0,
     "OrderTrafficMissesXdp": 0,
     "TracesLost": 300,

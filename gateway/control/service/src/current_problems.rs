@@ -51,7 +51,11 @@ impl Core {
     }
 
     pub(crate) fn problems_of_host(&self) -> Vec<CurrentProblem> {
-        let locate = |problem: Problem| {
+        let copy_failure = self.state.borrow().copy.problems.first().cloned();
+        let locate = |mut problem: Problem| {
+            if let (ProblemKind::ConfigurationDrift, Some(why)) = (problem.kind, &copy_failure) {
+                problem.text = format!("the reference data is not current: {why}");
+            }
             let is_shared =
                 matches!(problem.kind.alerting(), Alerting::AnyHost | Alerting::FromOutside);
             let mut located = CurrentProblem::from(problem);

@@ -85,10 +85,11 @@ kinds! {
         meaning "A TLS certificate expires within 14 days.",
         remedy "Replace the files. No restart is needed.";
     CertificateExpiresSoon: Page, EachProcess after 0, [],
-        meaning "It expires within three days and the last tenth of its life, or has expired.",
+        meaning "A TLS certificate has expired, or expires within three days and the last tenth \
+            of its life.",
         remedy "Replace the files now: afterwards no client connects, and no host restarts.";
     ReloadFails: Warning, EachProcess after 300, [],
-        meaning "A changed certificate, key or accounts file is not in effect.",
+        meaning "A certificate, key, token or accounts file cannot be read again.",
         remedy "Correct the file as the text says. Until then the earlier content stays in use.";
     SetupIsLimited: Advice, Never after 0, [],
         meaning "A setting or the host limits speed or a feature.",
@@ -101,7 +102,8 @@ kinds! {
             `portcullis operate cluster`.";
     RecoveryLasts: Page, AnyHost after 120, ["cause"],
         meaning "A partition is in recovery, and accepts only cancels.",
-        remedy "End the cause. After `operator`, run `portcullis operate reopen`.";
+        remedy "If the cause is `operator`, run `portcullis operate reopen`. Otherwise remove the \
+            cause.";
     AuctionExtended: Page, AnyHost after 0, [],
         meaning "An auction's price is outside its range, and the auction waits for the operator.",
         remedy "Check the price with `portcullis operate show instruments`, and release it with \
@@ -153,6 +155,10 @@ kinds! {
             logged on.",
         remedy "Find their addresses with `ss -tn`. Set `connections_per_address_max`, or raise \
             `connections_max`.";
+    ReaderLimitReached: Warning, EachProcess after 0, ["limit"],
+        meaning "The readers of market data or of the log have reached a limit in the last five \
+            minutes.",
+        remedy "Raise that setting and restart, or disconnect readers that are not needed.";
     OrderInterfaceIsDown: Page, EachProcess after 0, [],
         meaning "The AF_XDP interface is down, or was in the last five minutes.",
         remedy "Check its link and its address.";

@@ -68,6 +68,12 @@ impl ProblemKind {
     }
 }
 
+/// Lists that readers are rejected because of this setting.
+pub fn on_reader_limit(setting: &'static str) {
+    let text = format!("{setting} is reached, so further readers are rejected");
+    ProblemKind::ReaderLimitReached.raise_briefly(setting, text);
+}
+
 /// Replaces the problems of the last call.
 pub fn set_observed(problems: Vec<Problem>) {
     list().observed = problems;

@@ -99,7 +99,11 @@ impl Fanout {
             _ if !is_his => seconds = 0,
             Some(lease) => lease.1 = until,
             None if has_room => self.leased.push((peer, until)),
-            None => seconds = 0,
+            None if self.leases_max == 0 => seconds = 0,
+            None => {
+                problems::on_reader_limit("feed.unicast_leases_max");
+                seconds = 0;
+            }
         }
         self.expire(now);
         md::Lease {

@@ -51,3 +51,14 @@ fn the_leader_lists_a_follower_that_could_not_listen() {
     drop(taken);
     await_cleared("HostCannotServe", problems);
 }
+
+/// It clears by time, which the list's own test shows.
+#[test]
+fn a_full_replay_service_names_its_limit() {
+    let address = free_address();
+    let setup = Setup::on(MIO).set("feed.replay", &address);
+    let venue = setup.set("feed.replay_connections_max", 1).start();
+    let _reader = std::net::TcpStream::connect(address).unwrap();
+    let problem = await_raised("ReaderLimitReached", || venue.problems());
+    assert_eq!(problem["subject"], "feed.replay_connections_max");
+}

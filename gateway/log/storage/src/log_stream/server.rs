@@ -219,6 +219,7 @@ fn serve(
     match first {
         Some(First::Request(request)) => {
             let Some(sent) = followers.enter(address, *followers_max) else {
+                problems::on_reader_limit("log_stream.followers_max");
                 return to_peer.reject(&Rejection::Busy { most: *followers_max });
             };
             tracing::debug!("log stream: {address} follows");
@@ -420,7 +421,9 @@ impl Stored {
                 // It was replaced since it was listed.
                 Err(Unusable::Io(error)) if error.kind() == io::ErrorKind::NotFound => {}
                 Err(why) => {
-                    tracing::warn!("log stream: snapshot skipped: {}: {why}", path.display())
+                    let text = format!("log stream: snapshot skipped: {}: {why}", path.display());
+                    problems::ProblemKind::FileAccessFails
+                        .raise_briefly("snapshot for a follower", text);
                 }
             }
         }

@@ -98,7 +98,8 @@ impl Gaps {
         Repacker::new(channel, epoch)
             .read(self.history.as_mut()?, next, limit, &mut apply)
             .inspect_err(|error| {
-                tracing::warn!("market data: FIX clients miss {missing} messages: {error}")
+                let text = format!("market data: FIX clients miss {missing} messages: {error}");
+                problems::ProblemKind::FileAccessFails.raise_briefly("FIX market data", text);
             })
             .ok()
     }

@@ -435,6 +435,7 @@ impl FixFeed {
     fn take_check_results(&mut self) {
         while let Some((response, grant)) = self.auth.next_result_with_grant() {
             if response.is_right && self.is_full() {
+                problems::on_reader_limit("fix_market_data.connections_max");
                 self.close_client(response.conn, Close::Now);
             } else if let Some(grant) = grant {
                 self.with_client(response.conn, |client| client.on_granted(grant));

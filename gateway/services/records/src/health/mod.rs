@@ -178,7 +178,7 @@ impl Progress {
         }
         let is_recording = trouble.is_empty() && state.failure.is_some() && !log.venue.has_failed();
         problems.extend(lag_problem(store, lag, limits.write_interval));
-        if of_venue.is_none() && !log.venue.retains_log() {
+        if of_venue.is_none() && !log.venue.retains_log() && !log.venue.is_rejected() {
             problems.push(
                 ProblemKind::LogIsNotRetained
                     .of(store, "no host retains its log for this recorder"),

@@ -70,17 +70,20 @@ impl Venue {
         let mut state = lock(&self.state);
         let received = Instant::now();
         let before = state.hosts.remove(host);
-        if let Some(why) = &receipt.rejection
-            && before.as_ref().is_none_or(|before| before.receipt.rejection.is_none())
-        {
-            tracing::warn!("{host} does not retain its log for this recorder (`name`): {why}");
-        }
+        let describe =
+            |why| format!("{host} does not retain its log for this recorder (`name`): {why}");
+        problems::ProblemKind::LogIsNotRetained.set(host, receipt.rejection.as_ref().map(describe));
         let since = before.and_then(|before| before.leaderless_since).unwrap_or(received);
         let leaderless_since = (!receipt.has_leader).then_some(since);
         state
             .hosts
             .insert(host.into(), Host { receipt: receipt.clone(), received, leaderless_since });
         Some(receipt)
+    }
+
+    /// A host rejects this recorder as a consumer, which is listed with the host's reason.
+    pub(crate) fn is_rejected(&self) -> bool {
+        lock(&self.state).hosts.values().any(|host| host.receipt.rejection.is_some())
     }
 
     pub(crate) fn set_released(&self, seq: Option<u64>) {

@@ -217,7 +217,9 @@ impl Keys {
 
     pub(crate) fn read_transfer_token(&self) -> Option<String> {
         let token = text_at(self.transfer_token_place.as_ref()?);
-        token.inspect_err(|error| tracing::warn!("venue.transfer_token: {error:#}")).ok()
+        let failure = token.as_ref().err().map(|error| format!("venue.transfer_token: {error:#}"));
+        problems::ProblemKind::ReloadFails.set("venue.transfer_token", failure);
+        token.ok()
     }
 
     fn parse(text: &str) -> anyhow::Result<Self> {

@@ -158,9 +158,12 @@ impl ClusterView {
                 let text = format!("host {name} is unfit to lead: {reason}");
                 found.push(Kind::HostUnfitToLead.of(format!("{name}: {reason}"), text));
             }
-            let skew_ms = member
-                .clock_offset_ms
-                .map_or(0, |offset| offset.abs_diff(offsets_ms[offsets_ms.len() / 2]));
+            // Of two clocks, either can be the wrong one.
+            let from_median = |offset: i64| {
+                let from_lower = offset.abs_diff(offsets_ms[(offsets_ms.len() - 1) / 2]);
+                from_lower.max(offset.abs_diff(offsets_ms[offsets_ms.len() / 2]))
+            };
+            let skew_ms = member.clock_offset_ms.map_or(0, from_median);
             if skew_ms > CLOCK_SKEW_MS_MAX {
                 let text = format!("the clock of host {name} is {skew_ms} ms from the others'");
                 found.push(Kind::ClockSkew.of(name, text));

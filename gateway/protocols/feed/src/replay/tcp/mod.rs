@@ -212,6 +212,9 @@ impl<D: Disk> TcpReplay<D> {
             }
             _ => self.transport.close(conn, Close::Now),
         }
+        if self.peers.iter().all(Option::is_some) {
+            problems::on_reader_limit("feed.replay_connections_max");
+        }
     }
 
     /// Reads a request, if one has arrived and none is being served.
@@ -362,7 +365,11 @@ impl<D: Disk> TcpReplay<D> {
     /// Ends the stream: the requested data is damaged, or was deleted after the request.
     fn break_off(&mut self, peer: &mut Peer<D>, error: &HistoryError, utc: u64) -> usize {
         let State::Running(run) = &peer.state else { return 0 };
-        tracing::warn!("feed replay to {}: message {}: {error}", peer.address, run.next);
+        let text = format!("feed replay to {}: message {}: {error}", peer.address, run.next);
+        match error {
+            HistoryError::Missing { .. } => tracing::warn!("{text}"),
+            _ => problems::ProblemKind::FileAccessFails.raise_briefly("feed replay", text),
+        }
         let id = run.request_id;
         let next = run.next;
         self.reject(peer, id, ReplayRefusal::NotKept, 0..next, utc);

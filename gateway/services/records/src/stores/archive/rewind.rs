@@ -104,10 +104,11 @@ fn hide_void_rows(
     let folder = format!("lost/{}-{}", from.seq, from.time_ns);
     let set_aside = |file: &Entry| files.rename(&file.name, &format!("{folder}/{}", file.name));
     if let Err(failure) = void.iter().try_for_each(set_aside) {
-        tracing::warn!(
+        let text = format!(
             "the Parquet files with void rows cannot be moved: {failure}\n  fix: let queries skip \
              the files in {list}"
         );
+        problems::ProblemKind::FileAccessFails.raise("void rows", text);
     }
     Ok(())
 }

@@ -169,3 +169,15 @@ fn an_activation_names_the_partition_of_the_instrument() {
         "{response}"
     );
 }
+
+#[test]
+fn the_problems_of_a_partition_are_unknown_while_it_does_not_respond() {
+    let mut venue = Venue::start(2, 1);
+    let kinds = |venue: &mut Venue| venue.operate_ok("status")["current_problems"].to_string();
+    assert_eq!(kinds(&mut venue), "[]");
+    cut(&mut venue, 1);
+    assert!(kinds(&mut venue).contains("ProblemsUnknown"));
+    venue.rig.is_cut[1] = false;
+    venue.rig.run(5000);
+    assert_eq!(kinds(&mut venue), "[]");
+}
