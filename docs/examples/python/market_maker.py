@@ -40,7 +40,8 @@ class MarketMaker:
         finally:
             for task in tasks:
                 task.cancel()
-            self.session.cancel_quotes()  # Leaving the session waits for this.
+            self.session.cancel_quotes()
+            await self.session.wait_for_cancels()  # It raises if a quote may have stayed.
 
     async def follow_reports(self) -> None:
         await self.recover()

@@ -116,3 +116,19 @@ fn each_feed_line_drops_and_reorders_its_own_packets() {
     (6..=7).for_each(&mut enter);
     assert_eq!([prices(&a, 1), prices(&b, 1)], [[7], [7]]);
 }
+
+/// Logons pass the delay, so each new connection looks better than the last, and loses its requests.
+#[test]
+fn the_library_stops_replacing_a_connection_that_is_only_slow() {
+    use sbe_schemas::header::Message;
+    use venue_client::{Client, Options, Secret};
+    let sandbox = Sandbox::start("--no-market");
+    let mut options = Options::new(sandbox.address("/sbe"), "SLOW", Secret::Hmac(b"any".into()));
+    options.response_timeout = std::time::Duration::from_millis(20);
+    let mut client = Client::open(options, testkit::WAIT_TIMEOUT).unwrap();
+    sandbox.control("delay 500ms --direction to-venue");
+    client
+        .send(sbe_schemas::order_entry::QuoteCancel { quote_id: 1.into(), ..Message::ZERO })
+        .unwrap();
+    client.wait_for_cancels(testkit::WAIT_TIMEOUT).unwrap();
+}

@@ -116,6 +116,8 @@ pub struct Client<N: Network = SystemNetwork> {
     has_connected: bool,
     /// The program has got `Disconnected`, and not yet `Reconnected`.
     is_interrupted: bool,
+    /// Those since the last report.
+    takeovers: usize,
     logout_begun_at: Option<u64>,
     /// `Ok`: the venue has confirmed the logout.
     end: Option<Result<(), Error>>,
@@ -149,6 +151,7 @@ impl<N: Network> Client<N> {
             frame: Vec::with_capacity(2 * REQUEST_BYTES_MAX),
             has_connected: false,
             is_interrupted: false,
+            takeovers: 0,
             logout_begun_at: None,
             end: None,
         })

@@ -22,8 +22,8 @@ use sbe_client::Memory;
 use sbe_schemas::internal::NS_PER_S;
 
 /// The response timeouts for which a connection may stay silent after its leader has responded on
-/// another.
-const TAKEOVER_TIMEOUTS: u64 = 4;
+/// another. They grow while takeovers bring no report, because the path is then slow, not broken.
+const TAKEOVER_TIMEOUTS: [u64; 3] = [4, 32, 128];
 /// The pause after a takeover has failed, as it does before rules 18.
 const ASK_AGAIN_NS: u64 = NS_PER_S / 2;
 
@@ -34,13 +34,17 @@ impl<N: Network> Client<N> {
             return;
         };
         let logon = search.logon;
+        if let (Logon::TakeOver(_), Found::Established { .. }) = (logon, &found) {
+            self.takeovers += 1;
+        }
         if let Some(established) = &self.established {
             match (logon, &found) {
                 (_, Found::StillBound) => {
                     let takeover =
                         Logon::TakeOver(established.connection.session.establish_timestamp());
-                    let pause_ns =
-                        nanos(self.options.response_timeout).saturating_mul(TAKEOVER_TIMEOUTS);
+                    let timeouts =
+                        TAKEOVER_TIMEOUTS[self.takeovers.min(TAKEOVER_TIMEOUTS.len() - 1)];
+                    let pause_ns = nanos(self.options.response_timeout).saturating_mul(timeouts);
                     *search =
                         search.followed_by(takeover, now.steady.saturating_add(pause_ns), now);
                     return;

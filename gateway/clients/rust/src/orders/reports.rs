@@ -29,7 +29,7 @@ impl<N: Network> Client<N> {
             }
             TypedReport::NotApplied(gap) => {
                 self.notices.warn(format!(
-                    "{} requests from number {} on are lost, and are not executed",
+                    "{} requests from number {} on are lost; only cancels are sent again",
                     gap.count, gap.from_seq_no
                 ));
                 let first = gap.from_seq_no.get();

@@ -158,7 +158,10 @@ impl<N: Network> Client<N> {
             && let Some(message) = established.connection.next_message(now)?
         {
             match message {
-                Received::Report(mut report) => self.on_report(&mut report, now),
+                Received::Report(mut report) => {
+                    self.takeovers = 0;
+                    self.on_report(&mut report, now);
+                }
                 Received::Terminated(reason) => {
                     // The confirmation decides about cancel on disconnect.
                     let _ = established.connection.flush(now.steady);
@@ -252,6 +255,9 @@ impl<N: Network> Client<N> {
         self.search
             .take_if(|search| search.logon != established.logon() && !search.is_taking_over());
         let search = self.search.get_or_insert_with(|| Search::new(established.logon(), now));
+        // The venue's close of the old connection can overtake its response on the new one.
+        let cause =
+            if search.is_taking_over() { "a silent connection is replaced".into() } else { cause };
         // A venue that ends each connection at once must not be flooded with logons.
         search.postpone(established.connection.endpoint, now.steady + TICK_NS);
         if self.has_connected && !std::mem::replace(&mut self.is_interrupted, true) {
