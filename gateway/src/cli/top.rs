@@ -7,7 +7,6 @@ use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
 use admin::current_problems::CurrentProblem;
 use app::operator::request;
 use problems::Severity;
-use serde::Deserialize;
 use serde_json::Value;
 use std::fmt::Write as _;
 use std::io::Write as _;
@@ -37,7 +36,7 @@ pub struct TopArgs {
 /// What the venue has said, and when.
 struct Seen {
     at: Instant,
-    status: Value,
+    problems: Vec<CurrentProblem>,
     timings: Value,
     sessions: Value,
     instruments: Value,
@@ -47,7 +46,7 @@ impl Seen {
     fn request(data: &Path) -> anyhow::Result<Self> {
         Ok(Self {
             at: Instant::now(),
-            status: request(data, "status")?,
+            problems: super::venue_problems::read(data),
             timings: request(data, "timings")?,
             sessions: request(data, "show sessions")?,
             instruments: request(data, "show instruments")?,
@@ -86,7 +85,7 @@ fn draw(before: &Seen, now: &Seen) -> String {
     let commands = now.commands();
     let rate = commands.saturating_sub(before.commands()) as f64 / seconds;
     let _ = writeln!(out, "{commands} commands in the log, {rate:.0} a second");
-    let _ = writeln!(out, "{}\n", health(&now.status));
+    let _ = writeln!(out, "{}\n", health(now.problems.clone()));
 
     let _ = writeln!(out, "{:<18}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs");
     let receive = now.timings["timings"].get(RECEIVE_STAGE).map(|_| RECEIVE_STAGE);
@@ -128,10 +127,7 @@ fn draw(before: &Seen, now: &Seen) -> String {
     out
 }
 
-fn health(status: &Value) -> String {
-    let Ok(mut problems) = Vec::<CurrentProblem>::deserialize(&status["current_problems"]) else {
-        return format!("the venue's release has no list of problems: {}", status["rows"][0]);
-    };
+fn health(mut problems: Vec<CurrentProblem>) -> String {
     problems.retain(|problem| problem.known_severity() != Severity::Advice);
     let mut lines = Vec::from_iter(problems.iter().take(ROWS).map(ToString::to_string));
     if problems.len() > ROWS {

@@ -10,6 +10,7 @@
 mod admin;
 mod admin_sessions;
 mod callgrind;
+mod demo;
 mod document;
 mod fix_feed;
 mod fix_rules;

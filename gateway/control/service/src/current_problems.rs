@@ -37,12 +37,12 @@ impl Core {
             }
             match self
                 .io
-                .call_peer::<Vec<CurrentProblem>>(&peer.address, Message::Problems, PEER_TIMEOUT)
+                .ask_peer::<Vec<CurrentProblem>>(&peer.address, Message::Problems, PEER_TIMEOUT)
                 .await
             {
                 // What concerns the whole partition is listed as this host sees it.
-                Ok(more) => all.extend(more.into_iter().filter(|problem| problem.host.is_some())),
-                Err(_) => all.push(unknown(format!("host {}", peer.name)).into()),
+                Some(more) => all.extend(more.into_iter().filter(|problem| problem.host.is_some())),
+                None => all.push(unknown(format!("host {}", peer.name)).into()),
             }
         }
         let own = self.partitions().map(|(own, _)| own);

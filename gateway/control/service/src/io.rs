@@ -311,10 +311,30 @@ impl Io {
         message: PeerMessage,
         timeout: Duration,
     ) -> Result<T, Failure> {
+        self.call_peer_until(NEVER, address, message, timeout).await.expect("it has no deadline")
+    }
+
+    /// For a read that can do without the peer. The timeout includes the time to connect.
+    pub(crate) async fn ask_peer<T: DeserializeOwned + Send + 'static>(
+        &self,
+        address: &str,
+        message: PeerMessage,
+        timeout: Duration,
+    ) -> Option<T> {
+        self.call_peer_until(self.deadline(timeout), address, message, timeout).await?.ok()
+    }
+
+    async fn call_peer_until<T: DeserializeOwned + Send + 'static>(
+        &self,
+        deadline: u64,
+        address: &str,
+        message: PeerMessage,
+        timeout: Duration,
+    ) -> Option<Result<T, Failure>> {
         let address = address.into();
         let decode = decode::<T>;
         let timeout = timeout + self.timeout_slack.get();
         let output = |call| Output::Peer(PeerCall { call, address, timeout, message, decode });
-        self.call(NEVER, output).await.expect("it has no deadline")
+        self.call(deadline, output).await
     }
 }

@@ -72,8 +72,8 @@ impl Core {
         let mut unreported = Vec::new();
         for peer in self.peers() {
             let is_up = self.fixed.host.cluster().is_some_and(|it| it.peer(peer.id).is_some());
-            let call = self.io.call_peer::<Vec<_>>(&peer.address, Message::Followers, PEER_TIMEOUT);
-            if is_up && let Ok(more) = call.await {
+            let call = self.io.ask_peer::<Vec<_>>(&peer.address, Message::Followers, PEER_TIMEOUT);
+            if is_up && let Some(more) = call.await {
                 followers.extend(more);
             } else {
                 unreported.push(peer.name);

@@ -1,5 +1,7 @@
 //! This process on its host: memory, file limits and permissions, restart in place.
 
+use rustix::process::{Signal, set_parent_process_death_signal};
+use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -58,7 +60,6 @@ pub(crate) static IS_RESTARTING: AtomicBool = AtomicBool::new(false);
 
 /// Replaces this process by a new one with the same arguments. Its connections end.
 pub fn start_again() -> ! {
-    use std::os::unix::process::CommandExt;
     IS_RESTARTING.store(true, Ordering::SeqCst);
     // All threads of the new process would inherit the core of this one.
     crate::threads::cpu::release_all();
@@ -84,6 +85,14 @@ pub fn start_again() -> ! {
 pub fn boot() -> String {
     let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
     id.unwrap_or_default().trim().to_owned()
+}
+
+/// Makes the command's process get SIGTERM when the thread that starts it ends, however that happens.
+pub fn end_with_parent(command: &mut Command) {
+    let follow_parent = || Ok(set_parent_process_death_signal(Some(Signal::TERM))?);
+    // WHY: only a process itself can ask for that signal, and another program would not.
+    // SAFETY: between fork and exec the closure makes one system call, and does not allocate.
+    unsafe { command.pre_exec(follow_parent) };
 }
 
 #[cfg(test)]

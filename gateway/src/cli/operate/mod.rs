@@ -143,6 +143,13 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
     let response = admin::client::send_local(&args.data, &request);
     end_with_reader();
     if response["ok"] != true {
+        // Only the leader has a status, but any host has the problems.
+        if print::is_status(&operation)
+            && !args.json
+            && response["error"].as_str().is_some_and(|error| error.contains("does not lead"))
+        {
+            super::venue_problems::print(&super::venue_problems::read(&args.data));
+        }
         return Ok(fail(args, &response));
     }
     if args.json {

@@ -1,9 +1,9 @@
 //! Prints the responses of `portcullis operate` for people.
 
 use super::vocabulary::Reader;
+use crate::cli::venue_problems;
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
 use admin::audit_entry::{AuditEntry, ValueChange};
-use admin::current_problems::CurrentProblem;
 use admin::envelope::Operation;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
@@ -22,10 +22,10 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
         print_cluster(cluster);
     } else if let Some(columns) = response["columns"].as_array() {
         print_table(columns, response);
-        // Like warnings, they stay out of the table that scripts read.
-        let problems = Option::<Vec<CurrentProblem>>::deserialize(&response["current_problems"])?;
-        for problem in problems.unwrap_or_default() {
-            eprintln!("{problem}\n  remedy: {}", problem.remedy);
+        if let Some(problems) = response.get("current_problems") {
+            venue_problems::print(&Vec::deserialize(problems)?);
+        } else if is_status(operation) {
+            venue_problems::print(&venue_problems::of_earlier_release(&response["rows"][0]));
         }
     } else if let Some(added) = response["added"].as_array()
         && response["dry_run"] != true
@@ -38,6 +38,10 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
         print_result(operation, response)?;
     }
     Ok(())
+}
+
+pub(super) fn is_status(operation: &Operation) -> bool {
+    matches!(operation, Operation::Words(words) if words == "status")
 }
 
 pub(super) fn warnings(response: &Value) {

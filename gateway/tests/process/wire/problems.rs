@@ -50,6 +50,12 @@ fn the_leader_lists_a_follower_that_could_not_listen() {
     assert_eq!(await_raised("HostCannotServe", &mut problems)["host"], Cluster::name(follower));
     drop(taken);
     await_cleared("HostCannotServe", problems);
+
+    cluster.hosts[(follower + 1) % 3].kill_9();
+    testkit::wait_until("a follower prints the problems", || {
+        let status = cluster.hosts[follower].run("operate --data data status");
+        !status.status.success() && String::from_utf8_lossy(&status.stderr).contains("HostIsDown")
+    });
 }
 
 /// It clears by time, which the list's own test shows.

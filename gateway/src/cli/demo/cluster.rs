@@ -1,0 +1,100 @@
+//! The demo of a cluster: three hosts, which are restarted as a service manager would.
+
+use super::files::{CLUSTER_HOSTS, VenueFile};
+use super::{check_ports, operate, own_name, serve, venue_options};
+use crate::server::supervisor::FIRST_START_OPTIONS;
+use crate::server::supervisor::process::{POLL, Supervised, stop_all};
+use anyhow::Context;
+use std::ffi::OsString;
+use std::fs::File;
+use std::io::{self, Write};
+use std::net::Ipv4Addr;
+use std::path::Path;
+use std::process::Child;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+/// Long enough for another host to take over.
+const RESTART_DELAY: Duration = Duration::from_secs(1);
+
+pub(super) fn run(address: Ipv4Addr, directory: &Path, stop: &AtomicBool) -> anyhow::Result<()> {
+    let mut fix_addresses = Vec::new();
+    for (at, name) in (0..).zip(CLUSTER_HOSTS) {
+        let file = VenueFile::of_host(address, at)?;
+        check_ports(&file)?;
+        file.write(&directory.join(name).with_extension("toml"))?;
+        fix_addresses.push(format!("{} ({name})", file.listeners[0].fix.listen));
+    }
+    let mut hosts =
+        CLUSTER_HOSTS.map(|name| Supervised::new(format!("host {name}"), RESTART_DELAY));
+    let result = watch(&mut hosts, directory, &fix_addresses.join(", "), stop);
+    // The user may just have killed a host, and the last one stops without a quorum.
+    hosts.iter_mut().for_each(|host| host.has_started = false);
+    result
+        .and(stop_all(hosts.into()))
+        .with_context(|| format!("the logs are in {}", directory.display()))
+}
+
+fn watch(
+    hosts: &mut [Supervised],
+    directory: &Path,
+    fix: &str,
+    stop: &AtomicBool,
+) -> anyhow::Result<()> {
+    let mut options = venue_options();
+    options.retain(|option| option != "--first-host");
+    let mut is_ready = false;
+    while !stop.load(Ordering::Relaxed) {
+        for (host, name) in hosts.iter_mut().zip(CLUSTER_HOSTS) {
+            if is_ready {
+                host.on_started();
+            }
+            host.keep_running(stop, || spawn_host(directory, name, &options))?;
+        }
+        if !is_ready && are_all_voting(&directory.join(CLUSTER_HOSTS[0])) {
+            is_ready = true;
+            options.retain(|option| !FIRST_START_OPTIONS.iter().any(|it| option == it));
+            print_next_steps(directory, fix)?;
+        }
+        std::thread::sleep(5 * POLL);
+    }
+    Ok(())
+}
+
+fn spawn_host(directory: &Path, name: &str, options: &[OsString]) -> io::Result<Child> {
+    let data = directory.join(name);
+    let log = File::options().create(true).append(true).open(data.with_extension("log"))?;
+    let mut command = serve(&data.with_extension("toml"), &data);
+    command.args(options).args((name == CLUSTER_HOSTS[0]).then_some("--first-host"));
+    // A deposed leader restarts its program, which must follow the demo again.
+    command.arg(format!("--supervisor={}", std::process::id()));
+    let process = command.stdout(log.try_clone()?).stderr(log).spawn()?;
+    std::fs::write(data.with_extension("pid"), format!("{}\n", process.id()))?;
+    Ok(process)
+}
+
+fn are_all_voting(data: &Path) -> bool {
+    let response = app::operator::request(data, "cluster").unwrap_or_default();
+    let cluster = &response["cluster"];
+    let hosts = cluster["hosts"].as_array().into_iter().flatten();
+    cluster["leader"].is_string()
+        && hosts.filter(|host| host["part"] == "voter").count() == CLUSTER_HOSTS.len()
+}
+
+fn print_next_steps(directory: &Path, fix: &str) -> io::Result<()> {
+    operate(&directory.join(CLUSTER_HOSTS[0])).arg("cluster").status()?;
+    let directory = directory.display();
+    let program = own_name();
+    writeln!(
+        io::stdout(),
+        "
+Three hosts are ready. The leader accepts orders: FIX on {fix}.
+In another terminal:
+
+  python3 docs/examples/keep_trading.py    # in the source: a client that knows all three
+  kill -9 $(cat {directory}/a.pid)    # the cluster fails over, and a rejoins
+  {program} operate --data {directory}/b cluster
+
+Logs are in {directory}. Ctrl-C stops all."
+    )
+}

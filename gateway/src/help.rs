@@ -1,0 +1,29 @@
+//! Groups the commands in `portcullis --help`.
+
+use clap::Command;
+
+const GROUPS: [(&str, &[&str]); 5] = [
+    ("Try it, and test a client", &["demo", "sandbox", "certify", "simulate"]),
+    ("Run a venue", &["serve", "check", "doctor", "hash-password"]),
+    ("Operate it", &["operate", "top", "cluster"]),
+    ("Read its feed and its log", &["listen", "relay", "follow"]),
+    ("Inspect its files", &["journal", "snapshot", "messages"]),
+];
+
+/// A command that no group names is listed at the end.
+pub(crate) fn grouped(program: Command) -> Command {
+    let is_grouped = |name: &&str| GROUPS.iter().any(|(_, names)| names.contains(name));
+    let visible = program.get_subcommands().filter(|command| !command.is_hide_set());
+    let others = Vec::from_iter(visible.map(Command::get_name).filter(|name| !is_grouped(name)));
+    let mut template = String::from("{about-with-newline}\n{usage-heading} {usage}\n");
+    for (heading, names) in GROUPS.into_iter().chain([("Other", &others[..])]) {
+        if !names.is_empty() {
+            template += &format!("\n{heading}:\n");
+        }
+        for name in names {
+            let about = program.find_subcommand(name).and_then(Command::get_about);
+            template += &format!("  {name:15}{}\n", about.expect("each command is described"));
+        }
+    }
+    program.help_template(template + "\nOptions:\n{options}")
+}
