@@ -200,11 +200,17 @@ fn book_and_trades() -> [Vec<Vec<String>>; 2] {
 }
 
 fn verify_tables(name: &str, tables: &[(&str, &[Vec<String>])]) -> Output {
+    verification(name, tables).arg("--json").output().unwrap()
+}
+
+fn verification(name: &str, tables: &[(&str, &[Vec<String>])]) -> std::process::Command {
     let paths = tables.iter().enumerate().map(|(at, (header, rows))| {
         let rows: String = rows.iter().map(|cells| cells.join(",") + "\n").collect();
         file(&format!("{name}-{at}.csv"), format!("{header}\n{rows}").as_bytes())
     });
-    sandbox().args(["--verify", "--json", "--replay"]).args(paths).output().unwrap()
+    let mut command = sandbox();
+    command.args(["--verify", "--replay"]).args(paths);
+    command
 }
 
 #[test]
@@ -215,6 +221,10 @@ fn trades_verify_only_if_they_meet_the_recorded_book_once() {
     let report = json_of(&verify_tables("met", &[(BOOK, &book), (TRADES, &trades)]), 0);
     assert_eq!(report["trades_against_book"]["met"], 59);
     assert!(report["notes"][0].as_str().unwrap().ends_with("is read as the best price levels"));
+    let mut few_wrong = trades.clone();
+    few_wrong[50..].iter_mut().for_each(|cells| cells[3] += "0");
+    let printed = verification("few", &[(BOOK, &book), (TRADES, &few_wrong)]).output().unwrap();
+    assert!(printed.stdout.ends_with(b"\n9 of 59 trades miss the recorded book.\n"), "{printed:?}");
 
     let fails = |name: &str, tables: &[(&str, &[Vec<String>])], cause: &str| {
         let report = json_of(&verify_tables(name, tables), 1);

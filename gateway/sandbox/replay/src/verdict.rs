@@ -192,6 +192,10 @@ impl fmt::Display for Verdict {
             )?;
         }
         match &self.failures()[..] {
+            // Levels cannot show that a replay is exact.
+            [] if has_levels => {
+                write!(f, "{} of {checked} trades miss the recorded book.", checked - met)
+            }
             [] => write!(f, "No difference."),
             failures => write!(f, "Failed: {}.", failures.join("; ")),
         }
