@@ -9,6 +9,7 @@ use crate::state::orders::table::Order;
 use crate::state::sessions::hours::HOURS_MAX;
 use crate::state::sessions::{permissions, subscriptions};
 use crate::state::tasks::Scope;
+use sbe_schemas::order_entry::ExecutionReportTrade;
 use std::collections::BTreeSet;
 
 /// A table that rejects additions when it is full.
@@ -48,6 +49,17 @@ pub fn capacities(engine: &Engine) -> Vec<Capacity> {
         ("schedule_lines", engine.timetable.iter().flatten().count(), engine.schedule_lines_max()),
     ];
     all.map(|(name, used, limit)| Capacity { name, used, limit }).into()
+}
+
+/// A session's reports of the trades that are kept and not busted, in no particular order.
+pub fn trades_of(
+    engine: &Engine,
+    session: SessionIndex,
+) -> impl Iterator<Item = &ExecutionReportTrade> {
+    let sides = engine.trades.standing().flat_map(|trade| trade.owners.iter().zip(&trade.reports));
+    sides
+        .filter(move |(owner, _)| engine.owners.get(**owner).session == session)
+        .map(|(_, report)| report)
 }
 
 /// Whose orders are listed.

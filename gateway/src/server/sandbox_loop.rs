@@ -6,11 +6,15 @@ use crate::server::threads::{EdgePart, EnginePart};
 use acceptors::fix_market_data::FixFeed;
 use engine::Engine;
 use engine::state::book::slot::OrderId;
+use engine::state::inspection::trades_of;
 use feed::publisher::Lines;
-use sandbox::venue::protocol::{Addresses, Clock, Instruction, Queue};
+use sandbox::venue::protocol::{Addresses, Clock, Queue, Request, Traded};
+use sbe_schemas::header::{fill_text, text};
+use sbe_schemas::internal::ONE;
 use sbe_schemas::types::Side;
 use serde_json::json;
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 use std::io::{BufRead, Write};
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError, TrySendError, sync_channel};
 use std::time::{Duration, Instant};
@@ -54,7 +58,11 @@ pub(super) fn run<L: Lines>(
         }
         match settings.try_recv() {
             Ok(None) => {}
-            Ok(Some(instruction)) => {
+            Ok(Some(Request::Trades { comp_id, cl_ord_ids })) => {
+                response =
+                    Some(json!(traded(venue.engine.partition.engine(), &comp_id, &cl_ord_ids)));
+            }
+            Ok(Some(Request::Instruction(instruction))) => {
                 clock = instruction.clock;
                 is_market_data_held = instruction.holds_market_data;
                 if instruction.is_step {
@@ -141,11 +149,32 @@ fn queue_ahead_of(engine: &Engine, id: OrderId) -> Option<Queue> {
     Some(queue)
 }
 
+/// `None`: there is no such session.
+fn traded(engine: &Engine, comp_id: &str, cl_ord_ids: &BTreeSet<String>) -> Option<Traded> {
+    let session = engine.find_session(&fill_text(comp_id.as_bytes())?)?;
+    let mut sums = Traded::default();
+    for report in trades_of(engine, session) {
+        if !cl_ord_ids.contains(&*String::from_utf8_lossy(text(&report.cl_ord_id))) {
+            continue;
+        }
+        let quantity = report.last_qty.get();
+        let bought = if report.side.known() == Some(Side::Buy) { quantity } else { -quantity };
+        sums.quantity += quantity;
+        sums.position += bought;
+        sums.cash -=
+            (i128::from(bought) * i128::from(report.last_px.get()) / i128::from(ONE)) as i64;
+        sums.oldest_trade_id =
+            sums.oldest_trade_id.into_iter().chain([report.trade_id.get()]).min();
+    }
+    Some(sums)
+}
+
 /// Each setting is followed by a `None`, which fits the channel only once the setting was taken.
-fn read_settings(doorbell: Doorbell) -> Receiver<Option<Instruction>> {
+fn read_settings(doorbell: Doorbell) -> Receiver<Option<Request>> {
     let (settings, received) = sync_channel(1);
-    let send = move |settings: &SyncSender<_>, value| {
-        while let Err(TrySendError::Full(_)) = settings.try_send(value) {
+    let send = move |settings: &SyncSender<_>, mut value| {
+        while let Err(TrySendError::Full(returned)) = settings.try_send(value) {
+            value = returned;
             doorbell.ring();
             std::thread::sleep(RING_INTERVAL);
         }

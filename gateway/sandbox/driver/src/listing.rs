@@ -1,5 +1,6 @@
-//! Lists an instrument of which `--price` gives only the symbol and a price.
+//! Lists an instrument of which only the symbol and a price are known.
 
+use crate::members::Members;
 use crate::values::Decimal;
 use crate::venue::Venue;
 use admin::command::Command;
@@ -13,24 +14,58 @@ const CENT: i64 = ONE / 100;
 const PAIR_LOT: i64 = ONE / 100_000;
 const PRICE_HEADROOM: i64 = 1000;
 
-/// Creates the instrument, unless the venue has it.
-pub(crate) fn list(venue: &Venue, symbol: &str, price: Decimal) -> anyhow::Result<()> {
-    if venue.get(Kind::Instrument, symbol)?.is_none() {
-        ensure!(price.0 > 0, "the price must be above 0");
-        let tables: Fields = serde_json::from_value(json!({"instrument": [table(symbol, price)]}))?;
-        venue.command(Command::Import(tables))?;
+/// The tick of a pair without a known price, which suits exchange rates.
+const RATE_TICK: i64 = ONE / 100_000;
+
+/// How many prices an instrument has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Grid {
+    /// A pair has at least five digits. Seeded runs with `--price` depend on that.
+    Plain,
+    /// A pair has six, as brokers quote exchange rates.
+    Fine,
+    /// The given price is only a guess.
+    AnyPrice,
+}
+
+/// Creates the instrument, and funds the members in its assets. `false`: the venue has it already.
+pub(crate) fn list(
+    venue: &Venue,
+    members: &Members,
+    symbol: &str,
+    price: Decimal,
+    grid: Grid,
+) -> anyhow::Result<bool> {
+    if venue.get(Kind::Instrument, symbol)?.is_some() {
+        return Ok(false);
     }
-    Ok(())
+    ensure!(price.0 > 0, "the price must be above 0");
+    let table = table(symbol, price, grid);
+    let mut new_assets = Vec::new();
+    for asset in ["base", "quote"].into_iter().filter_map(|key| table[key].as_str()) {
+        if venue.get(Kind::Asset, asset)?.is_none() {
+            new_assets.push(asset);
+        }
+    }
+    let tables: Fields = serde_json::from_value(json!({"instrument": [table]}))?;
+    venue.command(Command::Import(tables))?;
+    new_assets.into_iter().try_for_each(|asset| members.fund(venue, asset))?;
+    Ok(true)
 }
 
 /// `BASE-QUOTE` and `BASE/QUOTE` are pairs of assets. Any other symbol trades like a share.
-fn table(symbol: &str, Decimal(price): Decimal) -> Value {
+fn table(symbol: &str, Decimal(price): Decimal, grid: Grid) -> Value {
     let is_asset =
         |name: &str| name.len() >= 3 && name.bytes().all(|it| it.is_ascii_alphanumeric());
     let pair =
         symbol.split_once(['-', '/']).filter(|(base, quote)| is_asset(base) && is_asset(quote));
-    // A share above 1 has cents, and anything else at least five digits.
-    let ticks_min = if pair.is_none() && price >= ONE { 1 } else { 10_000 };
+    let ticks_min = match (pair, grid) {
+        (None, _) if price >= ONE => 1,
+        (None, _) | (_, Grid::Plain) => 10_000,
+        (_, Grid::Fine) => 100_000,
+        (_, Grid::AnyPrice) => price / RATE_TICK,
+    };
+    let headroom = if grid == Grid::AnyPrice { 10 * PRICE_HEADROOM } else { PRICE_HEADROOM };
     let mut tick = CENT;
     while tick > 1 && (price % tick != 0 || price / tick < ticks_min) {
         tick /= 10;
@@ -39,7 +74,7 @@ fn table(symbol: &str, Decimal(price): Decimal) -> Value {
     let lot = if pair.is_some() { PAIR_LOT.max(ONE / tick) } else { ONE };
     let mut table = json!({
         "symbol": symbol, "tick": Decimal(tick), "lot": Decimal(lot), "quantity_max": "1000000000",
-        "price_max": Decimal(price.saturating_mul(PRICE_HEADROOM) / tick * tick),
+        "price_max": Decimal(price.saturating_mul(headroom) / tick * tick),
         "protection_bps": 500, "indicative_ms": 1000,
     });
     if let Some((base, quote)) = pair {
@@ -64,7 +99,7 @@ mod tests {
             ("EUR/USD", "1.085", ["0.0001", "0.0001", "USD"]),
             ("SHIB-USDT", "0.00001234", ["0.00000001", "1", "USDT"]),
         ] {
-            let table = table(symbol, price.parse().unwrap());
+            let table = table(symbol, price.parse().unwrap(), Grid::Plain);
             let found = ["tick", "lot", "quote"].map(|key| table[key].as_str().unwrap_or_default());
             assert_eq!(found, expected, "{symbol}");
         }

@@ -8,7 +8,7 @@ use crate::venue::{MEMBER_SECRET, PASSWORD_HASH, Venue};
 use admin::command::Command;
 use admin::entity::{Fields, Key, Kind};
 use admin::envelope::Operation;
-use admin::request::{Paging, Query};
+use admin::request::{Funds, Paging, Query};
 use admin::response::Page;
 use anyhow::{Context, bail, ensure};
 use serde_json::{Value, json};
@@ -214,6 +214,23 @@ impl Members {
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&String, &Member)> {
         self.all.iter()
+    }
+
+    /// Gives the accounts that the sandbox has created their funds in a new asset.
+    pub(crate) fn fund(&self, venue: &Venue, asset: &str) -> anyhow::Result<()> {
+        for (firm, names) in self.all.values().filter_map(|member| member.created.as_ref()) {
+            for account in names.iter().map(|name| format!("{firm}/{name}")) {
+                // A request may have named one that could not be created.
+                if venue.get(Kind::Account, &account)?.is_some() {
+                    venue.command(Command::Deposit(Funds {
+                        amount: FUNDS.into(),
+                        asset: asset.into(),
+                        account,
+                    }))?;
+                }
+            }
+        }
+        Ok(())
     }
 
     pub(crate) fn forget_trade(&mut self, trade_id: u64) {

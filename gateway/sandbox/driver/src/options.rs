@@ -70,6 +70,10 @@ pub(crate) struct Options {
     /// as `portcullis serve` does
     #[arg(long, conflicts_with = "replay")]
     pub(crate) strict: bool,
+    /// Take FIX requests that were written for another counterparty: list a symbol on its first use,
+    /// complete a replace that names only the change, and drop unsupported fields with a warning
+    #[arg(long, conflicts_with = "strict")]
+    pub(crate) lenient: bool,
     /// Check times and rate limits, even without `strict`.
     #[arg(skip)]
     pub(crate) has_limits: bool,

@@ -51,6 +51,28 @@ fn the_clients_for_sbe_and_for_market_data_pass() {
 }
 
 #[test]
+fn the_client_passes_in_the_other_fix_versions() {
+    for version in ["FIX.4.2", "FIXT.1.1"] {
+        let client = format!("import sys; sys.argv.append('{version}')\n{CLIENT}");
+        let (code, text) =
+            certify(&["--timeout", "60s", "--case", "bust", "--case", "random"], &client);
+        assert_eq!(code, Some(0), "{version}: {text}");
+    }
+}
+
+#[test]
+fn a_client_may_cancel_everything_at_logon() {
+    let logon = "        self.is_logged_on |= message[35] == \"A\"\n";
+    assert!(CLIENT.contains(logon));
+    let cancel = "self.send({35: 'q', 11: f'all-{number}', 530: '7', 60: now()})";
+    let client =
+        CLIENT.replace(logon, &format!("{logon}        if message[35] == 'A': {cancel}\n"));
+    let (code, text) =
+        certify(&["--timeout", "60s", "--case", "reconnect", "--case", "random"], &client);
+    assert_eq!(code, Some(0), "{text}");
+}
+
+#[test]
 fn other_ways_of_being_correct_pass() {
     for (right, other, cases) in [
         ("554: \"any password\"", "8013: \"Y\"", ["reconnect", "venue-logout"]),

@@ -3,6 +3,7 @@
 mod access;
 mod certify;
 mod connections;
+mod lenient;
 mod market;
 mod mutants;
 mod outcomes;
@@ -141,7 +142,8 @@ fn a_mistake_in_a_control_is_an_error_with_its_cause() {
         ("fill 0.5 --session ONE --order a", "a multiple of 1"),
         ("member TWO --protocol sbe", "in use over another protocol"),
         ("member KEY --protocol web", "--web"),
-        ("price NOPE 1", "there is no instrument `NOPE`"),
+        ("halt NOPE", "there is no instrument `NOPE`"),
+        ("price NOPE 0", "must be above 0"),
         ("price ACME 0", "has prices from 0.01"),
         ("market ACME --volatility 1000", "from 0 to 100"),
         ("advance 2020-01-01T00:00:00Z", "cannot go back"),

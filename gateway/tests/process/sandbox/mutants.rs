@@ -23,6 +23,7 @@ const SEEN: &[Mutant] = &[
     ("bust", "order.filled -= Decimal(message[32])", "raise SystemExit('no busts')", "stderr no busts"),
     ("lost-order", "elif message[35] == \"2\":", "elif False:", "repeat its resend request"),
     ("lost-order", "int(message[16]) or None]", "int(message[7])]", "repeat its resend request"),
+    ("random", "client.log_on()", "client.log_on(); [client.request(client.orders[it[11]], {35: 'D', 38: it[38], 40: '2', 44: it[44]}) for it in client.sent[-3:] if it[35] == 'D' and not client.orders[it[11]].open]", "a request of its own"),
 ];
 
 /// Their bugs show when a step times out.
@@ -55,6 +56,10 @@ const TIMED_OUT: &[Mutant] = &[
     ("silence", "silence_s >= 2.4 * HEARTBEAT_S", "False", "not closed the silent connection"),
     ("random", "== \"F\":", "== \"F\" and message.get(851) != \"2\":", "|851=2|"),
     ("random", "order.value += Decimal(message[32]) * Decimal(message[31])", "order.value += Decimal(message[32]) * Decimal(message.get(44, message[31]))", "seed 1, first wrong report"),
+    ("random", "client.log_on()", "client.log_on(); client.orders |= {name: Order('', '', '') for name, it in client.orders.items() if not it.open}", "with a disconnect"),
+    ("random", "= b\"\", 0, False", "= b'', self.requested_to, False", "with a disconnect during a resend"),
+    ("random", "\"buy\" else \"2\")", "'buy' else '2', open=Decimal(quantity))", "that the sandbox has made invalid"),
+    ("random", "elif message[35] == \"8\":", "elif message[35] == '8' and 97 not in message:", "PossResend"),
     ("gap-fill", "int(following[36]) if following[35] == \"4\" else ", "", "reports filled=0 open=0"),
 ];
 
@@ -103,6 +108,8 @@ const SBE_TIMED_OUT: &[Mutant] = &[
 const FIX_BOOK_TIMED_OUT: &[Mutant] = &[
     ("market-data", "book.pop(level, None)", "pass", "reports bid=100."),
     ("market-data", "in group(fields, 279):", "in group(fields, 279)[-1:]:", "the client reports bid="),
+    ("market-data", "book[level] = Decimal(entry[271])", "book[level] = book.get(level, 0) + Decimal(entry[271])", "reports bid_size="),
+    ("market-data", "if entry[279] == DELETE:", "if entry[279] != '0':", "the client reports bid"),
     ("market-data-gap", "if number > self.next_in:", "if False:", "reports bid=100."),
     ("market-data-gap", "self.send(\"2\", [(7, str(self.next_in)), (16, \"0\")])", "pass", "reports bid=0 ask=0"),
     ("market-data-reconnect", "self.subscribed.clear()", "pass", "reports bid=0 ask=0"),

@@ -14,14 +14,21 @@ pub(super) enum Capability {
     Restart,
     Silence,
     Fractions,
+    Sizes,
     Order(OrderKind),
 }
 
 impl Capability {
     pub(super) fn all() -> impl Iterator<Item = Self> {
         let orders = OrderKind::value_variants().iter().copied().map(Self::Order);
-        let others =
-            [Self::Position, Self::Restated, Self::Restart, Self::Silence, Self::Fractions];
+        let others = [
+            Self::Position,
+            Self::Restated,
+            Self::Restart,
+            Self::Silence,
+            Self::Fractions,
+            Self::Sizes,
+        ];
         others.into_iter().chain(orders)
     }
 
@@ -39,6 +46,7 @@ impl Capability {
             Self::Restart => "keep its session and its orders in PORTCULLIS_STORE",
             Self::Silence => "close a connection that is silent for three heartbeat intervals",
             Self::Fractions => "trade BTC-USD too, whose quantities have decimals",
+            Self::Sizes => "add `bid_size=N ask_size=N` to its response to `book`",
             Self::Order(_) => "send the order kind that follows the price in `buy` and `sell`",
         }
     }
@@ -52,6 +60,7 @@ impl fmt::Display for Capability {
             Self::Restart => f.write_str("restart"),
             Self::Silence => f.write_str("silence"),
             Self::Fractions => f.write_str("fractions"),
+            Self::Sizes => f.write_str("sizes"),
             Self::Order(kind) => kind.fmt(f),
         }
     }

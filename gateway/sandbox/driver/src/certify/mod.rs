@@ -4,6 +4,7 @@
 //! rules that always apply, and `verdict.rs` writes the result. `cases.rs` has the built-in ones,
 //! `random/` the one that a seed generates, and `capability.rs` what a client may leave out.
 
+mod books;
 mod capability;
 mod cases;
 mod client;

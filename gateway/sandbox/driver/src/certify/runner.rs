@@ -1,6 +1,6 @@
 //! Runs the steps of one case: instructs the client, acts as the venue, and watches the messages.
 //!
-//! Requests are here. Next: `session.rs`, `views.rs` and `random/`, which have the other steps.
+//! Requests are here. Next: `session.rs`, `views.rs`, `books.rs` and `random/`, which have the other steps.
 
 use crate::certify::capability::{Capability, NotRun};
 use crate::certify::client::Client;
@@ -105,6 +105,7 @@ impl<'a> Runner<'a, '_> {
                 self.client.instruct(&step.text, &sentence)?;
             }
             Action::Book(symbol) => self.book(symbol)?,
+            Action::Resize(symbol) => self.resize(symbol)?,
             Action::Order { label, terms } => {
                 let Terms { is_buy, quantity, symbol, price, kind } = terms;
                 if let Some(kind) = kind {

@@ -38,6 +38,7 @@ pub(super) enum Action {
     Random,
     Subscribe(String),
     Book(String),
+    Resize(String),
     Order {
         label: String,
         terms: Terms,
@@ -156,6 +157,7 @@ pub(super) fn action(arguments: &[&str]) -> anyhow::Result<Action> {
         ["random"] => Action::Random,
         ["subscribe", symbol] => Action::Subscribe(symbol.into()),
         ["book", symbol] => Action::Book(symbol.into()),
+        ["resize", symbol] => Action::Resize(symbol.into()),
         ["hold"] => Action::Hold(true),
         ["release"] => Action::Hold(false),
         ["test-request"] => Action::TestRequest,
@@ -201,7 +203,7 @@ pub(super) fn action(arguments: &[&str]) -> anyhow::Result<Action> {
         ["position"] => bail!("write `position SYMBOL quantity=N cash=N`"),
         ["report", ..] => bail!("write `report LABEL filled=QUANTITY open=QUANTITY`"),
         ["expect", ..] => bail!("write `expect venue|client KIND [LABEL]`"),
-        [name @ ("subscribe" | "book"), ..] => bail!("write `{name} SYMBOL`"),
+        [name @ ("subscribe" | "book" | "resize"), ..] => bail!("write `{name} SYMBOL`"),
         [
             name @ ("logon" | "logout" | "slow-logout" | "heartbeat" | "hold" | "release"
             | "test-request" | "restart" | "silence" | "random"),

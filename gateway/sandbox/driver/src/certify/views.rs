@@ -5,7 +5,9 @@ use crate::certify::capability::Capability;
 use crate::certify::runner::Runner;
 use crate::certify::scenario::{Quantities, values};
 use crate::values::Decimal;
+use crate::venue::protocol::Traded;
 use anyhow::{Context, bail};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::time::{Duration, Instant};
 
@@ -33,8 +35,8 @@ impl<'a> Question<'a> {
         Self { verb: "position", subject: symbol, names: ["quantity", "cash"], tolerance }
     }
 
-    const fn book(symbol: &'a str) -> Self {
-        Self { verb: "book", subject: symbol, names: ["bid", "ask"], tolerance: Decimal(0) }
+    pub(super) const fn book(symbol: &'a str, names: [&'static str; 2]) -> Self {
+        Self { verb: "book", subject: symbol, names, tolerance: Decimal(0) }
     }
 }
 
@@ -74,23 +76,33 @@ impl Runner<'_, '_> {
     }
 
     pub(super) fn position(&mut self, symbol: &str, expected: [Decimal; 2]) -> anyhow::Result<()> {
-        if self.client.has(Capability::Position)? {
-            return self.query(Question::position(symbol), |_| Ok(expected.map(Some)));
-        }
-        let missing = &mut self.progress.missing_capabilities;
-        if !missing.contains(&Capability::Position) {
-            missing.push(Capability::Position);
+        if self.can_check(Capability::Position)? {
+            self.query(Question::position(symbol), |_| Ok(expected.map(Some)))?;
         }
         Ok(())
     }
 
-    pub(super) fn book(&mut self, symbol: &str) -> anyhow::Result<()> {
-        self.query(Question::book(symbol), |runner| {
-            let status = runner.sandbox.market.status();
-            let best = |side| serde_json::from_value(status[symbol][side].clone());
-            let cause = || format!("{symbol} has no quotes; start its market with `price`");
-            Ok([Some(best("bid").with_context(cause)?), Some(best("ask").with_context(cause)?)])
-        })
+    /// Whether the client has this capability. Otherwise the verdict names it.
+    pub(super) fn can_check(&mut self, capability: Capability) -> anyhow::Result<bool> {
+        let has_it = self.client.has(capability)?;
+        if !has_it && !self.progress.missing_capabilities.contains(&capability) {
+            self.progress.missing_capabilities.push(capability);
+        }
+        Ok(has_it)
+    }
+
+    pub(super) fn traded_by_order(&mut self, label: &str) -> anyhow::Result<Traded> {
+        self.traded(self.progress.orders[label].cl_ord_ids.iter().cloned().collect())
+    }
+
+    pub(super) fn traded_in(&mut self, symbol: &str) -> anyhow::Result<Traded> {
+        let orders = self.progress.orders.values().filter(|order| order.terms.symbol == symbol);
+        self.traded(orders.flat_map(|order| order.cl_ord_ids.clone()).collect())
+    }
+
+    fn traded(&mut self, cl_ord_ids: BTreeSet<String>) -> anyhow::Result<Traded> {
+        let comp_id = self.progress.comp_id.clone().context("no `logon` comes before")?;
+        self.sandbox.venue.traded(comp_id, cl_ord_ids)
     }
 
     /// Polls until the client's values are the expected ones. It may still be reading its messages.

@@ -3,6 +3,7 @@
 
 use crate::controls::{Control, Target};
 use crate::driver::Sandbox;
+use crate::listing::{self, Grid};
 use crate::market::Instrument;
 use crate::proxy::faults::Fault;
 use crate::proxy::rejects::Reason;
@@ -45,9 +46,8 @@ impl Sandbox {
                 });
             }
             Control::Price { symbol, price } => {
-                self.market.set_price(&symbol, price, now_ns)?;
-                self.market.step(now_ns)?;
-                self.market.print(Some(&symbol), &[now_ns])?;
+                listing::list(&self.venue, &self.members, &symbol, price, Grid::Fine)?;
+                self.market.move_to(&symbol, price, now_ns)?;
                 return Ok(self.market.status()[&symbol].take());
             }
             Control::Market { symbol, spread, volatility, trades_per_minute } => {

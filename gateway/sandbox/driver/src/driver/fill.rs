@@ -27,9 +27,9 @@ pub(crate) struct OpenOrder {
     pub(crate) cl_ord_id: String,
     web_order_id: u64,
     account: String,
-    symbol: String,
-    side: ShownSide,
-    price: Option<Decimal>,
+    pub(crate) symbol: String,
+    pub(crate) side: ShownSide,
+    pub(crate) price: Option<Decimal>,
     stop_px: Option<Decimal>,
     pub(crate) quantity: Decimal,
     pub(crate) filled: Decimal,
@@ -192,7 +192,7 @@ fn choose(
 
 /// As `show orders` has it.
 #[derive(Clone, Copy, Deserialize)]
-enum ShownSide {
+pub(crate) enum ShownSide {
     Buy,
     Sell,
 }

@@ -5,7 +5,7 @@
 
 mod controls;
 mod faults;
-mod fill;
+pub(crate) mod fill;
 mod start;
 mod time;
 
@@ -64,7 +64,7 @@ impl Sandbox {
         if let Some(replay) = &mut self.replay {
             timeout = timeout.min(replay.turn(&mut self.venue)?);
         }
-        if !self.proxy.turn(&mut self.venue, &mut self.members)? {
+        if !self.turn_proxy()? {
             self.proxy.wait(timeout)?;
         }
         Ok(())
@@ -74,18 +74,22 @@ impl Sandbox {
     pub(crate) fn settle(&mut self) -> anyhow::Result<()> {
         // The venue checks a logon on another thread, and reads nothing behind it until then.
         let deadline = Instant::now() + LOGON_TIMEOUT;
-        self.proxy.turn(&mut self.venue, &mut self.members)?;
+        self.turn_proxy()?;
         while self.proxy.has_pending_logon() && Instant::now() < deadline {
             self.proxy.wait(Duration::from_millis(1))?;
-            self.proxy.turn(&mut self.venue, &mut self.members)?;
+            self.turn_proxy()?;
         }
         for _ in 0..SETTLE_TURNS_MAX {
             self.venue.settle()?;
-            if !self.proxy.turn(&mut self.venue, &mut self.members)? {
+            if !self.turn_proxy()? {
                 break;
             }
         }
         Ok(())
+    }
+
+    fn turn_proxy(&mut self) -> anyhow::Result<bool> {
+        self.proxy.turn(&mut self.venue, &mut self.members, &mut self.market)
     }
 
     /// What a client needs to connect.

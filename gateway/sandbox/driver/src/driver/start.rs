@@ -4,7 +4,7 @@ use crate::controls::{Access, Lines};
 use crate::directory::Directory;
 use crate::driver::Sandbox;
 use crate::feed::Feed;
-use crate::listing;
+use crate::listing::{self, Grid};
 use crate::market::{Behaviour, Logons, Market, PRICES};
 use crate::members::Members;
 use crate::options::{ClockMode, MANUAL_START_NS, Options, Service};
@@ -119,8 +119,9 @@ impl Sandbox {
             apply(&self.venue, &mut self.members, file)
                 .with_context(|| format!("--apply {}", file.display()))?;
         }
+        let grid = if self.options.lenient { Grid::Fine } else { Grid::Plain };
         for (symbol, price) in &self.options.price {
-            listing::list(&self.venue, symbol, *price)
+            listing::list(&self.venue, &self.members, symbol, *price, grid)
                 .with_context(|| format!("--price {symbol}"))?;
         }
         let given = self.options.price.iter().map(|(symbol, price)| (&symbol[..], *price));

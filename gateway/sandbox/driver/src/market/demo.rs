@@ -1,6 +1,6 @@
 //! `portcullis simulate`: the simulated market as an ordinary client of a running venue.
 //!
-//! It needs two SBE sessions and has no other access. `scripts/run` starts it beside the demo.
+//! It needs two SBE sessions and has no other access. `portcullis demo` starts it.
 
 use crate::market::{Behaviour, Logons, Market, PRICES, STEP_NS};
 use crate::options::symbol_and_price;

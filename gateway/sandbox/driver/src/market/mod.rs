@@ -133,6 +133,18 @@ impl Market {
         self.book(symbol).map(|book| book.fair.set(price.to_f64(), time_ns))
     }
 
+    /// Sets the price, moves the quotes there, and trades at it.
+    pub(crate) fn move_to(
+        &mut self,
+        symbol: &str,
+        price: Decimal,
+        now_ns: u64,
+    ) -> anyhow::Result<()> {
+        self.set_price(symbol, price, now_ns)?;
+        self.step(now_ns)?;
+        self.print(Some(symbol), &[now_ns])
+    }
+
     /// Changes spread, volatility and trades per minute.
     pub(crate) fn set_behaviour(
         &mut self,

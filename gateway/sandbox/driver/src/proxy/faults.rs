@@ -22,6 +22,8 @@ pub(crate) struct SessionFaults {
     pub(crate) stays_open: bool,
     /// The client's next Logout holds the venue's messages.
     pub(crate) holds_at_logout: bool,
+    /// FIX: reports get PossResend (97).
+    pub(crate) marks_poss_resend: bool,
     directions: [DirectionFaults; 2],
 }
 
@@ -36,6 +38,8 @@ pub(crate) struct DirectionFaults {
     pub(crate) delay: Duration,
     /// Messages wait until this is cleared.
     pub(crate) is_held: bool,
+    /// Application messages, resent ones included, after which the others are held.
+    pub(crate) holds_after: Option<u32>,
     /// Size of the TCP segments.
     pub(crate) piece_bytes: Option<usize>,
     /// Faults of the next application messages and of the next heartbeats, in order, with their
@@ -52,6 +56,12 @@ impl DirectionFaults {
     }
 
     pub(super) fn take(&mut self, message: &Message) -> Option<Fault> {
+        if message.kind.is_application()
+            && let Some(count) = self.holds_after.take()
+        {
+            self.holds_after = (count > 1).then(|| count - 1);
+            self.is_held |= count <= 1;
+        }
         let is_heartbeat = message.kind == Kind::Heartbeat;
         if message.is_resent || !is_heartbeat && !message.kind.is_application() {
             return None;

@@ -2,11 +2,13 @@
 //! session's faults and records its messages.
 
 use crate::controls::{Access, Direction, Port};
+use crate::market::Market;
 use crate::members::{Members, WEB_SESSION};
 use crate::options::Service;
 use crate::proxy::Lane;
 use crate::proxy::faults::Fault;
 use crate::proxy::keep_alive::KeepAlive;
+use crate::proxy::lenient::{Leniency, Mode};
 use crate::proxy::pipe::Pipe;
 use crate::proxy::transcript::Transcript;
 use crate::venue::{COMP_ID, Venue};
@@ -24,6 +26,8 @@ use sys::threads::clock::utc_now_ns;
 pub(super) struct Shared<'a> {
     pub(super) venue: &'a mut Venue,
     pub(super) members: &'a mut Members,
+    pub(super) market: &'a mut Market,
+    pub(super) leniency: &'a mut Leniency,
     pub(super) lane: &'a mut Lane,
     /// As in [`super::Proxy`].
     pub(super) checks_times: bool,
@@ -155,7 +159,11 @@ impl Link {
     }
 
     fn pass_to_venue(&mut self, mut frame: Vec<u8>, shared: &mut Shared<'_>) -> anyhow::Result<()> {
-        let message = self.protocol.read(&frame);
+        let mut message = self.protocol.read(&frame);
+        if self.leniency(shared) == Mode::On && message.kind.is_application() {
+            self.adapt_request(&mut frame, shared)?;
+            message = Message { text: message.text, ..self.protocol.read(&frame) };
+        }
         let is_logon = matches!(message.kind, Kind::Logon | Kind::Negotiate);
         self.is_search = message.kind == Kind::Negotiate && !message.is_reset;
         if is_logon && self.session.is_empty() {
@@ -190,7 +198,7 @@ impl Link {
         } else if is_rejected {
             self.protocol.reverse_side(&mut frame);
         }
-        if message.kind == Kind::Replace
+        if matches!(message.kind, Kind::NewOrder | Kind::Replace)
             && let Some(faults) = shared.lane.faults.get_mut(&owner)
             && let Some(damage) = faults.rejects.damage.take()
         {
@@ -205,6 +213,52 @@ impl Link {
         self.keep_alive.on_client_message(&message);
         self.forward(Direction::ToVenue, frame, message, shared);
         Ok(())
+    }
+
+    fn leniency(&self, shared: &Shared<'_>) -> Mode {
+        let is_member = !self.session.is_empty() && self.session != WEB_SESSION;
+        if self.protocol == Protocol::Fix && is_member { shared.leniency.mode } else { Mode::Off }
+    }
+
+    fn adapt_request(
+        &mut self,
+        frame: &mut Vec<u8>,
+        shared: &mut Shared<'_>,
+    ) -> anyhow::Result<()> {
+        let Some(mut request) = Fields::parse(frame) else { return Ok(()) };
+        shared.leniency.list_symbols(&request, shared.venue, shared.members, shared.market);
+        if request.get(35) == Some(b"G") {
+            // The requests before it may have changed the order.
+            self.flush_to_venue(shared.venue)?;
+            let to_client = &mut self.pipes[Direction::ToClient as usize];
+            while to_client.read(&mut self.venue, self.protocol) {
+                self.awaits_logon = false;
+            }
+            let orders = shared.leniency.orders.entry(self.session.clone()).or_default();
+            to_client
+                .waiting()
+                .filter_map(Fields::parse)
+                .for_each(|report| orders.on_message(report));
+            orders.complete(&mut request);
+        }
+        shared.leniency.drop_unsupported(&mut request);
+        *frame = request.encode();
+        Ok(())
+    }
+
+    fn note_response(&self, frame: &[u8], kind: Kind, shared: &mut Shared<'_>) {
+        let may_reject =
+            matches!(kind, Kind::Rejected | Kind::CancelReject | Kind::SessionReject | Kind::Other);
+        match self.leniency(shared) {
+            Mode::On => {
+                let orders = shared.leniency.orders.entry(self.session.clone()).or_default();
+                Fields::parse(frame).into_iter().for_each(|report| orders.on_message(report));
+            }
+            Mode::Suggested if may_reject => {
+                Fields::parse(frame).iter().for_each(|it| shared.leniency.suggest(it))
+            }
+            Mode::Suggested | Mode::Off => {}
+        }
     }
 
     /// Gives a FIX message the venue's CompID and time, and a Logon the member's credentials.
@@ -246,15 +300,20 @@ impl Link {
         self.session = comp_id;
     }
 
-    /// Blocks or unblocks a session, after the venue has processed what this link has for it.
-    fn act_on(&mut self, session: &str, action: Action, venue: &mut Venue) -> anyhow::Result<()> {
+    /// Waits until the venue has processed what this link has for it.
+    fn flush_to_venue(&mut self, venue: &mut Venue) -> anyhow::Result<()> {
         loop {
             let has_written = self.pipes[Direction::ToVenue as usize].write(&mut self.venue, None);
             venue.settle()?;
             if !has_written {
-                break;
+                return Ok(());
             }
         }
+    }
+
+    /// Blocks or unblocks a session, after its earlier requests.
+    fn act_on(&mut self, session: &str, action: Action, venue: &mut Venue) -> anyhow::Result<()> {
+        self.flush_to_venue(venue)?;
         let scope = Scope::Session;
         let target = Some(session.into());
         let action = MassAction { action, scope, target, instrument: None, side: None };
@@ -273,7 +332,14 @@ impl Link {
             frame = fields.encode();
         }
         let mut message = self.protocol.read(&frame);
+        self.note_response(&frame, message.kind, shared);
         let faults = shared.lane.faults.get_mut(&self.session);
+        if message.kind.is_application()
+            && faults.as_ref().is_some_and(|faults| faults.marks_poss_resend)
+        {
+            fix::edit(&mut frame, Fields::mark_poss_resend);
+            message = self.protocol.read(&frame);
+        }
         if let Some(reason) = faults.and_then(|faults| faults.rejects.reason_of(&message)) {
             self.protocol.set_reason(&mut frame, reason);
             message = self.protocol.read(&frame);

@@ -2,22 +2,25 @@
 //!
 //! `link.rs` is one connection, `pipe.rs` one direction of it, `faults.rs` and `rejects.rs` what
 //! the controls have set, and `transcript.rs` what has passed. `keep_alive.rs` stands in for the
-//! venue's timer while its clock is stopped.
+//! venue's timer while its clock is stopped, and `lenient/` adapts requests.
 
 pub(crate) mod faults;
 mod keep_alive;
+mod lenient;
 mod link;
 mod pipe;
 pub(crate) mod rejects;
 pub(crate) mod transcript;
 
 use crate::controls::{Direction, Port};
+use crate::market::Market;
 use crate::members::Members;
 use crate::options::{ClockMode, Options, Service};
 use crate::venue::Venue;
 use crate::wire::Message;
 use anyhow::Context;
 use faults::SessionFaults;
+use lenient::Leniency;
 use link::{Link, Shared};
 use mio::net::{TcpListener, TcpStream};
 use mio::{Events, Interest, Poll, Token, Waker};
@@ -59,6 +62,7 @@ pub(crate) struct Proxy {
     /// Gives FIX messages to clients the host's time as SendingTime.
     pub(crate) corrects_sending_time: bool,
     has_manual_clock: bool,
+    leniency: Leniency,
 }
 
 impl Proxy {
@@ -82,6 +86,7 @@ impl Proxy {
             is_strict: options.strict,
             corrects_sending_time,
             has_manual_clock: options.clock == ClockMode::Manual,
+            leniency: Leniency::new(options),
         })
     }
 
@@ -97,6 +102,7 @@ impl Proxy {
     /// Closes all connections, and forgets faults and messages.
     pub(crate) fn reset(&mut self) {
         (self.links, self.lanes) = Default::default();
+        self.leniency.reset();
     }
 
     pub(crate) fn lane(&mut self, port: Port) -> &mut Lane {
@@ -130,6 +136,7 @@ impl Proxy {
         &mut self,
         venue: &mut Venue,
         members: &mut Members,
+        market: &mut Market,
     ) -> anyhow::Result<bool> {
         let mut has_worked = false;
         for service in SERVICES {
@@ -148,6 +155,8 @@ impl Proxy {
             let mut shared = Shared {
                 venue,
                 members,
+                market: &mut *market,
+                leniency: &mut self.leniency,
                 lane,
                 checks_times,
                 is_strict,

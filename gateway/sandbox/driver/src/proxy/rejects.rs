@@ -84,7 +84,7 @@ pub(crate) struct Rejects {
     /// How many new orders are still to be rejected, and how many cancels and replaces.
     due: [Option<(u32, Reason)>; 2],
     forced: VecDeque<Forced>,
-    /// Of the next replace.
+    /// Of the next order or replace.
     pub(crate) damage: Option<Damage>,
 }
 

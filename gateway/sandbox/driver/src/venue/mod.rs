@@ -12,6 +12,7 @@ use argon2::{Argon2, Params, PasswordHasher};
 use protocol::{Addresses, Clock, Instruction, Queue, Start};
 use serde::Serialize;
 use serde_json::Value;
+use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, SocketAddrV4};
 use std::os::unix::process::CommandExt;
@@ -129,6 +130,16 @@ impl Venue {
 
     pub(crate) fn queue_ahead_of(&mut self, order_id: u64) -> anyhow::Result<Queue> {
         self.send(Instruction { order_id: Some(order_id), ..self.instruction(self.clock) })
+    }
+
+    /// What a session has traded under these ClOrdIDs.
+    pub(crate) fn traded(
+        &mut self,
+        comp_id: String,
+        cl_ord_ids: BTreeSet<String>,
+    ) -> anyhow::Result<protocol::Traded> {
+        let request = protocol::Request::Trades { comp_id, cl_ord_ids };
+        Ok(serde_json::from_str(&exchange(&mut self.input, &mut self.output, &request)?)?)
     }
 
     fn instruction(&self, clock: Clock) -> Instruction {

@@ -5,6 +5,7 @@
 //! it has processed everything that was sent to it before.
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use sys::threads::clock::monotonic_ns;
@@ -49,6 +50,29 @@ pub struct Instruction {
     /// is then conflated in the same way in every run.
     #[serde(default)]
     pub holds_market_data: bool,
+}
+
+/// Any message to the venue after the first.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(untagged)]
+#[doc(hidden)]
+pub enum Request {
+    /// Its response is a [`Queue`].
+    Instruction(Instruction),
+    /// Its response is a [`Traded`].
+    Trades { comp_id: String, cl_ord_ids: BTreeSet<String> },
+}
+
+/// The sums of trades that are not busted, in units of 10^-8. No admin query shows them.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+#[non_exhaustive]
+pub struct Traded {
+    pub quantity: i64,
+    /// Bought minus sold.
+    pub position: i64,
+    /// Received minus paid.
+    pub cash: i64,
+    pub oldest_trade_id: Option<u64>,
 }
 
 /// The public quantity that trades before an order, in units of 10^-8. No admin query shows it.

@@ -49,8 +49,27 @@ impl Fields {
         self.0.iter().find(|(found, _)| *found == tag).map(|(_, value)| &value[..])
     }
 
-    fn parsed<T: FromStr>(&self, tag: u32) -> Option<T> {
+    pub(crate) fn parsed<T: FromStr>(&self, tag: u32) -> Option<T> {
         parse(self.get(tag)?)
+    }
+
+    /// The runs of fields that begin with this tag.
+    pub(crate) fn entries(&self, tag: u32) -> impl Iterator<Item = Self> {
+        let runs = self.0.chunk_by(move |_, (next, _)| *next != tag);
+        runs.filter(move |run| run[0].0 == tag).map(|run| Self(run.to_vec()))
+    }
+
+    pub(crate) fn add_if_missing(&mut self, tag: u32, value: Option<&[u8]>) {
+        if let (None, Some(value)) = (self.get(tag), value) {
+            self.0.insert(self.0.len() - 1, (tag, value.to_vec()));
+        }
+    }
+
+    /// Says that its content may have been sent under another sequence number.
+    pub(crate) fn mark_poss_resend(&mut self) {
+        if let Some(at) = self.0.iter().position(|(tag, _)| *tag == 52) {
+            self.0.insert(at, (97, b"Y".to_vec()));
+        }
     }
 
     /// Changes a field that is there.
@@ -224,7 +243,7 @@ pub(crate) fn garble(frame: &mut [u8]) {
 }
 
 /// Changes the fields of a message.
-pub(super) fn edit(frame: &mut Vec<u8>, change: impl FnOnce(&mut Fields)) {
+pub(crate) fn edit(frame: &mut Vec<u8>, change: impl FnOnce(&mut Fields)) {
     if let Some(mut fields) = Fields::parse(frame) {
         change(&mut fields);
         *frame = fields.encode();

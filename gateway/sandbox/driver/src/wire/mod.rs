@@ -50,7 +50,7 @@ impl Protocol {
         }
     }
 
-    /// Makes a replace invalid, so that the venue rejects the message instead of the request.
+    /// Makes an order or a replace invalid, so that the venue rejects the message instead of the request.
     pub(crate) fn damage(self, frame: &mut Vec<u8>, damage: Damage) {
         match (self, damage) {
             (Self::Fix, Damage::SessionLevel) => fix::edit(frame, |fields| fields.remove(60)),

@@ -239,9 +239,14 @@ pub(super) fn reverse_side(frame: &mut [u8]) {
     }
 }
 
-/// Gives a CancelReplace a side that the schema does not have.
+/// Gives an order or a replace a side that the schema does not have.
 pub(super) fn invalidate_side(frame: &mut [u8]) {
-    if let Some(side) = frame.get_mut(HEADERS_BYTES + offset_of!(oe::CancelReplace, side)) {
+    let at = match frame.get(FRAME_HEADER_BYTES..).unwrap_or_default() {
+        bytes if get::<oe::NewOrder>(bytes).is_some() => offset_of!(oe::NewOrder, side),
+        bytes if get::<oe::NewOrderShort>(bytes).is_some() => offset_of!(oe::NewOrderShort, side),
+        _ => offset_of!(oe::CancelReplace, side),
+    };
+    if let Some(side) = frame.get_mut(HEADERS_BYTES + at) {
         *side = 0;
     }
 }

@@ -19,6 +19,7 @@ mod parties;
 mod queries;
 mod quotes;
 mod reader;
+pub mod rejected_field;
 pub mod shapes;
 
 pub use crate::fix::dictionary::borrowed::{

@@ -2,6 +2,7 @@
 
 use crate::certify::capability::Capability;
 use crate::certify::random::RandomCase;
+use crate::controls::Direction;
 use crate::market::Random;
 use crate::proxy::rejects::Damage;
 use crate::wire::OrderKind;
@@ -35,13 +36,17 @@ pub(super) enum Event {
     Segments,
     LostOrders,
     Disconnect,
+    /// With the direction in which messages are lost.
+    InterruptedRequests(Direction),
+    InterruptedResend,
+    PossResend,
     VenueLogout,
     LongGap,
     EndOfDay,
 }
 
 /// The events that every client gets, in any order.
-const SHUFFLED: [Event; 21] = [
+const SHUFFLED: [Event; 25] = [
     Event::Fills,
     Event::Take { kind: None, exceeds_book: false },
     Event::Take { kind: None, exceeds_book: true },
@@ -63,6 +68,10 @@ const SHUFFLED: [Event; 21] = [
     Event::Segments,
     Event::LostOrders,
     Event::Disconnect,
+    Event::InterruptedRequests(Direction::ToVenue),
+    Event::InterruptedRequests(Direction::ToClient),
+    Event::InterruptedResend,
+    Event::PossResend,
 ];
 /// These end all orders or make the transcript long.
 const LAST: [Event; 3] = [Event::VenueLogout, Event::LongGap, Event::EndOfDay];
@@ -121,6 +130,9 @@ impl RandomCase<'_, '_, '_> {
             Event::Segments => self.vary_segments(),
             Event::LostOrders => self.lose_orders(),
             Event::Disconnect => self.lose_connection(),
+            Event::InterruptedRequests(lost) => self.interrupt_requests(lost),
+            Event::InterruptedResend => self.interrupt_resend(),
+            Event::PossResend => self.mark_poss_resend(),
             Event::VenueLogout => self.log_client_out(),
             Event::LongGap => self.lose_many_reports(),
             Event::EndOfDay => self.step("advance 00:00"),
@@ -149,11 +161,19 @@ impl fmt::Display for Event {
             Self::SelfTrade => "with self-trade prevention",
             Self::Races => "with fills that overtake requests",
             Self::Rejects => "with rejected requests",
-            Self::DamagedRequest(_) => "with a replace that the sandbox has made invalid",
+            Self::DamagedRequest(_) => "with requests that the sandbox has made invalid",
             Self::Halt => "in a halt",
             Self::Segments => "with split and merged TCP segments",
             Self::LostOrders => "with lost orders",
             Self::Disconnect => "with a disconnect",
+            Self::InterruptedRequests(Direction::ToVenue) => {
+                "with a disconnect that loses requests"
+            }
+            Self::InterruptedRequests(Direction::ToClient) => {
+                "with a disconnect before the responses"
+            }
+            Self::InterruptedResend => "with a disconnect during a resend",
+            Self::PossResend => "with a new report that has PossResend (97)",
             Self::VenueLogout => "with a logout by the venue",
             Self::LongGap => "with a long gap",
             Self::EndOfDay => "at the end of the day",

@@ -7,7 +7,7 @@ use crate::wire::Protocol;
 use sbe_schemas::types::{CxlRejReason, OrdRejReason};
 
 /// A count for a control that lasts until it is set to 0.
-const ALL_MESSAGES: u32 = 1_000_000;
+pub(super) const ALL_MESSAGES: u32 = 1_000_000;
 /// More than one SBE RetransmitRequest may ask for.
 const LONG_GAP_REPORTS: i64 = 1100;
 
@@ -67,7 +67,21 @@ impl RandomCase<'_, '_, '_> {
         let limit = self.resting_price(order.sign);
         self.replace(&order, 5, limit)?;
         self.confirm()?;
+        self.runner.faults()?.rejects.damage = Some(damage);
+        self.send_resting_order()?;
         self.fill_part(&order)
+    }
+
+    /// After a scheduled reset, such a report can be the only one of its trade.
+    pub(super) fn mark_poss_resend(&mut self) -> anyhow::Result<()> {
+        if self.runner.protocol == Protocol::Sbe {
+            return Ok(());
+        }
+        let order = self.open_order()?;
+        self.runner.faults()?.marks_poss_resend = true;
+        self.fill_part(&order)?;
+        self.runner.faults()?.marks_poss_resend = false;
+        Ok(())
     }
 
     pub(super) fn order_during_halt(&mut self) -> anyhow::Result<()> {
@@ -129,12 +143,12 @@ impl RandomCase<'_, '_, '_> {
         self.fill_part(&order)?;
         self.step("disconnect")?;
         self.step("gap 0")?;
-        self.step("logon")
+        self.log_on_again()
     }
 
     pub(super) fn log_client_out(&mut self) -> anyhow::Result<()> {
         self.step("venue-logout")?;
-        self.step("logon")
+        self.log_on_again()
     }
 
     pub(super) fn lose_many_reports(&mut self) -> anyhow::Result<()> {

@@ -1,12 +1,13 @@
 //! The random case: plays every event once, in an order and with values that a seed decides.
 //!
 //! It has no expected values of its own. After each event the client's view must equal the
-//! venue's. `events.rs` has the list, `trading.rs` and `faults.rs` play it, and `ledger.rs` adds up
-//! the venue's reports.
+//! venue's. `events.rs` has the list, `trading.rs`, `faults.rs` and `interruptions.rs` play it, and
+//! `explanation.rs` names the report at which a client went wrong.
 
 mod events;
+mod explanation;
 mod faults;
-mod ledger;
+mod interruptions;
 mod trading;
 
 use crate::certify::capability::{Capability, NotRun};
@@ -16,7 +17,7 @@ use crate::certify::views::{Question, WrongView};
 use crate::market::Random;
 use crate::values::Decimal;
 use anyhow::{Context, ensure};
-use ledger::{Ledger, Subject};
+use explanation::{Reports, Subject};
 use sbe_schemas::internal::ONE;
 use std::collections::BTreeSet;
 
@@ -27,8 +28,6 @@ const GAP_CENTS: i64 = 50;
 /// Distance of the marker's price from the middle.
 const MARKER_CENTS: i64 = 200;
 const CENT: i64 = ONE / 100;
-/// The firms of the sandbox's maker and taker.
-const MARKET_FIRMS: [u64; 2] = [1, 2];
 
 /// An order of the client.
 #[derive(Clone)]
@@ -41,7 +40,7 @@ struct Sent {
 struct RandomCase<'r, 'a, 'b> {
     runner: &'r mut Runner<'a, 'b>,
     random: Random,
-    ledger: Ledger,
+    reports: Reports,
     capabilities: BTreeSet<Capability>,
     /// Labels of the orders that were sent since the last confirmation.
     unconfirmed_orders: Vec<String>,
@@ -55,8 +54,8 @@ pub(super) fn run(runner: &mut Runner<'_, '_>) -> anyhow::Result<()> {
     ensure!(!runner.client.is_person(), NotRun("it needs a program to instruct".into()));
     ensure!(runner.progress.comp_id.is_some(), "no `logon` comes before");
     let mut capabilities = BTreeSet::new();
-    let used =
-        Capability::all().filter(|it| ![Capability::Restart, Capability::Silence].contains(it));
+    let used = Capability::all()
+        .filter(|it| ![Capability::Restart, Capability::Silence, Capability::Sizes].contains(it));
     for capability in used {
         if runner.client.has(capability)? {
             capabilities.insert(capability);
@@ -68,7 +67,7 @@ pub(super) fn run(runner: &mut Runner<'_, '_>) -> anyhow::Result<()> {
     let mut case = RandomCase {
         runner,
         random: Random::new([seed]),
-        ledger: Ledger::default(),
+        reports: Reports::default(),
         capabilities,
         unconfirmed_orders: Vec::new(),
         marker: None,
@@ -77,7 +76,7 @@ pub(super) fn run(runner: &mut Runner<'_, '_>) -> anyhow::Result<()> {
     let Err(error) = case.play_events() else { return Ok(()) };
     case.read_reports();
     let difference = error.downcast_ref::<WrongView>().map(WrongView::differences);
-    let report = case.ledger.first_wrong_report(case.subject.as_ref().zip(difference));
+    let report = case.reports.first_wrong_report(case.subject.as_ref().zip(difference));
     let report = report.map(|text| format!(", first wrong report [{text}]")).unwrap_or_default();
     Err(error.context(format!("seed {seed}{report}")))
 }
@@ -90,14 +89,7 @@ impl RandomCase<'_, '_, '_> {
         }
         let labels: Vec<String> = self.runner.progress.orders.keys().cloned().collect();
         labels.iter().try_for_each(|label| self.check_order(label))?;
-        self.check_position()?;
-        let at_venue = self.position_at_venue()?;
-        let [reported, _] = self.ledger.totals(&Subject::Position);
-        ensure!(
-            at_venue == reported,
-            "the venue has a position of {at_venue}, but has delivered reports for {reported}"
-        );
-        Ok(())
+        self.check_position()
     }
 
     /// Runs a line as a scenario would have it.
@@ -111,7 +103,7 @@ impl RandomCase<'_, '_, '_> {
     fn confirm(&mut self) -> anyhow::Result<()> {
         let marker = self.change_marker()?;
         self.read_reports();
-        let mut labels = self.ledger.unconfirmed_labels();
+        let mut labels = self.reports.unconfirmed_labels();
         labels.append(&mut self.unconfirmed_orders);
         let mut seen = BTreeSet::from([marker.label.clone()]);
         labels.retain(|label| seen.insert(label.clone()));
@@ -121,7 +113,7 @@ impl RandomCase<'_, '_, '_> {
             self.check_order(label)?;
         }
         self.check_position()?;
-        self.ledger.confirm_reports();
+        self.reports.confirm_reports();
         Ok(())
     }
 
@@ -141,14 +133,10 @@ impl RandomCase<'_, '_, '_> {
     }
 
     fn check_order(&mut self, label: &str) -> anyhow::Result<()> {
-        let subject = Subject::Order(label.into());
-        self.subject = Some(subject.clone());
-        let ledger = &mut self.ledger;
+        self.subject = Some(Subject::Order(label.into()));
         let checked = self.runner.query(Question::order(label), |runner| {
             let open = runner.open_at_venue(label)?;
-            ledger.read(runner.transcript(), &runner.progress.orders);
-            let [filled, _] = ledger.totals(&subject);
-            Ok([Some(filled), Some(open)])
+            Ok([Some(Decimal(runner.traded_by_order(label)?.quantity)), Some(open)])
         });
         checked.with_context(|| format!("order {label}"))?;
         self.subject = None;
@@ -158,26 +146,16 @@ impl RandomCase<'_, '_, '_> {
     fn check_position(&mut self) -> anyhow::Result<()> {
         if self.capabilities.contains(&Capability::Position) {
             self.subject = Some(Subject::Position);
-            let totals = self.ledger.totals(&Subject::Position).map(Some);
+            let traded = self.runner.traded_in(SYMBOL)?;
+            let totals = [traded.position, traded.cash].map(|sum| Some(Decimal(sum)));
             self.runner.query(Question::position(SYMBOL), |_| Ok(totals)).context("position")?;
             self.subject = None;
         }
         Ok(())
     }
 
-    fn position_at_venue(&self) -> anyhow::Result<Decimal> {
-        let mut total = Decimal(0);
-        for row in self.runner.sandbox.venue.show("positions")? {
-            let is_market = row["firm"].as_u64().is_some_and(|firm| MARKET_FIRMS.contains(&firm));
-            if row["symbol"] == SYMBOL && !is_market {
-                total.0 += serde_json::from_value::<Decimal>(row["position"].clone())?.0;
-            }
-        }
-        Ok(total)
-    }
-
     fn read_reports(&mut self) {
-        self.ledger.read(self.runner.transcript(), &self.runner.progress.orders);
+        self.reports.read(self.runner.transcript(), &self.runner.progress.orders);
     }
 
     fn next_label(&mut self) -> String {

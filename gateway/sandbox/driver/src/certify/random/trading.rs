@@ -4,7 +4,6 @@
 //! add its own conditions to an order, such as post-only.
 
 use crate::certify::capability::Capability;
-use crate::certify::random::ledger::Subject;
 use crate::certify::random::{GAP_CENTS, RandomCase, SYMBOL, Sent, price};
 use crate::market::Order;
 use crate::values::Decimal;
@@ -209,15 +208,13 @@ impl RandomCase<'_, '_, '_> {
         if open == 0 || open + change <= 0 {
             return Ok(());
         }
-        self.read_reports();
-        let [filled, _] = self.ledger.totals(&Subject::Order(order.label.clone()));
-        let total = filled.0 / ONE + open + change;
+        let filled = self.runner.traded_by_order(&order.label)?.quantity;
+        let total = filled / ONE + open + change;
         self.step(&format!("replace {} {total} {limit}", order.label))
     }
 
     fn bust(&mut self, order: &Sent) -> anyhow::Result<()> {
-        self.read_reports();
-        let Some(oldest) = self.ledger.trade_ids(&order.label).first().copied() else {
+        let Some(oldest) = self.runner.traded_by_order(&order.label)?.oldest_trade_id else {
             return Ok(());
         };
         self.step(&format!("bust {oldest}"))?;

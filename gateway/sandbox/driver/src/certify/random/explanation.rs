@@ -1,11 +1,9 @@
-//! Adds up the trades and busts that the venue has sent, and finds the report that explains a
-//! client's wrong view.
+//! Finds the report that explains a client's wrong view. What is right comes from the venue alone.
 
 use crate::certify::random::SYMBOL;
 use crate::certify::runner::Order;
 use crate::controls::Direction;
 use crate::proxy::transcript::Transcript;
-use crate::values::Decimal;
 use crate::wire::{Kind, Message};
 use sbe_schemas::internal::ONE;
 use std::collections::BTreeMap;
@@ -31,7 +29,7 @@ struct Report {
     kind: Kind,
     /// `None`: it names no order.
     label: Option<String>,
-    trade_id: Option<u64>,
+    seq: Option<u64>,
     effect: Effect,
     text: String,
 }
@@ -55,16 +53,16 @@ impl Report {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Ledger {
+pub(super) struct Reports {
     /// Each report once, in the venue's order.
-    reports: Vec<Report>,
+    all: Vec<Report>,
     /// Number of reports after which the client's view was right.
     confirmed: usize,
     /// The last entry of the transcript that was read.
     entry_number: u64,
 }
 
-impl Ledger {
+impl Reports {
     pub(super) fn read(&mut self, transcript: &Transcript, orders: &BTreeMap<String, Order>) {
         for entry in transcript.after(self.entry_number) {
             self.entry_number = entry.number;
@@ -87,47 +85,27 @@ impl Ledger {
             (Kind::Bust, Some(quantity)) => -quantity.0,
             _ => 0,
         };
-        let is_same = |report: &Report| {
-            (report.trade_id, report.kind) == (message.trade_id, message.kind)
-                && report.label == label
-        };
-        let is_known =
-            if filled == 0 { message.is_resent } else { self.reports.iter().any(is_same) };
-        if is_known {
+        let is_same = |report: &Report| report.seq == message.seq && report.label == label;
+        if self.all.iter().any(is_same) {
             return;
         }
         let position = order.map_or(0, |(_, sign)| sign * filled);
         let cash = -(position / ONE) * message.last_px.unwrap_or_default().0;
-        self.reports.push(Report {
+        self.all.push(Report {
             kind: message.kind,
             label,
-            trade_id: message.trade_id,
+            seq: message.seq,
             effect: Effect { filled, position, cash },
             text: message.text.clone(),
         });
     }
 
-    /// An order's filled quantity and 0, or position and cash.
-    pub(super) fn totals(&self, subject: &Subject) -> [Decimal; 2] {
-        let total = |at: usize| self.reports.iter().map(|it| it.effect_on(subject)[at]).sum();
-        [Decimal(total(0)), Decimal(total(1))]
-    }
-
-    /// The trades of an order that are not busted.
-    pub(super) fn trade_ids(&self, label: &str) -> Vec<u64> {
-        let ids = |kind| {
-            let reports = self.reports.iter().filter(move |report| report.kind == kind);
-            reports.filter(|it| it.label.as_deref() == Some(label)).filter_map(|it| it.trade_id)
-        };
-        ids(Kind::Trade).filter(|id| !ids(Kind::Bust).any(|busted| busted == *id)).collect()
-    }
-
     pub(super) fn unconfirmed_labels(&self) -> Vec<String> {
-        self.reports[self.confirmed..].iter().filter_map(|report| report.label.clone()).collect()
+        self.all[self.confirmed..].iter().filter_map(|report| report.label.clone()).collect()
     }
 
     pub(super) fn confirm_reports(&mut self) {
-        self.confirmed = self.reports.len();
+        self.confirmed = self.all.len();
     }
 
     /// The first unconfirmed report that explains a failure. `wrong_view`: the subject, and the
@@ -136,7 +114,7 @@ impl Ledger {
         &self,
         wrong_view: Option<(&Subject, [i64; 2])>,
     ) -> Option<&str> {
-        let (confirmed, unconfirmed) = self.reports.split_at(self.confirmed);
+        let (confirmed, unconfirmed) = self.all.split_at(self.confirmed);
         let report = match wrong_view {
             Some((subject, difference)) => {
                 let reports: Vec<_> =
@@ -198,36 +176,26 @@ fn explain_open<'a>(reports: &[&'a Report]) -> Option<&'a Report> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::values::Decimal;
 
-    fn report(kind: Kind, trade_id: u64, lots: i64) -> Message {
+    fn report(kind: Kind, seq: u64, lots: i64) -> Message {
         Message {
-            trade_id: Some(trade_id),
+            seq: Some(seq),
             last_qty: Some(Decimal(lots * ONE)),
             last_px: Some(Decimal(100 * ONE)),
-            ..Message::of(kind, format!("{kind} {trade_id}"))
+            ..Message::of(kind, format!("{kind} {seq}"))
         }
-    }
-
-    #[test]
-    fn a_resent_trade_counts_once_and_a_bust_reverses_it() {
-        let mut ledger = Ledger::default();
-        for (kind, id, lots) in [(Kind::Trade, 1, 2), (Kind::Trade, 1, 2), (Kind::Trade, 2, 5)] {
-            ledger.add(&report(kind, id, lots), Some(("A", -1)));
-        }
-        ledger.add(&report(Kind::Bust, 1, 2), Some(("A", -1)));
-        assert_eq!(ledger.totals(&Subject::Position), [Decimal(-5 * ONE), Decimal(500 * ONE)]);
-        assert_eq!(ledger.trade_ids("A"), [2]);
     }
 
     #[test]
     fn the_first_wrong_report_is_the_one_that_explains_the_difference() {
-        let mut ledger = Ledger::default();
-        ledger.add(&report(Kind::Trade, 1, 7), Some(("A", 1)));
-        ledger.confirm_reports();
+        let mut reports = Reports::default();
+        reports.add(&report(Kind::Trade, 1, 7), Some(("A", 1)));
+        reports.confirm_reports();
         for (id, lots) in [(2, 2), (3, 7), (4, 20)] {
-            ledger.add(&report(Kind::Trade, id, lots), Some(("A", 1)));
+            reports.add(&report(Kind::Trade, id, lots), Some(("A", 1)));
         }
-        ledger.add(&report(Kind::Canceled, 0, 0), Some(("A", 1)));
+        reports.add(&report(Kind::Canceled, 0, 0), Some(("A", 1)));
         let order = Subject::Order("A".into());
         for (lots, open, wrong) in [
             (-27, 0, "trade 3"),
@@ -236,7 +204,7 @@ mod tests {
             (-9, 0, "trade 2"),
             (0, 1, "canceled 0"),
         ] {
-            assert_eq!(ledger.first_wrong_report(Some((&order, [lots * ONE, open]))), Some(wrong));
+            assert_eq!(reports.first_wrong_report(Some((&order, [lots * ONE, open]))), Some(wrong));
         }
     }
 }
