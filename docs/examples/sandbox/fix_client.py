@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""A small FIX 4.4 client that passes certification. It stands in for your own client in these examples.
+"""A small FIX client that passes certification. It stands in for your own client in these examples.
 
-    portcullis certify -- python3 fix_client.py
+    portcullis certify -- python3 fix_client.py [FIX.4.2 | FIX.4.4 | FIXT.1.1]
 """
 
 import contextlib
@@ -17,6 +17,7 @@ from pathlib import Path
 
 Message = dict[int, str]
 HEARTBEAT_S = int(os.environ.get("PORTCULLIS_HEARTBEAT_S", "30"))
+DEFAULT_BEGIN_STRING = "8=FIX.4.4"
 SESSION_MESSAGES = "012345A"
 TIME_FORMAT = "%Y%m%d-%H:%M:%S"
 STORED = ["sent", "next_in", "orders", "by_label"]
@@ -51,8 +52,9 @@ class Order:
 
 
 class Client:
-    def __init__(self, host: str, port: int, comp_id: str = "MYFIRM") -> None:
+    def __init__(self, host: str, port: int, comp_id: str = "MYFIRM", version: str | None = None) -> None:
         self.address, self.comp_id = (host, port), comp_id
+        self.version = version or DEFAULT_BEGIN_STRING.removeprefix("8=")
         self.socket: socket.socket | None = None
         self.is_logged_on = self.is_logging_out = self.is_testing = False
         self.last_sent = self.last_received = time.monotonic()
@@ -79,7 +81,8 @@ class Client:
         self.socket = socket.create_connection(self.address)
         self.last_received = time.monotonic()
         self.unread, self.requested_to, self.is_logging_out = b"", 0, False
-        self.send({35: "A", 98: "0", 108: str(HEARTBEAT_S), 554: "any password"})
+        application_version = {1137: "9"} if self.version == "FIXT.1.1" else {}
+        self.send({35: "A", 98: "0", 108: str(HEARTBEAT_S), 554: "any password"} | application_version)
 
     def log_out(self) -> None:
         """The connection stays open until the venue closes it."""
@@ -120,6 +123,8 @@ class Client:
     def request(self, order: Order, fields: Message) -> str:
         cl_ord_id = f"order-{len(self.orders) + 1}"
         self.orders[cl_ord_id] = order
+        if self.version == "FIX.4.2" and fields[35] in ("D", "G"):
+            fields = fields | {21: "1"}  # HandlInst is required.
         self.send(fields | {11: cl_ord_id, 55: order.symbol, 54: order.side, 60: now()})
         return cl_ord_id
 
@@ -131,7 +136,7 @@ class Client:
     def write(self, fields: Message) -> None:
         header = {35: fields[35], 49: self.comp_id, 56: "PORTCULLIS"}
         body = "".join(f"{tag}={value}\x01" for tag, value in (header | fields).items())
-        start = f"8=FIX.4.4\x019={len(body)}\x01{body}".encode()
+        start = f"8={self.version}\x019={len(body)}\x01{body}".encode()
         self.last_sent = time.monotonic()
         if self.socket:
             with contextlib.suppress(ConnectionError):  # `receive` notices that too.
@@ -186,14 +191,23 @@ class Client:
         elif message[35] == "8":
             order = self.orders[message[11]]
             order.open = Decimal(message[151])
-            if message[150] == "F":
+            if exec_type(message) == "F":
                 order.filled += Decimal(message[32])
                 order.value += Decimal(message[32]) * Decimal(message[31])
-            elif message[150] == "H":
+            elif exec_type(message) == "H":
                 order.filled -= Decimal(message[32])
                 order.value -= Decimal(message[32]) * Decimal(message[31])
-            elif message[150] == "5":
+            elif exec_type(message) == "5":
                 order.cl_ord_id = message[11]
+
+
+def exec_type(report: Message) -> str:
+    """ExecType (150) as in FIX 4.4. FIX 4.2 has two values for a fill, and marks busts and status reports in 20."""
+    if report.get(20) == "1":
+        return "H"
+    if report.get(20) == "3":
+        return "I"
+    return "F" if report[150] in ("1", "2") else report[150]
 
 
 def now() -> str:
@@ -222,7 +236,8 @@ def follow(client: Client, orders: dict[str, Order], instruction: str) -> None:
 
 
 def main() -> None:
-    client = Client(os.environ["PORTCULLIS_HOST"], int(os.environ["PORTCULLIS_PORT"]))
+    version = sys.argv[1] if len(sys.argv) > 1 else None
+    client = Client(os.environ["PORTCULLIS_HOST"], int(os.environ["PORTCULLIS_PORT"]), version=version)
     client.load(Path(os.environ["PORTCULLIS_STORE"], "state"))
     print("supports position restated restart silence fractions", *ORDER_KINDS, flush=True)
     instructions = open(sys.stdin.fileno(), "rb", buffering=0)  # noqa: SIM115

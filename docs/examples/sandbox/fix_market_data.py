@@ -41,6 +41,10 @@ class Client:
         bids, offers = ([price for side, price in self.books.get(symbol, {}) if side == it] for it in (BID, OFFER))
         return max(bids, default=Decimal(0)), min(offers, default=Decimal(0))
 
+    def size(self, symbol: str, side: str, price: Decimal) -> Decimal:
+        """Total quantity at this price."""
+        return self.books.get(symbol, {}).get((side, price), Decimal(0))
+
     def log_on(self) -> None:
         """Sequence numbers and subscriptions last as long as the connection."""
         self.socket = socket.create_connection(self.address)
@@ -132,11 +136,13 @@ def follow(client: Client, instruction: str) -> None:
             client.subscribe(symbol)
         case ["book", symbol]:
             bid, ask = client.best(symbol)
-            print(f"book {symbol} bid={bid} ask={ask}", flush=True)
+            bid_size, ask_size = client.size(symbol, BID, bid), client.size(symbol, OFFER, ask)
+            print(f"book {symbol} bid={bid} ask={ask} bid_size={bid_size} ask_size={ask_size}", flush=True)
 
 
 def main() -> None:
     client = Client(os.environ["PORTCULLIS_HOST"], int(os.environ["PORTCULLIS_MARKET_DATA_PORT"]))
+    print("supports sizes", flush=True)
     instructions = open(sys.stdin.fileno(), "rb", buffering=0)  # noqa: SIM115
     while True:
         readable, _, _ = select.select([instructions, client.socket or instructions], [], [], 0.1)

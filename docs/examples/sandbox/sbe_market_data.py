@@ -20,9 +20,16 @@ SNAPSHOT_FLAG, BUY, SELL = 1, 1, 2
 
 
 @dataclass
+class Order:
+    side: int
+    price: int
+    quantity: int
+
+
+@dataclass
 class Book:
     rpt_seq: int
-    orders: dict[int, tuple[int, int]] = field(default_factory=dict)  # Side and price by OrderID.
+    orders: dict[int, Order] = field(default_factory=dict)  # By OrderID.
 
 
 class Subscriber:
@@ -36,9 +43,17 @@ class Subscriber:
 
     def best(self, symbol: str) -> tuple[Decimal, Decimal]:
         """Bid and offer, or 0 for none."""
-        orders = self.books.get(self.instruments.get(symbol, 0), Book(0)).orders.values()
-        bids, offers = ([price for side, price in orders if side == it] for it in (BUY, SELL))
+        bids, offers = ([order.price for order in self.orders(symbol, side)] for side in (BUY, SELL))
         return Decimal(max(bids, default=0)).scaleb(-8), Decimal(min(offers, default=0)).scaleb(-8)
+
+    def size(self, symbol: str, side: int, price: Decimal) -> Decimal:
+        """Total quantity at this price."""
+        total = sum(order.quantity for order in self.orders(symbol, side) if order.price == price.scaleb(8))
+        return Decimal(total).scaleb(-8)
+
+    def orders(self, symbol: str, side: int) -> list[Order]:
+        book = self.books.get(self.instruments.get(symbol, 0), Book(0))
+        return [order for order in book.orders.values() if order.side == side]
 
     def on_packet(self, packet: bytes) -> None:
         flags, count, offset, epoch, sequence = struct.unpack_from("<xB2xHHI4xQ", packet)
@@ -78,8 +93,8 @@ class Subscriber:
             is_usable = self.next_sequence > 0 and sequence + 1 >= self.complete_from
             self.snapshot = Book(rpt_seq) if is_usable and instrument not in self.books else None
         elif template == SNAPSHOT_ORDER and self.snapshot:
-            side, order_id, price = struct.unpack_from("<4xBQq", body)
-            self.snapshot.orders[order_id] = side, price
+            side, order_id, price, quantity = struct.unpack_from("<4xBQqq", body)
+            self.snapshot.orders[order_id] = Order(side, price, quantity)
         elif template == SNAPSHOT_END and self.snapshot:
             (instrument,) = struct.unpack_from("<I", body)
             self.books[instrument], self.snapshot = self.snapshot, None
@@ -92,11 +107,17 @@ def apply(book: Book, template: int, body: bytes) -> None:
         return book.orders.clear()
     side, order_id = struct.unpack_from("<5xB16xQ", body)
     if template == ORDER_ADD:
-        book.orders[order_id] = side, struct.unpack_from("<30xq", body)[0]
+        (price,) = struct.unpack_from("<30xq", body)
+        (quantity,) = struct.unpack_from("<38xq", body)
+        book.orders[order_id] = Order(side, price, quantity)
+    elif template == ORDER_REDUCE and order_id in book.orders:
+        (book.orders[order_id].quantity,) = struct.unpack_from("<q", body, 30)
     elif template == ORDER_DELETE:
         book.orders.pop(order_id, None)
-    elif template == ORDER_EXECUTE and struct.unpack_from("<54xq", body)[0] == 0:  # leavesQty
-        book.orders.pop(order_id, None)
+    elif template == ORDER_EXECUTE and order_id in book.orders:
+        (book.orders[order_id].quantity,) = struct.unpack_from("<54xq", body)  # leavesQty
+        if book.orders[order_id].quantity == 0:
+            del book.orders[order_id]
 
 
 def join(address: str) -> socket.socket:
@@ -113,6 +134,7 @@ def join(address: str) -> socket.socket:
 def main() -> None:
     subscriber = Subscriber()
     sockets: list[socket.socket] = []
+    print("supports sizes", flush=True)
     instructions = open(sys.stdin.fileno(), "rb", buffering=0)  # noqa: SIM115
     while True:
         readable, _, _ = select.select([instructions.fileno(), *(it.fileno() for it in sockets)], [], [])
@@ -124,7 +146,8 @@ def main() -> None:
                 sockets = sockets or [join(os.environ[f"PORTCULLIS_FEED_{name}"]) for name in ("A", "SNAPSHOT")]
             case ["book", symbol]:
                 bid, ask = subscriber.best(symbol)
-                print(f"book {symbol} bid={bid:f} ask={ask:f}", flush=True)
+                bid_size, ask_size = subscriber.size(symbol, BUY, bid), subscriber.size(symbol, SELL, ask)
+                print(f"book {symbol} bid={bid:f} ask={ask:f} bid_size={bid_size:f} ask_size={ask_size:f}", flush=True)
             case []:
                 return
 
