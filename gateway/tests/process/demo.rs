@@ -111,7 +111,7 @@ fn it_trades_shows_and_records_and_a_kill_leaves_nothing() {
 fn it_opens_the_two_partitions_of_release_0_3_0() {
     let mut demo = with_services();
     unpack_fixture("demo-84a04c31", ".", &demo.directory);
-    demo.start(&["--partitions=2"], "\nready\n");
+    demo.start(&[], "\nready\n");
     demo.await_page(8080, "/api/v3/depth?symbol=COIN2USD", r#""bids":[["#);
     wait_until("the recovery has ended", || {
         !demo.run("operate --json status").contains("RecoveryLasts")
@@ -139,7 +139,7 @@ fn a_taken_port_is_named_and_only_one_of_the_venue_ends_it() {
     assert!(demo.run("operate status").contains("operator"));
     assert!(demo.end("INT"), "{}", demo.log());
 
-    demo.start(&["--quiet", "--partitions", "2", "--build", "sleep 600 & wait"], "\nready\n");
+    demo.start(&["--quiet", "--partitions=2", "--build", "sleep 600 & wait"], "\nready\n");
     assert!(demo.directory.join("portcullis-data-partitions/partition-2").exists());
     assert!(demo.end("INT"), "{}", demo.log());
 }

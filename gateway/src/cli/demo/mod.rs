@@ -73,8 +73,8 @@ pub fn run(
         cluster::run(args.address, &data.join("cluster"), &stop)?;
         return Ok(ExitCode::SUCCESS);
     }
-    let partitions = partitions.unwrap_or(1);
-    let data = data.map_or_else(|| default_directory(partitions), Path::to_owned);
+    let data = data.map_or_else(|| default_directory(partitions.unwrap_or(1)), Path::to_owned);
+    let partitions = partitions.unwrap_or_else(|| partitions_in(&data));
     let file = VenueFile::with_markets(args.address, partitions)?;
     check_ports(&file)?;
     let path = data.join("demo.toml");
@@ -157,13 +157,21 @@ impl Demo<'_> {
 
 fn default_directory(partitions: u16) -> PathBuf {
     let data = Path::new("portcullis-data");
-    if partitions > 1 && data.join("journal").exists() && !data.join("partition-2").exists() {
+    if partitions > 1 && data.join("journal").exists() && partitions_in(data) == 1 {
         tracing::warn!(
             "ACME cannot move out of portcullis-data, so this venue uses --data portcullis-data-partitions"
         );
         return "portcullis-data-partitions".into();
     }
     data.into()
+}
+
+/// Those of an earlier run, or 1.
+fn partitions_in(data: &Path) -> u16 {
+    (2..)
+        .take_while(|number| data.join(format!("partition-{number}/journal")).exists())
+        .last()
+        .unwrap_or(1)
 }
 
 fn check_ports(file: &VenueFile) -> anyhow::Result<()> {

@@ -260,7 +260,9 @@ impl<N: Network> Client<N> {
             if search.is_taking_over() { "a silent connection is replaced".into() } else { cause };
         // A venue that ends each connection at once must not be flooded with logons.
         search.postpone(established.connection.endpoint, now.steady + TICK_NS);
-        if self.has_connected && !std::mem::replace(&mut self.is_interrupted, true) {
+        // Until its first list of instruments, the program has not had the session.
+        let is_opening = self.listing.is_some() && self.instruments().is_empty();
+        if self.has_connected && !is_opening && !std::mem::replace(&mut self.is_interrupted, true) {
             self.notices.warn(format!(
                 "disconnected from {}: {cause}",
                 established.connection.endpoint.address

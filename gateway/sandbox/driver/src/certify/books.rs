@@ -28,7 +28,8 @@ impl Runner<'_, '_> {
         Ok(())
     }
 
-    /// Both best levels grow by an order, and then shrink by a trade.
+    /// Both best levels grow by an order, and shrink by a trade. The order stays until the
+    /// client has shown that, because a level that is deleted and added again repairs a wrong book.
     pub(super) fn resize(&mut self, symbol: &str) -> anyhow::Result<()> {
         let listed = self.sandbox.market.instrument(symbol)?;
         let [bid, ask] = self.best_levels(symbol)?;
@@ -40,14 +41,11 @@ impl Runner<'_, '_> {
                 price: level.price.0,
                 quantity: 3 * level.size.0,
             };
-            self.sandbox.market.quote(quote)?;
-            self.sandbox.market.take(Order {
-                side: opposite,
-                quantity: level.size.0 + listed.lot,
-                ..quote
-            })?;
+            self.sandbox.market.place_quotes(&[quote])?;
+            self.sandbox.market.take(Order { side: opposite, quantity: listed.lot, ..quote })?;
         }
-        self.sandbox.settle()
+        self.book(symbol)?;
+        self.sandbox.market.withdraw_quotes()
     }
 
     /// The bid and the offer.

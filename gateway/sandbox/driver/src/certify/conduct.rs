@@ -28,6 +28,8 @@ pub(super) struct Conduct {
     pub(super) may_leave: bool,
     /// The random case is causing rejects.
     pub(super) tolerates_rejects: bool,
+    /// The random case has broken a connection that the client was still opening.
+    pub(super) tolerates_disconnects: bool,
     /// The venue has accepted a logon, and no logout has followed.
     is_in_session: bool,
     /// The client has reset its sequence numbers after a disconnect.
@@ -76,6 +78,7 @@ impl Conduct {
                 self.is_in_session = false;
                 return Ok(());
             }
+            (ToVenue, Kind::Disconnect) if self.tolerates_disconnects => return Ok(()),
             // Many programs cancel their orders before they log out.
             (ToVenue, Kind::Cancel) | (ToClient, Kind::CancelReject) if self.may_leave => {
                 return Ok(());

@@ -164,7 +164,7 @@ impl Runner<'_, '_> {
     }
 
     /// No step matches the messages so far.
-    fn skip_messages(&mut self) -> anyhow::Result<()> {
+    pub(super) fn skip_messages(&mut self) -> anyhow::Result<()> {
         self.sandbox.settle()?;
         self.progress.matched = [self.transcript().after(0).last().map_or(0, |it| it.number); 2];
         Ok(())

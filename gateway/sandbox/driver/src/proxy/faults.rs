@@ -38,7 +38,7 @@ pub(crate) struct DirectionFaults {
     pub(crate) delay: Duration,
     /// Messages wait until this is cleared.
     pub(crate) is_held: bool,
-    /// Application messages, resent ones included, after which the others are held.
+    /// Reports of trades, resent ones included, after which the others are held.
     pub(crate) holds_after: Option<u32>,
     /// Size of the TCP segments.
     pub(crate) piece_bytes: Option<usize>,
@@ -56,7 +56,7 @@ impl DirectionFaults {
     }
 
     pub(super) fn take(&mut self, message: &Message) -> Option<Fault> {
-        if message.kind.is_application()
+        if message.kind == Kind::Trade
             && let Some(count) = self.holds_after.take()
         {
             self.holds_after = (count > 1).then(|| count - 1);

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 /// A client that requests the status instead of a resend is interrupted after this part of the timeout.
 const RESEND_WAIT_DIVISOR: u32 = 10;
+const SECOND_CLOSE_WAIT: Duration = Duration::from_millis(300);
 const MISSED_FILLS: i64 = 3;
 
 impl RandomCase<'_, '_, '_> {
@@ -50,7 +51,21 @@ impl RandomCase<'_, '_, '_> {
             self.runner.pause(Duration::from_millis(5))?;
         }
         self.break_connection()?;
-        self.log_on_again()
+        self.log_on_after_interrupted_logon()
+    }
+
+    /// A library may reconnect by itself, and its program close that connection when it learns of the break.
+    fn log_on_after_interrupted_logon(&mut self) -> anyhow::Result<()> {
+        self.runner.progress.conduct.tolerates_disconnects = true;
+        self.log_on_again()?;
+        self.runner.pause(SECOND_CLOSE_WAIT)?;
+        self.runner.skip_messages()?;
+        let comp_id = self.runner.progress.comp_id.as_deref().unwrap_or_default();
+        if !self.runner.sandbox.proxy.is_connected(comp_id) {
+            self.log_on_again()?;
+        }
+        self.runner.progress.conduct.tolerates_disconnects = false;
+        Ok(())
     }
 
     /// Loses the messages that are held.

@@ -95,11 +95,7 @@ impl Leniency {
             }
             // Outside a repeating group, the price can come before the symbol.
             let terms = if matches!(request.get(35), Some(b"D" | b"S")) { request } else { &entry };
-            let price = PRICE_TAGS
-                .iter()
-                .filter_map(|tag| terms.parsed(*tag))
-                .find(|price| *price > Decimal(0));
-            if let Err(error) = self.list(&symbol, price, venue, members, market) {
+            if let Err(error) = self.list(&symbol, terms, venue, members, market) {
                 self.warn_once(format!("cannot list {symbol:?}: {error:#}"));
             }
         }
@@ -108,7 +104,7 @@ impl Leniency {
     fn list(
         &mut self,
         symbol: &str,
-        price: Option<Decimal>,
+        terms: &Fields,
         venue: &mut Venue,
         members: &Members,
         market: &mut Market,
@@ -117,9 +113,14 @@ impl Leniency {
             self.symbols.len() < SYMBOLS_MAX,
             "clients have named {SYMBOLS_MAX} symbols already"
         );
+        let price = PRICE_TAGS
+            .iter()
+            .filter_map(|tag| terms.parsed(*tag))
+            .find(|price| *price > Decimal(0));
         let grid = if price.is_some() { Grid::Fine } else { Grid::AnyPrice };
         let price = price.unwrap_or(DEFAULT_PRICE);
         if listing::list(venue, members, symbol, price, grid)? {
+            let price = market_price(terms, price);
             tracing::info!("sandbox: listed {symbol} at {price}; the control `price` moves it");
             if self.has_market {
                 market.move_to(symbol, price, venue.now_ns())?;
@@ -185,5 +186,14 @@ impl Leniency {
         if self.warnings.len() < WARNINGS_MAX {
             self.warnings.insert(text);
         }
+    }
+}
+
+/// A first limit order rests 1 % from its market, so that the client can replace and cancel it.
+fn market_price(terms: &Fields, Decimal(price): Decimal) -> Decimal {
+    match (terms.get(40), terms.get(54)) {
+        (Some(b"2"), Some(b"1")) => Decimal(price.saturating_add(price / 100)),
+        (Some(b"2"), Some(_)) => Decimal(price - price / 100),
+        _ => Decimal(price),
     }
 }
