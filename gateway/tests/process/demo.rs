@@ -137,6 +137,9 @@ fn a_taken_port_is_named_and_only_one_of_the_venue_ends_it() {
     demo.start(&["--quiet", "--halted"], "\nready\n");
     assert!(demo.log().contains("not running: port 8080 of"));
     assert!(demo.run("operate status").contains("operator"));
+    demo.run(&format!("demo --address {}", Demo::new().ip));
+    let file = std::fs::read_to_string(demo.directory.join("portcullis-data/demo.toml")).unwrap();
+    assert!(file.contains(&demo.address(9001)), "a second demo has replaced the file");
     assert!(demo.end("INT"), "{}", demo.log());
 
     demo.start(&["--quiet", "--partitions=2", "--build", "sleep 600 & wait"], "\nready\n");

@@ -110,7 +110,7 @@ pub(crate) enum Control {
         /// A multiple of real time, `max`, or `step` to pause
         speed: crate::replay::Speed,
     },
-    /// Move the market to a price; orders on the way are filled. Starts a market if there is none
+    /// Move the market to a price; orders on the way are filled. Lists a new symbol, and starts a market if there is none
     Price {
         /// Instrument
         symbol: String,

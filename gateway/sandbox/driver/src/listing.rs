@@ -59,9 +59,12 @@ fn table(symbol: &str, Decimal(price): Decimal, grid: Grid) -> Value {
         |name: &str| name.len() >= 3 && name.bytes().all(|it| it.is_ascii_alphanumeric());
     let pair =
         symbol.split_once(['-', '/']).filter(|(base, quote)| is_asset(base) && is_asset(quote));
-    let ticks_min = match (pair, grid) {
-        (None, _) if price >= ONE => 1,
-        (None, _) | (_, Grid::Plain) => 10_000,
+    // EURUSD and BTCUSDT do not say where their assets end, but need the tick and lot of a pair.
+    let is_joined_pair = symbol.len() >= 6 && symbol.bytes().all(|it| it.is_ascii_uppercase());
+    let is_rate = pair.is_some() || is_joined_pair && grid != Grid::Plain;
+    let ticks_min = match (is_rate, grid) {
+        (false, _) if price >= ONE => 1,
+        (false, _) | (_, Grid::Plain) => 10_000,
         (_, Grid::Fine) => 100_000,
         (_, Grid::AnyPrice) => price / RATE_TICK,
     };
@@ -71,7 +74,7 @@ fn table(symbol: &str, Decimal(price): Decimal, grid: Grid) -> Value {
         tick /= 10;
     }
     // The value of a tick and a lot has at most eight decimals.
-    let lot = if pair.is_some() { PAIR_LOT.max(ONE / tick) } else { ONE };
+    let lot = if is_rate { PAIR_LOT.max(ONE / tick) } else { ONE };
     let mut table = json!({
         "symbol": symbol, "tick": Decimal(tick), "lot": Decimal(lot), "quantity_max": "1000000000",
         "price_max": Decimal(price.saturating_mul(headroom) / tick * tick),

@@ -1,7 +1,7 @@
 //! The demo of a cluster: three hosts, which are restarted as a service manager would.
 
 use super::files::{CLUSTER_HOSTS, VenueFile};
-use super::{check_ports, operate, own_name, serve, venue_options};
+use super::{check_unused, operate, own_name, serve, venue_options};
 use crate::server::supervisor::FIRST_START_OPTIONS;
 use crate::server::supervisor::process::{POLL, Supervised, stop_all};
 use anyhow::Context;
@@ -21,7 +21,7 @@ pub(super) fn run(address: Ipv4Addr, directory: &Path, stop: &AtomicBool) -> any
     let mut fix_addresses = Vec::new();
     for (at, name) in (0..).zip(CLUSTER_HOSTS) {
         let file = VenueFile::of_host(address, at)?;
-        check_ports(&file)?;
+        check_unused(&file, &directory.join(name))?;
         file.write(&directory.join(name).with_extension("toml"))?;
         fix_addresses.push(format!("{} ({name})", file.listeners[0].fix.listen));
     }
@@ -91,7 +91,7 @@ fn print_next_steps(directory: &Path, fix: &str) -> io::Result<()> {
 Three hosts are ready. The leader accepts orders: FIX on {fix}.
 In another terminal:
 
-  python3 docs/examples/keep_trading.py    # in the source: a client that knows all three
+  python3 docs/examples/keep_trading.py    # a client that knows all three
   kill -9 $(cat {directory}/a.pid)    # the cluster fails over, and a rejoins
   {program} operate --data {directory}/b cluster
 

@@ -20,6 +20,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitCode, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, channel};
+use sys::fs::file::DataDir;
 
 /// The options that the venue does not get as they are: without a value, and with one.
 const OWN_FLAGS: [&str; 2] = ["--quiet", "--cluster"];
@@ -76,7 +77,7 @@ pub fn run(
     let data = data.map_or_else(|| default_directory(partitions.unwrap_or(1)), Path::to_owned);
     let partitions = partitions.unwrap_or_else(|| partitions_in(&data));
     let file = VenueFile::with_markets(args.address, partitions)?;
-    check_ports(&file)?;
+    check_unused(&file, &data)?;
     let path = data.join("demo.toml");
     file.write(&path)?;
 
@@ -174,8 +175,13 @@ fn partitions_in(data: &Path) -> u16 {
         .unwrap_or(1)
 }
 
-fn check_ports(file: &VenueFile) -> anyhow::Result<()> {
-    file.listeners.iter().flat_map(files::Listeners::addresses).try_for_each(check_port)
+/// The files of a demo that runs must not be replaced.
+fn check_unused(file: &VenueFile, data: &Path) -> anyhow::Result<()> {
+    file.listeners.iter().flat_map(files::Listeners::addresses).try_for_each(check_port)?;
+    let is_locked = data.exists()
+        && DataDir::lock(data).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock);
+    ensure!(!is_locked, "a venue runs in {}; stop it, or choose another --data", data.display());
+    Ok(())
 }
 
 fn check_port(address: SocketAddr) -> anyhow::Result<()> {

@@ -48,6 +48,7 @@ impl Sandbox {
             Control::Price { symbol, price } => {
                 listing::list(&self.venue, &self.members, &symbol, price, Grid::Fine)?;
                 self.market.move_to(&symbol, price, now_ns)?;
+                self.proxy.leniency.on_price(&symbol);
                 return Ok(self.market.status()[&symbol].take());
             }
             Control::Market { symbol, spread, volatility, trades_per_minute } => {

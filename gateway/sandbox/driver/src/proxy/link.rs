@@ -8,7 +8,7 @@ use crate::options::Service;
 use crate::proxy::Lane;
 use crate::proxy::faults::Fault;
 use crate::proxy::keep_alive::KeepAlive;
-use crate::proxy::lenient::{Leniency, Mode};
+use crate::proxy::lenient::{Leniency, Mode, party_accounts};
 use crate::proxy::pipe::Pipe;
 use crate::proxy::transcript::Transcript;
 use crate::venue::{COMP_ID, Venue};
@@ -163,6 +163,7 @@ impl Link {
         if self.leniency(shared) == Mode::On && message.kind.is_application() {
             self.adapt_request(&mut frame, shared)?;
             message = Message { text: message.text, ..self.protocol.read(&frame) };
+            message.accounts.extend(Fields::parse(&frame).iter().flat_map(party_accounts));
         }
         let is_logon = matches!(message.kind, Kind::Logon | Kind::Negotiate);
         self.is_search = message.kind == Kind::Negotiate && !message.is_reset;
@@ -227,7 +228,7 @@ impl Link {
     ) -> anyhow::Result<()> {
         let Some(mut request) = Fields::parse(frame) else { return Ok(()) };
         shared.leniency.list_symbols(&request, shared.venue, shared.members, shared.market);
-        if request.get(35) == Some(b"G") {
+        if matches!(request.get(35), Some(b"F" | b"G")) {
             // The requests before it may have changed the order.
             self.flush_to_venue(shared.venue)?;
             let to_client = &mut self.pipes[Direction::ToClient as usize];

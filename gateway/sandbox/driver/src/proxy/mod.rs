@@ -62,7 +62,7 @@ pub(crate) struct Proxy {
     /// Gives FIX messages to clients the host's time as SendingTime.
     pub(crate) corrects_sending_time: bool,
     has_manual_clock: bool,
-    leniency: Leniency,
+    pub(crate) leniency: Leniency,
 }
 
 impl Proxy {

@@ -53,11 +53,13 @@ pub(super) enum Mode {
 }
 
 #[derive(Default)]
-pub(super) struct Leniency {
+pub(crate) struct Leniency {
     pub(super) mode: Mode,
     has_market: bool,
     /// Those that requests have named, and that the venue has.
     symbols: BTreeSet<String>,
+    /// Those that were listed without a price. The first one moves their market.
+    unpriced: BTreeSet<String>,
     /// By CompID.
     pub(super) orders: BTreeMap<String, Orders>,
     warnings: BTreeSet<String>,
@@ -77,6 +79,11 @@ impl Leniency {
         *self = Self { mode: self.mode, has_market: self.has_market, ..Self::default() };
     }
 
+    /// A control has set the price, so no order moves it.
+    pub(crate) fn on_price(&mut self, symbol: &str) {
+        self.unpriced.remove(symbol);
+    }
+
     /// Lists the unknown symbols of an order, a quote or a request for market data.
     pub(super) fn list_symbols(
         &mut self,
@@ -90,7 +97,9 @@ impl Leniency {
         }
         for entry in request.entries(55) {
             let symbol: String = entry.parsed(55).unwrap_or_default();
-            if symbol == "[N/A]" || self.symbols.contains(&symbol) {
+            if symbol == "[N/A]"
+                || self.symbols.contains(&symbol) && !self.unpriced.contains(&symbol)
+            {
                 continue;
             }
             // Outside a repeating group, the price can come before the symbol.
@@ -119,9 +128,13 @@ impl Leniency {
             .find(|price| *price > Decimal(0));
         let grid = if price.is_some() { Grid::Fine } else { Grid::AnyPrice };
         let price = price.unwrap_or(DEFAULT_PRICE);
-        if listing::list(venue, members, symbol, price, grid)? {
+        let is_new = listing::list(venue, members, symbol, price, grid)?;
+        if is_new && grid == Grid::AnyPrice {
+            self.unpriced.insert(symbol.into());
+        }
+        if is_new || grid == Grid::Fine && self.unpriced.remove(symbol) {
             let price = market_price(terms, price);
-            tracing::info!("sandbox: listed {symbol} at {price}; the control `price` moves it");
+            tracing::info!("sandbox: {symbol} is listed at {price}; the control `price` moves it");
             if self.has_market {
                 market.move_to(symbol, price, venue.now_ns())?;
             }
@@ -135,6 +148,10 @@ impl Leniency {
     pub(super) fn drop_unsupported(&mut self, request: &mut Fields) {
         if !matches!(request.get(35), Some(b"D" | b"F" | b"G" | b"H")) {
             return;
+        }
+        if request.get(1).is_some_and(|account| account.contains(&b' ')) {
+            request.remove(1);
+            self.warn_once("--lenient drops an Account (1) that has a space".into());
         }
         while let Some(tags) = rejected_tags(&request.encode()) {
             let tag = tags[0];
@@ -172,9 +189,11 @@ impl Leniency {
             || is_unknown_tag
             || AVOIDABLE.iter().any(|part| lower_case.contains(part))
         {
+            let tag =
+                reject.parsed::<u32>(371).map(|tag| format!(" for tag {tag}")).unwrap_or_default();
             let effects = "lists new symbols, completes replaces and drops unsupported fields";
             self.warn_once(format!(
-                "a request was rejected with {text:?}. The option --lenient {effects}"
+                "a request was rejected with {text:?}{tag}. The option --lenient {effects}"
             ));
         }
     }
@@ -196,4 +215,10 @@ fn market_price(terms: &Fields, Decimal(price): Decimal) -> Decimal {
         (Some(b"2"), Some(_)) => Decimal(price - price / 100),
         _ => Decimal(price),
     }
+}
+
+/// The parties with the role of a customer account.
+pub(super) fn party_accounts(request: &Fields) -> Vec<String> {
+    let customers = request.entries(448).filter(|party| party.get(452) == Some(b"24"));
+    customers.filter_map(|party| party.parsed(448)).collect()
 }

@@ -7,8 +7,10 @@ use std::collections::{BTreeMap, VecDeque};
 const FINISHED_KEPT: usize = 1000;
 /// Of one order, the newest.
 const CL_ORD_IDS_KEPT: usize = 100;
-/// Symbol, Side, OrderQty, OrdType and MaxFloor.
-const COMMON_TERMS: [u32; 5] = [55, 54, 38, 40, 111];
+/// Symbol and Side.
+const IDENTITY: [u32; 2] = [55, 54];
+/// OrderQty, OrdType and MaxFloor.
+const COMMON_TERMS: [u32; 3] = [38, 40, 111];
 
 struct Order {
     report: Fields,
@@ -68,7 +70,8 @@ impl Orders {
         }
     }
 
-    /// Gives a replace the order's current values for the terms that it does not name.
+    /// Gives a replace the order's current values for the terms that it does not name. A cancel gets
+    /// only those that identify the order.
     pub(in crate::proxy) fn complete(&self, replace: &mut Fields) {
         let named = || self.order_ids.get(&replace.parsed::<String>(41)?).copied();
         let order = replace.parsed(37).or_else(named).and_then(|id| self.by_order_id.get(&id));
@@ -80,7 +83,12 @@ impl Orders {
             _ if is_trailing => &[44, 18, 211, 836],
             _ => &[44, 99],
         };
-        for tag in COMMON_TERMS.iter().chain(prices) {
+        let terms = if replace.get(35) == Some(b"F") {
+            Vec::new()
+        } else {
+            [&COMMON_TERMS, prices].concat()
+        };
+        for tag in IDENTITY.iter().chain(&terms) {
             replace.add_if_missing(*tag, report.get(*tag));
         }
         let sending_time = replace.get(52).map(<[u8]>::to_vec);
