@@ -1,6 +1,7 @@
 """Copies the headline figures from the tables of the page, so that they agree after a partial run too.
 
-The page and the README have the same table. Each comparison shows all its cases, and a p50 has its p99.
+The page and the README have the same tables. Each comparison shows all its cases, and a p50 has its p99.
+Each rival has a column. The closed-loop FIX rates are left out, because they are bursts.
 """
 
 from pathlib import Path
@@ -10,14 +11,16 @@ from .processes import fail
 
 BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
-SOURCES = {"realistic-rate", "sustained-rate", "fix-open-loop", "fix-servers", "engines", "failover"}
-# The other FIX servers by their names in the page's tables, with their titles in the headline.
-OTHERS = {
+SOURCES = {"realistic-rate", "sustained-rate", "fix-open-loop", "engines", "failover"}
+VENUE = fix_servers.SERVERS["portcullis"].name
+# The compared systems by their names in the page's tables, with the headings of their columns.
+COLUMNS = {
+    VENUE: "portcullis",
     "Artio with its log": "Artio with its log",
     "Philadelphia": "Philadelphia",
+    "exchange-core": "exchange-core",
     "floor": "a responder that does no work",
 }
-VENUE = fix_servers.SERVERS["portcullis"].name
 # The blocks with a sustained rate, and their flows. The headline has the first that is measured.
 RATE_BLOCKS = {
     "realistic-rate": "200 sessions, 1000 instruments, a subscriber, trades and snapshots",
@@ -47,8 +50,9 @@ def median(cell: str) -> str:
     return cell.split("(")[0].replace(shadow.MARK.strip(), "").strip()
 
 
-def others(figures: dict[str, str]) -> str:
-    return "; ".join(f"{title}: {figures[name]}" for name, title in OTHERS.items() if name in figures)
+def comparison_row(title: str, figures: dict[str, str]) -> list[str]:
+    """Puts each figure into its system's column. A system without one gets a dash."""
+    return [title, *(figures.get(name, "–") for name in COLUMNS)]
 
 
 def rate_block(source: Path) -> str:
@@ -70,7 +74,7 @@ def sustained_row(source: Path) -> list[str]:
     if disk := cases.get("FIX, disk"):
         rates += f"; {median(disk[RATE])}{p99(disk)} if durable against power loss"
     title = f"**Sustained FIX requests/s** of one partition, for {main['run, s']} s with {RATE_BLOCKS[block]}"
-    return [title, rates, ""]
+    return [title, rates]
 
 
 def latency_row(source: Path) -> list[str]:
@@ -79,22 +83,14 @@ def latency_row(source: Path) -> list[str]:
     times = {row["server"]: f"{median(row['wire p50 µs'])} / {median(row['wire p99 µs'])}" for row in rows}
     if VENUE not in times:
         fail(f"{source} has no sustained latency at {rate} requests/s", "measure it with --only fix-open-loop")
-    return [f"FIX wire latency at {rate} requests/s, p50 / p99 in µs", f"**{times[VENUE]}**", others(times)]
-
-
-def throughput_row(source: Path) -> list[str]:
-    cells = column(source, "fix-servers", f"requests/s, {fix_servers.DEPTH} in flight")
-    rates = {name: median(cell) for name, cell in cells.items()}
-    title = "FIX requests/s of one session, without trades"
-    if shadow.MARK in cells[VENUE]:
-        title += ", in a burst that portcullis cannot sustain"
-    return [title, rates[VENUE], others(rates)]
+    times[VENUE] = f"**{times[VENUE]}**"
+    return comparison_row(f"FIX wire latency at {rate} requests/s, p50 / p99 in µs", times)
 
 
 def engine_row(source: Path) -> list[str]:
     ratios = [float(median(cell)) for cell in column(source, "engines", "throughput ratio").values()]
     title = f"Matching throughput with balances, over {len(ratios)} order flows"
-    return [title, f"{min(ratios):.1f} to {max(ratios):.1f} times", "exchange-core: 1"]
+    return comparison_row(title, {VENUE: f"{min(ratios):.1f} to {max(ratios):.1f} times", "exchange-core": "1"})
 
 
 def failover_row(source: Path) -> list[str]:
@@ -102,11 +98,12 @@ def failover_row(source: Path) -> list[str]:
     killed = median(times[components.EVENTS["kill -9"]])
     paused = median(times[components.EVENTS["paused leader"]])
     title = "Failover, until the next order is acknowledged"
-    return [title, f"{killed} ms after `kill -9`; {paused} ms if the leader falls silent", ""]
+    return [title, f"{killed} ms after `kill -9`; {paused} ms if the leader falls silent"]
 
 
 def headline(source: Path) -> str:
-    rows = [row(source) for row in (sustained_row, latency_row, throughput_row, engine_row, failover_row)]
+    own = tables.table(["measurement", "portcullis"], [sustained_row(source), failover_row(source)])
+    compared = tables.table(["comparison", *COLUMNS.values()], [latency_row(source), engine_row(source)])
     has_range = "(" in column(source, rate_block(source), RATE)[MAIN_CASE]
     exception = "" if has_range else ", except for the sustained rate, which is one search"
     note = tables.paragraph(
@@ -115,4 +112,4 @@ def headline(source: Path) -> str:
         "the other servers only acknowledge.",
         "Wire latency leaves out the client's own delays; each server busy-polls on a core, and nothing trades.",
     )
-    return f"{tables.table(['measurement', 'portcullis', 'others'], rows)}\n\n{note}"
+    return f"{own}\n\n{compared}\n\n{note}"

@@ -479,6 +479,29 @@ class Page(Planted):
         for file in source, ROOT / "README.md":
             self.assertIn(readme.headline(source), file.read_text())
 
+    def headline_with(self, block: str, text: str) -> str:
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
+        file.write_text((ROOT / "docs/performance.md").read_text())
+        page.replace(file, block, text)
+        return readme.headline(file)
+
+    def test_each_rival_keeps_its_column_when_another_has_no_figure(self) -> None:
+        headline = self.headline_with(
+            "fix-open-loop",
+            "| server | requests/s | wire p50 µs | wire p99 µs |\n"
+            "| --- | --- | --- | --- |\n"
+            "| floor | 10 000 | 1 | 2 |\n"
+            "| Philadelphia | 10 000 | 3 (2 to 4) | 4 |\n"
+            "| portcullis, process | 10 000 | 5 | 6 |",
+        )
+        self.assertIn("| portcullis | Artio with its log | Philadelphia | exchange-core | a responder", headline)
+        self.assertIn("µs | **5 / 6** | – | 3 / 4 | – | 1 / 2 |", headline)
+        self.assertIn("times | – | – | 1 | – |", headline)
+
+    def test_the_headline_takes_no_burst_rate_from_the_closed_loop(self) -> None:
+        headline = readme.headline(ROOT / "docs/performance.md")
+        self.assertEqual(self.headline_with("fix-servers", "Not measured yet."), headline)
+
     def test_a_failed_block_is_listed_and_does_not_stop_the_next(self) -> None:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         blocks = {
