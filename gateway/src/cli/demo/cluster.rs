@@ -6,7 +6,6 @@ use crate::server::supervisor::FIRST_START_OPTIONS;
 use crate::server::supervisor::process::{POLL, Supervised, stop_all};
 use anyhow::Context;
 use std::ffi::OsString;
-use std::fs::File;
 use std::io::{self, Write};
 use std::net::Ipv4Addr;
 use std::path::Path;
@@ -63,13 +62,13 @@ fn watch(
 
 fn spawn_host(directory: &Path, name: &str, options: &[OsString]) -> io::Result<Child> {
     let data = directory.join(name);
-    let log = File::options().create(true).append(true).open(data.with_extension("log"))?;
+    let log = sys::fs::file::open_to_append(&data.with_extension("log"))?;
     let mut command = serve(&data.with_extension("toml"), &data);
     command.args(options).args((name == CLUSTER_HOSTS[0]).then_some("--first-host"));
     // A deposed leader restarts its program, which must follow the demo again.
     command.arg(format!("--supervisor={}", std::process::id()));
     let process = command.stdout(log.try_clone()?).stderr(log).spawn()?;
-    std::fs::write(data.with_extension("pid"), format!("{}\n", process.id()))?;
+    sys::fs::file::write(&data.with_extension("pid"), &format!("{}\n", process.id()))?;
     Ok(process)
 }
 

@@ -237,8 +237,5 @@ fn write(path: &Path, tables: &Value) -> anyhow::Result<()> {
         "# Each start of `portcullis demo` replaces this file.\n{}",
         toml::to_string(tables)?
     );
-    let created = path.parent().map_or(Ok(()), std::fs::create_dir_all);
-    created
-        .and_then(|()| std::fs::write(path, text))
-        .with_context(|| format!("cannot write {}", path.display()))
+    sys::fs::file::write(path, &text).with_context(|| format!("cannot write {}", path.display()))
 }

@@ -119,7 +119,7 @@ impl Demo<'_> {
             }
             for other in self.markets.iter_mut().chain(&mut self.services.running) {
                 if let Some(status) = other.take_exit(stop)? {
-                    tracing::warn!("{} has ended ({status}); the venue goes on", other.name);
+                    tracing::warn!("{} has ended ({status}); the venue continues", other.name);
                 }
             }
             std::thread::sleep(POLL);

@@ -252,6 +252,23 @@ pub fn read(path: &Path) -> io::Result<Vec<u8>> {
     std::fs::read(path)
 }
 
+/// Replaces a file that need not survive a crash, and creates its directory.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn write(path: &Path, text: &str) -> io::Result<()> {
+    path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
+    std::fs::write(path, text)
+}
+
+/// Opens or creates a file for the output of a process.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn open_to_append(path: &Path) -> io::Result<std::fs::File> {
+    std::fs::File::options().create(true).append(true).open(path)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

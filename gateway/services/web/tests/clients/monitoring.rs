@@ -135,6 +135,6 @@ fn the_status_has_the_gateways_problems_and_its_orders_latency() {
     accounts(&venue, "WEB1").merge(key).write(&accounts_file(&venue, "WEB1"));
     let problems = || status()["current_problems"].clone();
     assert_eq!(await_raised("ApiKeyIsUnusable", problems)["host"], "the web gateway");
-    venue.operate_ok("create session LATER password=text:later");
+    venue.operate_ok("create session LATER firm=1 account=CLIENT1 password=text:later");
     await_cleared("ApiKeyIsUnusable", problems);
 }

@@ -1,3 +1,5 @@
+//! Each derived problem of a host is raised by its observation, and clears without it.
+
 use super::*;
 use engine::state::inspection::Capacity;
 use engine::state::partitions::LinkStatus;
