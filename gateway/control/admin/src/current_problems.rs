@@ -93,7 +93,7 @@ impl fmt::Display for CurrentProblem {
 pub struct TradingHealth {
     /// Why it takes only cancels.
     pub recovery: Causes,
-    /// The symbols whose auction goes on, because its price is outside its range.
+    /// The symbols whose auction continues, because its price is outside its range.
     pub extended_auctions: Vec<String>,
     /// Such auctions last until they are released.
     pub auctions_wait_for_operator: bool,

@@ -87,7 +87,7 @@ pub fn boot() -> String {
     id.unwrap_or_default().trim().to_owned()
 }
 
-/// Makes the command's process get SIGTERM when the thread that starts it ends, however that happens.
+/// Makes the command's process get SIGTERM when the thread that starts it ends in any way.
 pub fn end_with_parent(command: &mut Command) {
     let follow_parent = || Ok(set_parent_process_death_signal(Some(Signal::TERM))?);
     // WHY: only a process itself can ask for that signal, and another program would not.

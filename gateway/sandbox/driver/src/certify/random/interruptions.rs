@@ -5,7 +5,7 @@ use crate::certify::random::faults::ALL_MESSAGES;
 use crate::controls::Direction::{self, ToClient, ToVenue};
 use std::time::{Duration, Instant};
 
-/// A client that requests the status instead of a resend is interrupted after this part of the timeout.
+/// A client that requests no resend is interrupted after this part of the timeout.
 const RESEND_WAIT_DIVISOR: u32 = 10;
 const SECOND_CLOSE_WAIT: Duration = Duration::from_millis(300);
 const MISSED_FILLS: i64 = 3;
