@@ -28,7 +28,7 @@ pub(super) struct Conduct {
     pub(super) may_leave: bool,
     /// The random case is causing rejects.
     pub(super) tolerates_rejects: bool,
-    /// The random case has broken a connection that the client was still opening.
+    /// The random case has broken a connection amid a logon or a request.
     pub(super) tolerates_disconnects: bool,
     /// The venue has accepted a logon, and no logout has followed.
     is_in_session: bool,

@@ -299,7 +299,7 @@ impl<'a> Runner<'a, '_> {
         Ok(())
     }
 
-    fn check_conduct(&mut self) -> anyhow::Result<()> {
+    pub(super) fn check_conduct(&mut self) -> anyhow::Result<()> {
         for entry in
             self.sandbox.proxy.lane(Port::OrderEntry).transcript.after(self.progress.checked)
         {

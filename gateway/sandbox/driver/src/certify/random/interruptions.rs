@@ -1,7 +1,8 @@
 //! The events of the random case in which the connection breaks amid requests or a resend.
 
-use crate::certify::random::RandomCase;
 use crate::certify::random::faults::ALL_MESSAGES;
+use crate::certify::random::{RandomCase, Sent};
+use crate::certify::views::Question;
 use crate::controls::Direction::{self, ToClient, ToVenue};
 use std::time::{Duration, Instant};
 
@@ -30,7 +31,7 @@ impl RandomCase<'_, '_, '_> {
         self.fill_part(&changed)?;
         self.step("gap 0 --direction to-venue")?;
         self.break_connection()?;
-        self.log_on_again()?;
+        self.log_on_after_interruption(&changed)?;
         // The event's own confirmation follows whatever the client has sent again.
         self.confirm()?;
         self.unconfirmed_orders = vec![changed.label, new.label];
@@ -51,19 +52,23 @@ impl RandomCase<'_, '_, '_> {
             self.runner.pause(Duration::from_millis(5))?;
         }
         self.break_connection()?;
-        self.log_on_after_interrupted_logon()
+        self.log_on_after_interruption(&order)
     }
 
-    /// A library may reconnect by itself, and its program close that connection when it learns of the break.
-    fn log_on_after_interrupted_logon(&mut self) -> anyhow::Result<()> {
+    /// A library may reconnect by itself, to finish a logon or a cancel. Its program may then close
+    /// that connection, and open another one.
+    fn log_on_after_interruption(&mut self, known: &Sent) -> anyhow::Result<()> {
         self.runner.progress.conduct.tolerates_disconnects = true;
         self.log_on_again()?;
+        // A program that responds has also carried out the instruction to log on.
+        self.runner.query(Question::order(&known.label), |_| Ok([None, None]))?;
         self.runner.pause(SECOND_CLOSE_WAIT)?;
         self.runner.skip_messages()?;
         let comp_id = self.runner.progress.comp_id.as_deref().unwrap_or_default();
         if !self.runner.sandbox.proxy.is_connected(comp_id) {
             self.log_on_again()?;
         }
+        self.runner.check_conduct()?;
         self.runner.progress.conduct.tolerates_disconnects = false;
         Ok(())
     }
