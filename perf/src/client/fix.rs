@@ -1,7 +1,7 @@
 //! A minimal FIX 4.4 client for measurements: it logs on with reset sequence numbers, sends orders
 //! and cancels, and checks for every response its number and what it responds to. It never requests
 //! a resend: a gap means a lost message, and a run with a lost message is no measurement. On the
-//! venue's machine it takes processor time from the venue, so it does not scan the whole of a usual
+//! venue's machine it takes CPU time from the venue, so it does not scan the whole of a usual
 //! report.
 //!
 //! It turns bytes into bytes; `line.rs` has the connection. Source: FIX 4.4 vol. 2 (session), vol.

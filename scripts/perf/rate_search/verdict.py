@@ -58,6 +58,8 @@ class Trial:
             return "the offered rate was not achieved"
         if self._has_growing_queue():
             return "the queue of requests grew"
+        if self.result.get("market_data_failure"):
+            return MARKET_DATA_BEHIND
         if (self.result.get("market_data_catch_up_ms") or 0) > MARKET_DATA_LAG_MS_MAX:
             return MARKET_DATA_BEHIND
         return SHADOW_BEHIND if self._has_growing_lag() else ""

@@ -13,7 +13,7 @@ use crate::workload::mix::Mix;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// Threads with less processor time for each request are not printed.
+/// Threads with less CPU time for each request are not printed.
 const THREAD_NS_MIN: u64 = 20;
 /// The percentiles that are compared with the floor, and their names in JSON.
 const COMPARED: [(&str, f64); 3] = [("p50", 0.5), ("p99", 0.99), ("p99_9", 0.999)];
@@ -130,7 +130,7 @@ impl Step {
         }
         let ThreadTime { cpu_ns, waited_ns } = self.client_time();
         lines.push(format!(
-            "client: {} us of processor time a request · waited {} us for a core",
+            "client: {} us of CPU time a request · waited {} us for a core",
             micros(cpu_ns),
             micros(waited_ns)
         ));
@@ -297,13 +297,10 @@ impl LoadReport<'_> {
             self.pushed_back,
         ));
         lines.extend(step.conditions());
-        lines.extend(self.subscription.map(|Subscription { instruments, messages, catch_up }| {
-            let ms = catch_up.as_millis();
-            format!("subscriber: {messages} messages for {instruments} instruments, caught up after {ms} ms")
-        }));
+        lines.extend(self.subscription.as_ref().map(Subscription::to_string));
         if let Some(ns) = step.cpu_ns() {
             let threads = step.describe_threads(|time| time.cpu_ns);
-            lines.push(format!("venue: {} us of processor time a request ({threads})", micros(ns)));
+            lines.push(format!("venue: {} us of CPU time a request ({threads})", micros(ns)));
             let waits = step.describe_threads(|time| time.waited_ns);
             if !waits.is_empty() {
                 lines.push(format!("waited for a core, us a request: {waits}"));
@@ -380,11 +377,12 @@ impl LoadReport<'_> {
             ("instruments", json!(args.symbols().len())),
             ("threads", json!(args.threads)),
             ("tick_us", json!(args.tick_us)),
-            ("market_data_messages", json!(self.subscription.map(|it| it.messages))),
+            ("market_data_messages", json!(self.subscription.as_ref().map(|it| it.messages))),
             (
                 "market_data_catch_up_ms",
-                json!(self.subscription.map(|it| it.catch_up.as_millis() as u64)),
+                json!(self.subscription.as_ref().map(|it| it.catch_up.as_millis() as u64)),
             ),
+            ("market_data_failure", json!(self.subscription.as_ref().map(|it| &it.failure))),
             ("idle", json!(args.idle)),
             ("rate", json!(step.rate())),
             ("arrivals", json!(step.rate().map(|_| args.arrivals().name()))),

@@ -4,9 +4,10 @@
 use crate::client::drive::{ClientProtocol, Received};
 use crate::client::fix::{Client, Identity};
 use anyhow::{Context, anyhow, bail, ensure};
+use std::fmt;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant, SystemTime};
 
@@ -20,18 +21,30 @@ const SILENCE: Duration = Duration::from_millis(200);
 const READ_BYTES: usize = 64 << 10;
 
 /// What a subscriber has received.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Subscription {
     pub(crate) instruments: usize,
     /// Without the first snapshots.
     pub(crate) messages: u64,
     /// How long they kept coming after the load, and after the shadow engine had caught up.
     pub(crate) catch_up: Duration,
+    /// Why the messages ended early: an overloaded venue ends a subscription or the session.
+    pub(crate) failure: Option<String>,
+}
+
+impl fmt::Display for Subscription {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "subscriber: {} messages for {} instruments, ", self.messages, self.instruments)?;
+        match &self.failure {
+            Some(cause) => write!(f, "then FAILED: {cause}"),
+            None => write!(f, "caught up after {} ms", self.catch_up.as_millis()),
+        }
+    }
 }
 
 pub(super) struct Subscriber {
     stop: Sender<()>,
-    thread: JoinHandle<anyhow::Result<Subscription>>,
+    thread: JoinHandle<Subscription>,
 }
 
 struct Connection {
@@ -66,12 +79,13 @@ impl Subscriber {
 
         let (stop, stopped) = channel();
         let thread = std::thread::Builder::new().name("subscriber".into()).spawn(move || {
-            while stopped.recv_timeout(READ_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                connection.exchange()?;
+            let catch_up = connection.follow(&stopped);
+            Subscription {
+                instruments: symbols.len(),
+                messages: connection.client.market_data_messages() - snapshots,
+                failure: catch_up.as_ref().err().map(|error| format!("{error:#}")),
+                catch_up: catch_up.unwrap_or_default(),
             }
-            let catch_up = connection.drain()?;
-            let messages = connection.client.market_data_messages() - snapshots;
-            Ok(Subscription { instruments: symbols.len(), messages, catch_up })
         })?;
         Ok(Self { stop, thread })
     }
@@ -79,11 +93,10 @@ impl Subscriber {
     /// Waits for the last messages.
     ///
     /// # Errors
-    /// The venue has ended a subscription or the session, or has lost a message.
+    /// Its thread has crashed.
     pub(super) fn finish(self) -> anyhow::Result<Subscription> {
         drop(self.stop);
-        let result = self.thread.join().map_err(|_| anyhow!("it has crashed"));
-        result.and_then(|subscription| subscription).context("the subscriber")
+        self.thread.join().map_err(|_| anyhow!("the subscriber has crashed"))
     }
 }
 
@@ -98,7 +111,14 @@ impl Connection {
         Ok(())
     }
 
-    /// Returns the time until the last message.
+    /// Returns the time from the stop until the last message.
+    fn follow(&mut self, stopped: &Receiver<()>) -> anyhow::Result<Duration> {
+        while stopped.recv_timeout(READ_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            self.exchange()?;
+        }
+        self.drain()
+    }
+
     fn drain(&mut self) -> anyhow::Result<Duration> {
         let began = Instant::now();
         let mut last = Duration::ZERO;
