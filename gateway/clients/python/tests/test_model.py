@@ -1,9 +1,10 @@
 """Calls and typed messages share their enums, and every reject has its reason."""
 
+import pickle
 import unittest
 
 import portcullis
-from portcullis import Quote, ReportKind, Side, instrument, messages, orders
+from portcullis import Quote, ReportKind, Side, _codec, instrument, messages, orders
 from venue import Host, expect, log_on, next_report
 
 
@@ -14,6 +15,14 @@ class Model(unittest.TestCase):
             self.assertIs(module.OrderType, messages.OrdType)
             for name in "Side", "TimeInForce", "Conditions", "SelfTrade", "ListType":
                 self.assertIs(getattr(module, name), getattr(messages, name))
+
+    def test_an_unknown_value_raises_in_a_constructor_and_is_kept_in_a_message(self) -> None:
+        for name in "Side", "OrderType", "TimeInForce", "SelfTrade", "ListType":
+            self.assertRaises(ValueError, getattr(portcullis, name), 99)
+        self.assertEqual(messages.CancelCause(199).name, "UNKNOWN_199")
+        request = messages.OrderStatusRequest
+        read = _codec.decode(_codec.encode(request(side=99), 1, 1), 1, {request.TEMPLATE_ID: request})
+        self.assertEqual(pickle.loads(pickle.dumps(read.side)).name, "UNKNOWN_99")
 
     def test_wrong_values_raise_and_rejects_have_reasons(self) -> None:
         host = Host()

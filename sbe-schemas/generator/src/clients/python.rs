@@ -58,8 +58,17 @@ pub(crate) fn module(schema: &Schema) -> Result<String> {
     Ok(out)
 }
 
+/// Programs check their input with the constructors of these enums.
+const ARGUMENT_ENUMS: [&str; 5] = ["ListType", "OrdType", "SelfTrade", "Side", "TimeInForce"];
+
 fn write_codes(out: &mut String, codes: &Codes<'_>) {
-    let base = if codes.is_set { "enum.IntFlag" } else { "_codec.OpenEnum" };
+    let base = if codes.is_set {
+        "enum.IntFlag"
+    } else if ARGUMENT_ENUMS.contains(&codes.def.name.as_str()) {
+        "_codec.SchemaEnum"
+    } else {
+        "_codec.OpenEnum"
+    };
     line!(out, "\n");
     comment(out, "#", &codes.def.doc);
     line!(out, "class {}({base}):", codes.def.name);

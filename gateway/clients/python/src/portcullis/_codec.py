@@ -17,17 +17,28 @@ GROUP_DIMENSIONS = struct.Struct("<2H")
 GROUP_ENTRIES_MAX = 0xFFFF
 
 
-class OpenEnum(IntEnum):
-    """Keeps a value that it has no name for."""
+class SchemaEnum(IntEnum):
+    """A message of a newer venue can have a value without a name. The constructor rejects one."""
 
     @classmethod
-    def _missing_(cls, value: object) -> OpenEnum | None:
-        if not isinstance(value, int):
-            return None
+    def _decode(cls, value: int) -> SchemaEnum:
+        if value in cls._value2member_map_:
+            return cls(value)
         member = int.__new__(cls, value)
         member._name_ = f"UNKNOWN_{value}"
         member._value_ = value
         return member
+
+    def __reduce_ex__(self, protocol: object) -> tuple[Any, ...]:
+        return type(self)._decode, (self.value,)
+
+
+class OpenEnum(SchemaEnum):
+    """Its constructor also keeps a value without a name."""
+
+    @classmethod
+    def _missing_(cls, value: object) -> SchemaEnum | None:
+        return cls._decode(value) if isinstance(value, int) else None
 
 
 class Block:
@@ -67,11 +78,12 @@ def boolean(offset: int) -> Any:
     return _field(False, Place(offset, 1, any))
 
 
-def code(offset: int, kind: Callable[[int], int]) -> Any:
+def code(offset: int, kind: type[int]) -> Any:
     def write(value: int, name: str) -> bytes:
         return bytes([to_unsigned(value, 8, name)])
 
-    return _field(kind(0), Place(offset, 1, lambda raw: kind(raw[0]), write))
+    read: Callable[[int], int] = kind._decode if issubclass(kind, SchemaEnum) else kind
+    return _field(read(0), Place(offset, 1, lambda raw: read(raw[0]), write))
 
 
 def text(offset: int, size: int) -> Any:

@@ -74,7 +74,7 @@ def to_unsigned(value: int, bits: int, name: str) -> int:
 
 
 def to_member(kind: type[E], value: int) -> E:
-    """The generated enums accept any number, for the reports of a newer venue. An argument must have a name."""
+    """A value from the report of a newer venue may have no name. An argument must have one."""
     member = kind(value)
     if member.name not in kind.__members__:
         raise ValueError(f"{value!r} is not a valid {kind.__name__}")

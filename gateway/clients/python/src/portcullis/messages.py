@@ -221,7 +221,7 @@ class InstrumentStatus(_codec.OpenEnum):
 
 
 # ContingencyType (1385) of an order list
-class ListType(_codec.OpenEnum):
+class ListType(_codec.SchemaEnum):
     # Two orders
     ONE_CANCELS_OTHER = 1
     # An entry, and one or two exits that wait for it
@@ -348,7 +348,7 @@ class OrdStatus(_codec.OpenEnum):
 
 
 # OrdType (40)
-class OrdType(_codec.OpenEnum):
+class OrdType(_codec.SchemaEnum):
     MARKET = 1
     LIMIT = 2
     # Market once the last trade reaches StopPx (99)
@@ -401,7 +401,7 @@ class RestateCause(_codec.OpenEnum):
 
 
 # What happens when an order meets one of its own
-class SelfTrade(_codec.OpenEnum):
+class SelfTrade(_codec.SchemaEnum):
     SESSION_DEFAULT = 0
     # They trade
     ALLOW = 1
@@ -413,13 +413,13 @@ class SelfTrade(_codec.OpenEnum):
 
 
 # Side (54)
-class Side(_codec.OpenEnum):
+class Side(_codec.SchemaEnum):
     BUY = 1
     SELL = 2
 
 
 # TimeInForce (59)
-class TimeInForce(_codec.OpenEnum):
+class TimeInForce(_codec.SchemaEnum):
     DAY = 0
     GOOD_TILL_CANCEL = 1
     AT_THE_OPENING = 2
