@@ -108,6 +108,16 @@ fn it_trades_shows_and_records_and_a_kill_leaves_nothing() {
 }
 
 #[test]
+fn the_script_keeps_the_records_apart_from_the_venue() {
+    let mut demo = with_services();
+    let options = ["--quiet", "--data", "venue", "--records", "portcullis-data"];
+    demo.start(&options, "with the operator console");
+    demo.await_page(9007, "/status", r#""healthy":true"#);
+    assert!(demo.directory.join("portcullis-data/records.db").exists());
+    assert!(demo.end("TERM"), "{}", demo.log());
+}
+
+#[test]
 fn it_opens_the_two_partitions_of_release_0_3_0() {
     let mut demo = with_services();
     unpack_fixture("demo-84a04c31", ".", &demo.directory);

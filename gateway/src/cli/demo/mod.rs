@@ -22,9 +22,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 use sys::fs::file::DataDir;
 
+const DATABASE: &str = "records.db";
 /// The options that the venue does not get as they are: without a value, and with one.
 const OWN_FLAGS: [&str; 2] = ["--quiet", "--cluster"];
-const OWN_OPTIONS: [&str; 4] = ["--address", "--build", "--data", "--partitions"];
+const OWN_OPTIONS: [&str; 5] = ["--address", "--build", "--data", "--partitions", "--records"];
 
 /// The options that `demo` has beyond those of `serve`.
 #[derive(Debug, clap::Args)]
@@ -41,6 +42,9 @@ pub struct DemoArgs {
     /// A shell command that builds the web gateway and the recorder while the venue runs.
     #[arg(long, hide = true)]
     build: Option<String>,
+    /// The directory of the records, if it is not that of the venue.
+    #[arg(long, hide = true)]
+    records: Option<PathBuf>,
 }
 
 struct Demo<'a> {
@@ -96,7 +100,7 @@ pub fn run(
 /// For a configuration of the user's, the demo is `serve`: replaces this process with that.
 pub fn become_serve() -> anyhow::Error {
     use std::os::unix::process::CommandExt;
-    let error = this_program().arg("serve").args(options_without(&["--build"])).exec();
+    let error = this_program().arg("serve").args(options_without(&["--build", "--records"])).exec();
     anyhow::Error::new(error).context("cannot run `portcullis serve`")
 }
 
@@ -115,7 +119,7 @@ impl Demo<'_> {
                 None => {}
             }
             if self.services.has_finished_build()? {
-                self.services.start(&self.file, &self.data)?;
+                self.start_services()?;
             }
             for other in self.markets.iter_mut().chain(&mut self.services.running) {
                 if let Some(status) = other.take_exit(stop)? {
@@ -151,8 +155,13 @@ impl Demo<'_> {
         )?;
         match &self.args.build {
             Some(command) => self.services.build(command),
-            None => self.services.start(&self.file, &self.data),
+            None => self.start_services(),
         }
+    }
+
+    fn start_services(&mut self) -> anyhow::Result<()> {
+        let records = self.args.records.as_ref().unwrap_or(&self.data);
+        self.services.start(&self.file, &self.data, &records.join(DATABASE))
     }
 }
 

@@ -13,7 +13,6 @@ use std::process::{Child, Command};
 const ADMIN_TOKEN: &str = "only-for-the-operator-of-this-demo";
 const RECORDER_PORT: u16 = 9007;
 const WEB_PORT: u16 = 8080;
-const DATABASE: &str = "records.db";
 
 #[derive(Default)]
 pub(super) struct Services {
@@ -42,11 +41,15 @@ impl Services {
         Ok(status.success())
     }
 
-    pub(super) fn start(&mut self, file: &VenueFile, data: &Path) -> anyhow::Result<()> {
-        let database = data.join(DATABASE);
+    pub(super) fn start(
+        &mut self,
+        file: &VenueFile,
+        data: &Path,
+        database: &Path,
+    ) -> anyhow::Result<()> {
         let mut records = None;
-        match self.start_recorder(file, &database) {
-            Ok(()) => records = Some(database.as_path()),
+        match self.start_recorder(file, database) {
+            Ok(()) => records = Some(database),
             Err(error) => print_place("records", format_args!("not running: {error:#}"))?,
         }
         if let Err(error) = self.start_web(file, data, records) {
