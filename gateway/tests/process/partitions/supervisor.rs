@@ -18,10 +18,14 @@ struct Second {
 
 /// A venue that has not started, and the FIX address of its first partition.
 fn prepare() -> (Venue, String, Second) {
+    prepare_from(Setup::on(MIO))
+}
+
+fn prepare_from(setup: Setup) -> (Venue, String, Second) {
     let (first, address, _owner) =
         (free_address().to_string(), free_address().to_string(), Setup::on(MIO).prepare());
     let groups = [0, 1, 2].map(|line| _owner.group(line).to_string());
-    let setup = Setup::on(MIO).set("fix.listen", &first).set("feed.snapshot_ms", 50);
+    let setup = setup.set("fix.listen", &first).set("feed.snapshot_ms", 50);
     let setup = setup.set("log_stream.listen", free_address()).set("session[CLIENT1].direct", true);
     let venue = setup.prepare();
     let [a, b, snapshot] = &groups;
@@ -206,4 +210,19 @@ fn check_and_serve_agree_that_partitions_do_not_fit() {
         assert!(text.contains("run fewer partitions on this host"), "{command}: {text}");
     }
     sys::threads::cpu::unpin();
+}
+
+#[test]
+fn a_separate_partition_starts_also_if_the_common_plan_does_not_fit() {
+    if sys::threads::cpu::allowed_cores().unwrap().len() < 2 {
+        return testkit::tier::skip("pinning needs two cores");
+    }
+    let setup = Setup::on(MIO).set("host.dedicated", true).options("--only 1");
+    let (mut venue, first, _) = prepare_from(setup);
+    venue.spawn();
+    assert!(venue.await_ready(), "{}", venue.stderr());
+    log_on(&first).expect_silence();
+    if std::fs::read_to_string("/sys/devices/system/cpu/online").unwrap() == "0-1\n" {
+        assert!(venue.stderr().contains("plans for itself alone"), "{}", venue.stderr());
+    }
 }

@@ -46,7 +46,16 @@ impl Assignment {
                 here = vec![position];
             }
         }
-        Self::among(files, &here, position, launch)
+        match Self::among(files, &here, position, launch) {
+            Err(error) if launch == Launch::Separate && here.len() > 1 => {
+                let alone = Self::among(files, &[position], position, launch)?;
+                tracing::warn!(
+                    "this partition plans for itself alone, and may share cores with another: {error}"
+                );
+                Ok(alone)
+            }
+            shared => shared,
+        }
     }
 
     /// That of each partition that may run here, or why it would not start. If none does, the file
