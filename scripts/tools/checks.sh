@@ -23,10 +23,10 @@ run_check() { # NAME
     feed-examples) job "$1" scripts/tools/test-examples "$target/debug" feed ;;
     codecs) job "$1" scripts/test-codecs "$target/debug/portcullis" ;;
     quickfix-adapters) job "$1" scripts/test-quickfix-adapters "$target/debug" ;;
-    c-client-programs) job "$1" scripts/test-c-client "$target/debug" ;;
-    tutorial) job "$1" scripts/test-tutorial "$target/debug" ;;
+    c-client-programs) job "$1" scripts/tools/test-c-client "$target/debug" ;;
+    tutorial) job "$1" scripts/tools/test-tutorial "$target/debug" ;;
     manual) job "$1" scripts/manual --programs "$target/debug" ;;
-    python-client) job "$1" scripts/test-python-client "$target/debug" ;;
+    python-client) job "$1" scripts/tools/test-python-client "$target/debug" ;;
     features) if $full; then job "$1" scripts/tools/same-features --full; else job "$1" scripts/tools/same-features; fi ;;
     doc-tests) job "$1" cargo test --quiet --locked --doc "${default_tier[@]}" ;;
     rustfmt) job "$1" cargo fmt --all --check ;;
@@ -64,7 +64,7 @@ run_check() { # NAME
     perf-hosts) job "$1" python3 -B -m scripts.perf.hosts.test_namespaces "$target/debug" ;;
     package)
         if [ "$(id -u)" = 0 ]; then
-            job_with systemd-nspawn "$1" scripts/test-package "$target/debug"
+            job_with systemd-nspawn "$1" scripts/tools/test-package "$target/debug"
         else
             skip "the Debian package: needs root"
         fi

@@ -1,4 +1,4 @@
-// What the C tests share. scripts/test-c-client compiles and runs them.
+// What the C tests share. scripts/tools/test-c-client compiles and runs them.
 
 #define _POSIX_C_SOURCE 200809L
 #include <inttypes.h>

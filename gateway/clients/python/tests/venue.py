@@ -1,4 +1,4 @@
-"""Demo venues for tests. scripts/test-python-client sets the environment."""
+"""Demo venues for tests. scripts/tools/test-python-client sets the environment."""
 
 from __future__ import annotations
 

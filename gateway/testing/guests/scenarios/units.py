@@ -1,4 +1,4 @@
-"""The package's units under systemd, with their hardening. scripts/test-package tests the package itself."""
+"""The package's units under systemd, with their hardening. scripts/tools/test-package tests the package itself."""
 
 import re
 
