@@ -305,6 +305,10 @@ class SustainedVerdict(unittest.TestCase):
         self.assertEqual(self.changed(market_data_catch_up_ms=900).failure, MARKET_DATA_BEHIND)
         self.assertEqual(self.changed(market_data_catch_up_ms=20).failure, "")
 
+    def test_a_dropped_subscriber_fails(self) -> None:
+        dropped = self.changed(market_data_catch_up_ms=0, market_data_failure="the venue has closed the connection")
+        self.assertEqual(dropped.failure, MARKET_DATA_BEHIND)
+
     def test_a_growing_queue_fails_and_a_stall_does_not(self) -> None:
         growing = [second * 10_000_000 for second in range(30)]
         self.assertIn("queue", self.changed(spread={"latency_p99": {"each_ns": growing}}).failure)
@@ -387,7 +391,7 @@ class SustainedSearch(Planted):
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
         page.replace(file, "realistic-rate", "Not measured yet.")
-        self.assertNotIn("1000 instruments", readme.headline(file))
+        self.assert_rejected(lambda: readme.headline(file), "has no sustained rate")
 
         brackets = [Bracket(trial(rate)) for rate in (90_000, 60_000, 70_000)]
         brackets[2].held.result["latency"] = times(900, 12_000)

@@ -4,8 +4,9 @@ A block lies between the lines `<!-- generated: NAME -->` and `<!-- end -->`, an
 One that fails keeps its content. One whose floor stays disturbed is written without the floor and the ratios to it.
 The run continues in both cases, lists these blocks at its end, and exits with status 1.
 
-`disk` and `sustained` do not repeat on a shared machine. They run only with --only, and are printed unless the page
-has a block for them. `readme` copies the headline figures, and also runs whenever one of its sources is measured.
+`disk` and `sustained` do not repeat on a shared machine, and `sustained-rate` is `realistic-rate` with a lighter flow.
+These run only with --only, and are printed unless the page has a block for them.
+`readme` copies the headline figures, and also runs whenever one of its sources is measured.
 The plots go to images/ beside the page. The veth pair of `curves` needs root, ip and ethtool; without them, it uses
 loopback and leaves out xdp. `records` and `records-age` need PostgreSQL.
 `benchmark rival --help` lists what the comparisons need.
@@ -123,7 +124,7 @@ BLOCKS = {
     "sustained-rate": Block(1400, lambda bench, args: sustained_rate(bench, args, "market")),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts"}
-UNPUBLISHED = {"disk", "sustained"}
+UNPUBLISHED = {"disk", "sustained", "sustained-rate"}
 # Beside the page; it has the blocks that the page lacks.
 SERVICES_PAGE = "performance-services.md"
 

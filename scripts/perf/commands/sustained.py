@@ -3,7 +3,7 @@
 A rate holds if no request is lost, no queue grows, and the shadow engine keeps up. A run without a snapshot is
 repeated for up to four times as long. If it still has none, its rate is marked, and the exit status is 1.
 The result is the median of three searches, with the latency and the CPU times of its run.
-docs/performance.md has the rules; `benchmark docs --only realistic-rate,sustained-rate` writes its tables.
+docs/performance.md has the rules; `benchmark docs --only realistic-rate` writes its tables.
 """
 
 from dataclasses import replace
