@@ -23,7 +23,7 @@ use std::fmt::Write;
 use std::ops::Range;
 use testkit::tier::cases;
 
-/// The rules of the latest release.
+/// The released rules before the newest ones.
 const RELEASED_RULES: u16 = 17;
 
 #[derive(Clone, Copy)]

@@ -644,7 +644,7 @@ enum pc_status pc_session_request(struct pc_session *session, const uint8_t *mes
 enum pc_status pc_session_flush(struct pc_session *session);
 
 // Sends what is queued, and waits for the next report; with 0 it does not block. Call it within
-// every keep-alive interval.
+// 3/4 of `keepalive_ms`, and within 1/3 of `dead_man_ms` if that is set.
 enum pc_status pc_session_poll(struct pc_session *session, uint32_t timeout_ms, struct pc_report *report);
 
 // As `pc_session_open`, but returns at once: call `pc_session_wait_ready` next. `connect` may be

@@ -214,7 +214,7 @@ kinds! {
         remedy "Check its load, its disk and the network.";
     ProblemsUnknown: Warning, Never after 0, [],
         meaning "A host or partition has not sent its problems, so the list is incomplete.",
-        remedy "Ask it directly. One that runs release 0.3.0 or earlier has no list.";
+        remedy "Ask it directly. If it runs an earlier release, finish the upgrade.";
 
     // The recorder.
     RecorderHasLostTheVenue: Page, EachProcess after 60, [],

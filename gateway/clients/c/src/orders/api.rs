@@ -247,7 +247,7 @@ pub extern "C" fn pc_session_flush(session: Option<&mut pc_session>) -> pc_statu
 }
 
 /// Sends what is queued, and waits for the next report; with 0 it does not block. Call it within
-/// every keep-alive interval.
+/// 3/4 of `keepalive_ms`, and within 1/3 of `dead_man_ms` if that is set.
 #[unsafe(no_mangle)]
 pub extern "C" fn pc_session_poll(
     session: Option<&mut pc_session>,

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[non_exhaustive]
 pub struct VenueOptions {
     /// An auction outside its price range lasts until the operator releases it. Otherwise its
-    /// extensions widen the range. The upgrade from release 0.3.0 sets it.
+    /// extensions widen the range.
     ///
     /// Default: false.
     /// See docs/administration.md#extended-auctions.
