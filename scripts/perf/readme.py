@@ -46,7 +46,7 @@ def column(source: Path, block: str, heading: str) -> dict[str, str]:
 
 
 def median(cell: str) -> str:
-    """The cell without its range and its marks."""
+    """The cell without its marks, and without its range unless that is all it has."""
     return cell.split("(")[0].replace(shadow.MARK.strip(), "").strip()
 
 
@@ -88,8 +88,9 @@ def latency_row(source: Path) -> list[str]:
 
 
 def engine_row(source: Path) -> list[str]:
-    ratios = [float(median(cell)) for cell in column(source, "engines", "throughput ratio").values()]
-    title = f"Matching throughput with balances, over {len(ratios)} order flows"
+    cells = column(source, "engines", "throughput ratio").values()
+    ratios = [float(ratio) for cell in cells for ratio in median(cell).split(" to ")]
+    title = f"Matching throughput with balances, over {len(cells)} order flows"
     return comparison_row(title, {VENUE: f"{min(ratios):.1f} to {max(ratios):.1f} times", "exchange-core": "1"})
 
 
@@ -104,7 +105,7 @@ def failover_row(source: Path) -> list[str]:
 def headline(source: Path) -> str:
     own = tables.table(["measurement", "portcullis"], [sustained_row(source), failover_row(source)])
     compared = tables.table(["comparison", *COLUMNS.values()], [latency_row(source), engine_row(source)])
-    has_range = "(" in column(source, rate_block(source), RATE)[MAIN_CASE]
+    has_range = " to " in column(source, rate_block(source), RATE)[MAIN_CASE]
     exception = "" if has_range else ", except for the sustained rate, which is one search"
     note = tables.paragraph(
         f"Figures are medians{exception}.",

@@ -9,6 +9,8 @@ from .rivals import is_jit_compiler
 
 # A thread counts as busy if it uses this share of its process's CPU time.
 BUSY_SHARE = 0.05
+# A median repeats if two rounds are within this share of it.
+REPEAT_TOLERANCE = 0.25
 
 
 def table(header: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -38,10 +40,14 @@ def hundredths(value: float) -> str:
 
 
 def with_range(values: Iterable[float], text: Callable[[float], str] = figure) -> str:
-    """The median of the rounds, then the lowest and the highest."""
+    """The median of the rounds, then the lowest and the highest. A median that does not repeat is left out."""
     ordered = sorted(values)
-    median = text(statistics.median(ordered))
-    return f"{median} ({text(ordered[0])} to {text(ordered[-1])})" if len(ordered) > 1 else median
+    median = statistics.median(ordered)
+    if len(ordered) == 1:
+        return text(median)
+    span = f"{text(ordered[0])} to {text(ordered[-1])}"
+    near = [value for value in ordered if abs(value - median) <= REPEAT_TOLERANCE * abs(median)]
+    return f"{text(median)} ({span})" if len(near) > 1 else span
 
 
 def columns(rounds: Iterable[Sequence[float]], text: Callable[[float], str] = figure) -> list[str]:

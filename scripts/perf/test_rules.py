@@ -483,6 +483,12 @@ class Page(Planted):
         for file in source, ROOT / "README.md":
             self.assertIn(readme.headline(source), file.read_text())
 
+    def test_a_median_that_no_other_round_repeats_is_left_out(self) -> None:
+        self.assertEqual(tables.with_range([90, 100, 900]), "100 (90 to 900)")
+        self.assertEqual(tables.with_range([50, 100, 900]), "50 to 900")
+        engines = "| flow | throughput ratio |\n| --- | --- |\n| a | 0.80 to 2.00 |\n| b | 1.50 (1.40 to 3.00) |"
+        self.assertIn("over 2 order flows | 0.8 to 2.0 times", self.headline_with("engines", engines))
+
     def headline_with(self, block: str, text: str) -> str:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
