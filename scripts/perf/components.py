@@ -42,8 +42,8 @@ def failover(bench: Bench) -> str:
     for event in bench.measure("failover", "--rounds", str(count), "--data", bench.scratch)["events"]:
         time = event["time"]
         (_, lowest_ns), *_ = time["curve"]
-        times_ms = (ns / 1e6 for ns in (lowest_ns, time["p50_ns"], time["max_ns"]))
-        rows.append([EVENTS[event["event"]], tables.with_range(times_ms, tables.tenths)])
+        lowest, median, highest = (tables.tenths(ns / 1e6) for ns in (lowest_ns, time["p50_ns"], time["max_ns"]))
+        rows.append([EVENTS[event["event"]], f"{median} ({lowest} to {highest})"])
     return f"{tables.table(['event', 'ms'], rows)}\n\nMedians and ranges of {count} events of each kind."
 
 

@@ -108,7 +108,7 @@ def headline(source: Path) -> str:
     has_range = " to " in column(source, rate_block(source), RATE)[MAIN_CASE]
     exception = "" if has_range else ", except for the sustained rate, which is one search"
     note = tables.paragraph(
-        f"Figures are medians{exception}.",
+        f"Figures are medians{exception}, or ranges where rounds disagree.",
         "In the FIX rows portcullis logs durably against `kill -9`, checks risk, matches and publishes;",
         "the other servers only acknowledge.",
         "Wire latency leaves out the client's own delays; each server busy-polls on a core, and nothing trades.",

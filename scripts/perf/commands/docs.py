@@ -120,7 +120,7 @@ BLOCKS = {
     "records": Block(200, lambda bench, _: records.generate(bench, seconds=4)),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
-    "realistic-rate": Block(1500, lambda bench, args: sustained_rate(bench, args, "realistic")),
+    "realistic-rate": Block(2400, lambda bench, args: sustained_rate(bench, args, "realistic")),
     "sustained-rate": Block(1400, lambda bench, args: sustained_rate(bench, args, "market")),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts"}
