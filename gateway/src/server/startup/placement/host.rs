@@ -6,6 +6,7 @@ use super::machine::Machine;
 use super::plan::{Constraints, Plan, PlanError, plan, plan_without_spare_core};
 use crate::server::config::{Config, ConfigError, Cores, Host, Placement, Transport};
 use config::{ConfigFile, GatewayCount};
+use problems::ProblemKind;
 use std::io;
 use std::path::Path;
 use sys::threads::cpu::{allowed_cores, cpuset};
@@ -49,9 +50,8 @@ impl Assignment {
         match Self::among(files, &here, position, launch) {
             Err(error) if launch == Launch::Separate && here.len() > 1 => {
                 let alone = Self::among(files, &[position], position, launch)?;
-                tracing::warn!(
-                    "this partition plans for itself alone, and may share cores with another: {error}"
-                );
+                let effect = "this partition plans for itself alone, and may share cores";
+                ProblemKind::SetupIsLimited.raise("common plan", format!("{effect}: {error}"));
                 Ok(alone)
             }
             shared => shared,
@@ -148,6 +148,9 @@ fn plan_this_host(
             let mut error = explain(cause, first, partitions.len());
             if !named.is_empty() {
                 error.problem += " beside those of other partitions' gateway_core and engine_core";
+            }
+            if launch == Launch::Supervised && partitions.len() > 1 {
+                error.problem += " (started separately with --only, they would share cores)";
             }
             if launch == Launch::Separate && partitions.len() > 1 {
                 error.problem +=

@@ -184,7 +184,7 @@ fn log_plan(plan: &Plan) {
     }
     let is_planned = |thread: &PinnedThread| plan.pinned.iter().any(|(_, cpu)| *cpu == thread.cpu);
     if let Some(PinnedThread { process, cpu }) = pinned_neighbours().into_iter().find(is_planned) {
-        ProblemKind::SetupIsLimited.raise("host.dedicated", format!("host.dedicated: process {process} has also pinned a thread to CPU {cpu}\n  fix: restart \
+        ProblemKind::SetupIsLimited.raise("host.dedicated", format!("host.dedicated: at startup, process {process} had also pinned a thread to CPU {cpu}\n  fix: restart \
              it if it began with an earlier file or version, or give each process its own affinity mask"));
     }
 }
