@@ -1,6 +1,7 @@
 """A rolling upgrade from an earlier release, while clients trade (docs/upgrading.md). Runs once, before the rounds."""
 
 import re
+import subprocess
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -51,6 +52,19 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
         with rig.select(number):
             _upgrade_hosts(world, upgrade)
     switch_consumers(world, READ_KEY)
+    if "0.3.0" in subprocess.check_output([earlier / "portcullis", "--version"], text=True).split():
+        _await_kept_setting(world)
+
+
+def _await_kept_setting(world: World) -> None:
+    """The auctions of release 0.3.0 wait for the operator. The upgraded venue makes that a setting, once."""
+
+    def is_set() -> bool:
+        venue = world.rig.operate(world.rig.leader(), "get", "venue").get("data", {})
+        return venue.get("auctions_wait_for_operator") is True
+
+    wait_for("the setting that the upgrade keeps", is_set)
+    world.model.own_commands.append("keep-setting")
 
 
 def _upgrade_hosts(world: World, upgrade: Callable[[Process], None]) -> None:

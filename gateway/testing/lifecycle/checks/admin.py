@@ -96,7 +96,7 @@ def audit_trail(world: World) -> None:
 
 
 def compare_audit(subject: str, world: World, entries: list[Json]) -> None:
-    """Each request appears once, as its sender saw it. Only the hosts' files add further entries.
+    """Each request appears once, as its sender saw it. Only the hosts' files and an upgrade add further entries.
 
     With partitions, so do the copies of reference data and the transfers of clients.
     """
@@ -106,6 +106,9 @@ def compare_audit(subject: str, world: World, entries: list[Json]) -> None:
     ]
     if len(world.rig.partitions) > 1:
         entries = [entry for entry in entries if not entry["author"].startswith("partition-1@")]
+    own_commands = [entry["command"] for entry in entries if entry["author"].startswith("venue@")]
+    same(f"{subject}, the venue's own entries", own_commands, world.model.own_commands if world.partition == 1 else [])
+    entries = [entry for entry in entries if not entry["author"].startswith("venue@")]
     expected = [name for name, request in world.model.requests.items() if world.partition in request.partitions]
     same(subject, Counter(entry["request_id"] for entry in entries), Counter(expected))
     for entry in entries:

@@ -105,7 +105,7 @@ def bookings(world: World) -> None:
 
 @check(may_lag=True, per_partition=True)
 def audit_trail(world: World) -> None:
-    columns = ["seq", "request_id", "author", "arguments", "result", "affected"]
+    columns = ["seq", "request_id", "author", "command", "arguments", "result", "affected"]
     rows = sql(world, f"SELECT {', '.join(columns)} FROM audit")
     entries: dict[int, Json] = {
         row[0]: dict(zip(columns, row, strict=True), sequence=row[0], changes=[]) for row in rows
