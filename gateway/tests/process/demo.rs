@@ -104,6 +104,7 @@ fn it_trades_shows_and_records_and_a_kill_leaves_nothing() {
     demo.await_page(8080, "/api/v3/trades?symbol=BTCUSD", "price");
     demo.await_page(9007, "/status", r#""healthy":true"#);
     assert!(demo.directory.join("my data/records.db").exists());
+    assert!(!demo.log().contains("--records:"), "the web gateway has warned of the database");
     demo.end("KILL");
 }
 
@@ -115,6 +116,16 @@ fn the_script_keeps_the_records_apart_from_the_venue() {
     demo.await_page(9007, "/status", r#""healthy":true"#);
     assert!(demo.directory.join("portcullis-data/records.db").exists());
     assert!(demo.end("TERM"), "{}", demo.log());
+
+    for (data, records) in
+        [("second", "second"), ("venue", "portcullis-data"), ("second", "second")]
+    {
+        let options = ["--quiet", "--data", data, "--records", "portcullis-data"];
+        demo.start(&options, "with the operator console");
+        assert!(demo.log().contains(&format!("database {records}/records.db")));
+        demo.await_page(9007, "/status", r#""healthy":true"#);
+        assert!(demo.end("TERM"), "{}", demo.log());
+    }
 }
 
 #[test]

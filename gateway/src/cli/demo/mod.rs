@@ -42,7 +42,7 @@ pub struct DemoArgs {
     /// A shell command that builds the web gateway and the recorder while the venue runs.
     #[arg(long, hide = true)]
     build: Option<String>,
-    /// The directory of the records, if it is not that of the venue.
+    /// The directory of the records, unless those of another venue are there.
     #[arg(long, hide = true)]
     records: Option<PathBuf>,
 }
@@ -51,6 +51,7 @@ struct Demo<'a> {
     args: &'a DemoArgs,
     file: VenueFile,
     data: PathBuf,
+    database: PathBuf,
     venue: Supervised,
     markets: Vec<Supervised>,
     services: Services,
@@ -84,13 +85,21 @@ pub fn run(
     check_unused(&file, &data)?;
     let path = data.join("demo.toml");
     file.write(&path)?;
+    let database = choose_database(&data, args.records.as_deref())?;
 
     let mut process = spawn(serve(&path, &data).args(venue_options()).stdout(Stdio::piped()))?;
     let (sender, lines) = channel();
     read_output(&mut process, move |line| drop(sender.send(line)));
     let venue = Supervised::once("the venue", process);
-    let mut demo =
-        Demo { args, file, data, venue, markets: Vec::new(), services: Services::default() };
+    let mut demo = Demo {
+        args,
+        file,
+        data,
+        database,
+        venue,
+        markets: Vec::new(),
+        services: Services::default(),
+    };
     let result = demo.watch(&lines, &stop);
     let stopped = [stop_all(demo.markets), demo.services.stop(), stop_all(vec![demo.venue])];
     lines.iter().try_for_each(|line| writeln!(io::stdout(), "{line}"))?;
@@ -160,9 +169,21 @@ impl Demo<'_> {
     }
 
     fn start_services(&mut self) -> anyhow::Result<()> {
-        let records = self.args.records.as_ref().unwrap_or(&self.data);
-        self.services.start(&self.file, &self.data, &records.join(DATABASE))
+        self.services.start(&self.file, &self.data, &self.database)
     }
+}
+
+/// A database that is older than the venue belongs to another one.
+fn choose_database(data: &Path, records: Option<&Path>) -> anyhow::Result<PathBuf> {
+    let own = data.join(DATABASE);
+    let Some(requested) = records.map(|records| records.join(DATABASE)) else { return Ok(own) };
+    let is_new_venue = !data.join("journal").exists();
+    if is_new_venue && requested.exists() && !own.exists() {
+        // An empty file is an empty database. It keeps the choice even if no recorder starts.
+        sys::fs::file::write(&own, "")
+            .with_context(|| format!("cannot write {}", own.display()))?;
+    }
+    Ok(if own.exists() { own } else { requested })
 }
 
 fn default_directory(partitions: u16) -> PathBuf {

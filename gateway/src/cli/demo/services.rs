@@ -2,16 +2,20 @@
 
 use super::files::{READ_KEY, SECRETS_KEY, VenueFile};
 use super::{check_port, operate, print_place, spawn};
-use crate::server::supervisor::process::{Supervised, stop_all};
+use crate::cli::http::http_body;
+use crate::server::supervisor::process::{POLL, Supervised, stop_all};
 use anyhow::Context;
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::net::SocketAddr;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command};
+use std::time::{Duration, Instant};
+use sys::timeouts::with_slack;
 
 const ADMIN_TOKEN: &str = "only-for-the-operator-of-this-demo";
 const RECORDER_PORT: u16 = 9007;
+const RECORDER_TIMEOUT: Duration = Duration::from_secs(3);
 const WEB_PORT: u16 = 8080;
 
 #[derive(Default)]
@@ -72,6 +76,7 @@ impl Services {
         let path = database.with_file_name("records.toml");
         file.write_recorder(&path, listen, database)?;
         self.run("portcullis-records", |command| command.arg("run").arg(path))?;
+        await_tables(listen);
         Ok(print_place("records", format_args!("the SQLite database {}", database.display()))?)
     }
 
@@ -121,6 +126,15 @@ impl Services {
             .with_context(|| format!("install {program} beside this program or in PATH"))?;
         self.running.push(Supervised::once(program, process));
         Ok(())
+    }
+}
+
+/// The web gateway warns of a database without tables, which is right only if the recorder fails.
+fn await_tables(recorder: SocketAddr) {
+    let deadline = Instant::now() + with_slack(RECORDER_TIMEOUT);
+    let is_ready = || http_body(recorder, RECORDER_TIMEOUT, "GET /ready HTTP/1.1\r\n").is_some();
+    while !is_ready() && Instant::now() < deadline {
+        std::thread::sleep(POLL);
     }
 }
 

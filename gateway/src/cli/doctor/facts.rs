@@ -1,9 +1,9 @@
 //! Facts about this host: files of `/proc` and `/sys`, cloud metadata, output of other programs.
 //! Reading them changes nothing and never takes long.
 
+use crate::cli::http::http_body;
 use net::stream::uring;
-use std::io::{Read, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -12,8 +12,6 @@ use std::time::Duration;
 /// Service".
 const EC2_METADATA: ([u8; 4], u16) = ([169, 254, 169, 254], 80);
 const METADATA_TIMEOUT: Duration = Duration::from_millis(300);
-/// Larger than any response to the requests made here.
-const RESPONSE_BYTES_MAX: u64 = 16 * 1024;
 
 /// Source of facts about a host.
 pub trait Facts {
@@ -103,24 +101,10 @@ impl Facts for ThisHost {
     }
 }
 
-/// Body of a response with status 200.
-fn http_body(address: SocketAddr, timeout: Duration, request: &str) -> Option<String> {
-    let mut stream = TcpStream::connect_timeout(&address, timeout).ok()?;
-    stream.set_read_timeout(Some(timeout)).ok()?;
-    let whole =
-        format!("{request}Host: {address}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
-    stream.write_all(whole.as_bytes()).ok()?;
-    let mut text = String::new();
-    stream.take(RESPONSE_BYTES_MAX).read_to_string(&mut text).ok()?;
-    let (head, body) = text.split_once("\r\n\r\n")?;
-    let status = head.split_whitespace().nth(1)?;
-    (status == "200").then(|| body.trim().to_owned())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::io::{BufRead, BufReader};
+    use std::io::{BufRead, BufReader, Write};
     use std::net::TcpListener;
 
     /// A simulated IMDSv2 service: requests without the token are rejected.
