@@ -85,9 +85,10 @@ start() { # FUNCTION...
 }
 
 # The same on CPU time that nothing else wants, so that tests with real timeouts are not delayed.
+# Its jobs may first wait for as long as another job runs, so they have twice the time.
 start_idle() { start at_idle_priority "$@"; }
 at_idle_priority() {
-    local shell=$BASHPID
+    local shell=$BASHPID job_timeout_s=$((2 * job_timeout_s))
     chrt --idle --pid 0 "$shell" || echo "running at normal priority" >&2
     "$@"
 }
