@@ -15,7 +15,8 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
     rig.case("first").operate(define).linear_in(Sessions, "each is routed or direct");
     rig.case("first")
         .operate(command!(LinkPeer { term: 1_u64, epoch: 1_u32, peer: 2_u8, rules: 17_u16 }))
-        .linear_in(Accounts, "a new peer learns of all debts");
+        .linear_in(Accounts, "a new peer learns of all debts")
+        .linear_in(Instruments, "a new peer learns of all halts");
     let up = command!(LinkState { number: 1_u64, epoch: 1_u32, peer: 2_u8, is_up: Boolean::True });
     rig.case("up").operate(up).linear_in(Sessions, "each can have a notice or a gather");
     rig.case("confirmation").operate(j::LinkState { number: 2.into(), ..up });
