@@ -8,6 +8,7 @@ use crate::workload::{Workload, catch_up, rows};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use testkit::rig::{MIO_SPLIT, Transport, URING};
+use testkit::wait_until;
 use tungstenite::Message;
 
 /// Bids and asks by price.
@@ -143,7 +144,8 @@ fn depth_and_user_streams_hold_for_another_workload() {
 
 #[test]
 fn each_candle_is_closed_with_its_final_values() {
-    let (venue, mut workload) = (venue(URING), Workload::new(0));
+    // A bust at a random time can change a candle that has closed, so it comes last.
+    let (venue, mut workload) = (venue(URING), Workload::new(0).without_busts());
     let web = Web::start(&venue);
     let mut stream = subscribe(&web, "btcusd@kline_1s");
     (0..40).for_each(|_| workload.step(&venue, &web));
@@ -157,8 +159,23 @@ fn each_candle_is_closed_with_its_final_values() {
     };
     let closed: BTreeMap<_, _> =
         closed.map(|candle| (candle["t"].as_u64(), json!(values(candle)))).collect();
-    let candles = web.get(&format!("klines?symbol=BTCUSD&interval=1s&endTime={quiet}"));
-    assert_eq!(closed.into_values().collect::<Value>(), candles);
+    let candles = || web.get(&format!("klines?symbol=BTCUSD&interval=1s&endTime={quiet}"));
+    assert_eq!(closed.into_values().collect::<Value>(), candles());
+
+    let count_trades = || rows(&candles()).iter().map(|it| it[8].as_u64().unwrap()).sum::<u64>();
+    let trades_before = count_trades();
+    let mut monthly = subscribe(&web, "btcusd@kline_1M");
+    venue.operate_ok(&format!("bust {}", web.get("trades?symbol=BTCUSD&limit=1")[0]["id"]));
+    catch_up(&web);
+    assert_eq!(count_trades(), trades_before - 1);
+    wait_until("the stream's open candle is without the trade", || {
+        let streamed = json!([values(&next(&mut monthly).unwrap()["k"])]);
+        streamed == web.get("klines?symbol=BTCUSD&interval=1M&limit=1")
+    });
+    let later = (now_ms() / 1000 + 1) * 1000;
+    for message in until(&mut stream, |message| message["k"]["t"] == later) {
+        assert!(message["k"]["t"].as_u64() > json!(quiet).as_u64(), "closed twice: {message}");
+    }
 }
 
 #[test]

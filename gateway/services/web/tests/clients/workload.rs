@@ -11,12 +11,17 @@ pub(crate) const UNLIMITED: [&str; 2] = ["--weight-limit", "4000000000"];
 
 pub(crate) struct Workload {
     state: u64,
+    has_busts: bool,
 }
 
 impl Workload {
     pub(crate) fn new(seed: u64) -> Self {
         println!("seed {seed}");
-        Self { state: seed }
+        Self { state: seed, has_busts: true }
+    }
+
+    pub(crate) fn without_busts(self) -> Self {
+        Self { has_busts: false, ..self }
     }
 
     pub(crate) fn below(&mut self, bound: usize) -> usize {
@@ -92,6 +97,7 @@ impl Workload {
             }
             19 => request("POST", "order", &format!("{order}&type=LIMIT_MAKER&price={price}")),
             20 => request("POST", "order", &format!("{order}&type=STOP_LOSS&trailingDelta=10")),
+            _ if !self.has_busts => catch_up(web),
             _ => {
                 let trades = request("GET", "myTrades", "limit=1");
                 if let Some(trade) = rows(&trades).first() {
