@@ -228,7 +228,7 @@
     <field name="qty" id="3" type="WideDecimal8" description="Has traded, or would trade"/>
     <field name="imbalanceQty" id="4" type="WideDecimal8" description="Would be left; 0 before a result"/>
   </sbe:message>
-  <sbe:message name="TradeBust" id="27" description="A trade is taken back; books and prices stay as they are">
+  <sbe:message name="TradeBust" id="27" description="A trade is taken back; the order book does not change">
     <field name="instrument" id="1" type="uint32"/>
     <field name="flags" id="20" type="FeedFlags"/>
     <field name="seq" id="2" type="uint64"/>

@@ -214,7 +214,7 @@ sbe_messages! {
         imbalance_qty: WideDecimal8 as block => imbalanceQty,
     }
 
-    /// A trade is taken back; books and prices stay as they are.
+    /// A trade is taken back; the order book does not change.
     pub struct TradeBust = 27, 45 bytes {
         instrument: U32,
         /// Of a message of the incremental channel.
