@@ -142,6 +142,11 @@ fn depth_and_user_streams_hold_for_another_workload() {
     check_user_stream(MIO_SPLIT, 1, 20);
 }
 
+/// The values of a streamed candle, in the order that REST has.
+fn candle_values(candle: &Value) -> [Value; 12] {
+    ["t", "o", "h", "l", "c", "v", "T", "q", "n", "V", "Q", "B"].map(|it| candle[it].clone())
+}
+
 #[test]
 fn each_candle_is_closed_with_its_final_values() {
     // A bust at a random time can change a candle that has closed, so it comes last.
@@ -154,11 +159,8 @@ fn each_candle_is_closed_with_its_final_values() {
     let messages =
         until(&mut stream, |message| message["k"]["x"] == true && message["k"]["t"] == quiet);
     let closed = messages.iter().map(|message| &message["k"]).filter(|candle| candle["x"] == true);
-    let values = |candle: &Value| {
-        ["t", "o", "h", "l", "c", "v", "T", "q", "n", "V", "Q", "B"].map(|it| candle[it].clone())
-    };
     let closed: BTreeMap<_, _> =
-        closed.map(|candle| (candle["t"].as_u64(), json!(values(candle)))).collect();
+        closed.map(|candle| (candle["t"].as_u64(), json!(candle_values(candle)))).collect();
     let candles = || web.get(&format!("klines?symbol=BTCUSD&interval=1s&endTime={quiet}"));
     assert_eq!(closed.into_values().collect::<Value>(), candles());
 
@@ -169,13 +171,42 @@ fn each_candle_is_closed_with_its_final_values() {
     catch_up(&web);
     assert_eq!(count_trades(), trades_before - 1);
     wait_until("the stream's open candle is without the trade", || {
-        let streamed = json!([values(&next(&mut monthly).unwrap()["k"])]);
+        let streamed = json!([candle_values(&next(&mut monthly).unwrap()["k"])]);
         streamed == web.get("klines?symbol=BTCUSD&interval=1M&limit=1")
     });
     let later = (now_ms() / 1000 + 1) * 1000;
     for message in until(&mut stream, |message| message["k"]["t"] == later) {
-        assert!(message["k"]["t"].as_u64() > json!(quiet).as_u64(), "closed twice: {message}");
+        assert!(message["k"]["t"].as_u64() > Some(quiet), "closed twice: {message}");
     }
+}
+
+#[test]
+fn a_candle_is_closed_without_the_trade_that_was_busted_in_it() {
+    let venue = venue(URING);
+    let web = Web::start(&venue);
+    let mut stream = subscribe(&web, "btcusd@kline_1s");
+    let trade_at = |price: u32| {
+        for (client, side) in [("CLIENT1", "BUY"), ("CLIENT2", "SELL")] {
+            let order = format!("{LIMIT}&side={side}&quantity=1&price={price}");
+            assert_eq!(web.request("POST", client, "order", &order).0, 200);
+        }
+        web.get("trades?symbol=BTCUSD&limit=1")[0].clone()
+    };
+    trade_at(100);
+    let mut begin = 0;
+    wait_until("a trade and its bust fall in one second", || {
+        let busted = trade_at(101);
+        begin = busted["time"].as_u64().unwrap() / 1000 * 1000;
+        venue.operate_ok(&format!("bust {}", busted["id"]));
+        catch_up(&web);
+        now_ms() < begin + 1000
+    });
+    let messages =
+        until(&mut stream, |message| message["k"]["x"] == true && message["k"]["t"] == begin);
+    let closed = &messages[messages.len() - 1]["k"];
+    assert_eq!(closed["h"], "100.00000000", "{closed}");
+    let candles = web.get(&format!("klines?symbol=BTCUSD&interval=1s&startTime={begin}&limit=1"));
+    assert_eq!(json!([candle_values(closed)]), candles);
 }
 
 #[test]
