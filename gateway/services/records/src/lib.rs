@@ -46,7 +46,7 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(
     not(feature = "stores"),
-    allow(dead_code, reason = "shared with the stores that are left out")
+    allow(dead_code, unreachable_pub, reason = "shared with the stores that are left out")
 )]
 
 mod compat;
