@@ -129,7 +129,7 @@ impl Services {
     }
 }
 
-/// The web gateway warns of a database without tables, which is right only if the recorder fails.
+/// Waits until the recorder has created its tables, since the web gateway warns if they are missing.
 fn await_tables(recorder: SocketAddr) {
     let deadline = Instant::now() + with_slack(RECORDER_TIMEOUT);
     let is_ready = || http_body(recorder, RECORDER_TIMEOUT, "GET /ready HTTP/1.1\r\n").is_some();
