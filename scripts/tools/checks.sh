@@ -11,10 +11,11 @@ program_checks=(examples feed-examples codecs quickfix-adapters c-client-program
 program_checks+=(perf-hosts lifecycle-partitions upgrade-users tutorial manual guests guests-oldest-kernel)
 full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}")
 
-# The job installs QEMU, so that a run without these checks never does.
+# The job installs QEMU, so that a run without these checks never does. Two such jobs start together,
+# and apt fails if it is already running, so they install in turn.
 run_guests() { # NAME KERNEL
-    job "$1" bash -c 'scripts/tools/system-packages --guests && exec gateway/testing/guests/run "$@"' "$1" \
-        --bin "$target/debug" --kernel "$2"
+    local install='flock --close scripts/tools scripts/tools/system-packages --guests'
+    job "$1" bash -c "$install"' && exec gateway/testing/guests/run "$@"' "$1" --bin "$target/debug" --kernel "$2"
 }
 
 run_check() { # NAME
