@@ -6,6 +6,7 @@ open_loop.py      options and table columns of the open-loop benchmarks
 floor.py          repeats and rejects rounds whose floor is disturbed
 shadow.py         whether the shadow engine kept up with a load
 waiting.py        the same idle strategy and cores for all servers of a comparison
+network.py        a network namespace with a route for the feed
 processes.py      child processes, errors and progress
 demo.py           the demo venue and a recorder; postgres.py starts its database
 history.py        a log with trades on each of 400 days
@@ -13,7 +14,8 @@ tables.py         Markdown tables and their figures
 page.py           the generated blocks of a Markdown page
 rivals.py         builds the programs in perf/rival; JVM options and warm-up
 
-rate_search/      the highest rate that the venue sustains
+realistic.py      latency of the realistic flow at a fixed rate, beside its floor
+rate_search/      the saturation rate: the highest that the venue sustains
 sustained.py      latency of long open-loop runs at a fixed rate, beside their floor
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py

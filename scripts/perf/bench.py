@@ -9,11 +9,12 @@ import sys
 import tempfile
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from .processes import Command, fail, progress, run
+from . import network
+from .processes import Command, fail, progress, run, warn
 
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = (ROOT / os.environ.get("CARGO_TARGET_DIR", "target")).resolve()
@@ -62,6 +63,8 @@ class Bench:
     repeat_until: float = math.inf
     # Collects the floors that stay disturbed, which are then left out of the results. None: they end the script.
     omitted_floors: list[str] | None = None
+    # The script runs in a network namespace of its own, with a route for the multicast groups.
+    has_feed_routes: bool = False
 
     @property
     def cores(self) -> int:
@@ -111,7 +114,7 @@ class Bench:
 
     def new_venue(self, durability: str) -> Command:
         """Options with which the load generator starts its own venue."""
-        if durability == "disk" and run(["stat", "-f", "-c", "%T", self.scratch]).strip() in ("tmpfs", "ramfs"):
+        if durability == "disk" and is_in_memory(self.scratch):
             fail(f"{self.scratch.parent} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
         return ["--start", "--data", self.scratch, "--durability", durability]
 
@@ -121,9 +124,17 @@ class Bench:
 
 @contextmanager
 def open_bench(
-    args: argparse.Namespace, cores: str | None = None, needed: Collection[str] = BASIC_PROGRAMS
+    args: argparse.Namespace,
+    cores: str | None = None,
+    needed: Collection[str] = BASIC_PROGRAMS,
+    *,
+    downloads: bool = False,
+    is_remote: bool = False,
 ) -> Iterator[Bench]:
-    """Builds the programs unless --bin names them. Cleans up on errors and signals too."""
+    """Builds the programs unless --bin names them. Cleans up on errors and signals too.
+
+    The script then has only loopback, unless it `is_remote`. A benchmark that calls `install` must set `downloads`.
+    """
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))
     programs = args.bin.resolve() if args.bin else build(needed)
@@ -132,13 +143,29 @@ def open_bench(
             fail(f"{programs} has no program {name}", f"name a directory with {', '.join(needed)}")
     taskset = ["taskset", "-c", cores] if cores else []
     allowed = json.loads(run([*taskset, sys.executable, "-c", "import os; print(sorted(os.sched_getaffinity(0)))"]))
+    if is_remote:
+        warn(f"{network.MISSING}: this benchmark adds none on other hosts; see {network.MANUAL}")
+    has_feed_routes = not is_remote and network.isolate(downloads=downloads)
     with tempfile.TemporaryDirectory(prefix="portcullis-bench-", dir=args.data) as scratch:
-        yield Bench(programs, Path(scratch), args.rounds, args.seconds, args.attempts, taskset, allowed)
+        bench = Bench(programs, Path(scratch), args.rounds, args.seconds, args.attempts, taskset, allowed)
+        yield replace(bench, has_feed_routes=has_feed_routes)
+
+
+def install(*what: str | Path) -> Path:
+    """Downloads packages unless they are cached, and returns their directory."""
+    with network.on_host():
+        return Path(run([INSTALL, *what]).strip())
+
+
+def is_in_memory(directory: Path) -> bool:
+    return run(["stat", "-f", "-c", "%T", directory]).strip() in ("tmpfs", "ramfs")
 
 
 def build(programs: Collection[str]) -> Path:
     cargo: Command = ["env", "-C", ROOT, "cargo", "build", "--release", "--target-dir", TARGET]
-    run([*cargo, "-q", *(f"--package={PACKAGES[name]}" for name in programs)])
+    # In a terminal, cargo shows its progress: a first build takes minutes.
+    quiet = [] if sys.stderr.isatty() else ["-q"]
+    run([*cargo, *quiet, *(f"--package={PACKAGES[name]}" for name in programs)])
     return TARGET / "release"
 
 

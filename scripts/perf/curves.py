@@ -6,7 +6,7 @@ from contextlib import nullcontext
 from pathlib import Path
 
 from . import floor, open_loop, tables, waiting, xdp
-from .bench import INSTALL, Bench
+from .bench import Bench, install
 from .open_loop import OpenLoop, Point, checked
 from .processes import run, warn
 
@@ -21,7 +21,7 @@ Curves = dict[str, list[Point]]
 
 def install_matplotlib() -> Path:
     """Returns a Python that has it."""
-    return Path(run([INSTALL, "python", "matplotlib"]).strip()) / "bin/python"
+    return install("python", "matplotlib") / "bin/python"
 
 
 def generate(bench: Bench, loop: OpenLoop, page: Path) -> str:

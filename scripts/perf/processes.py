@@ -37,6 +37,28 @@ def progress(text: str) -> None:
         print(f"\r\x1b[K{text}", end="", file=sys.stderr, flush=True)
 
 
+@contextmanager
+def timed_progress(title: str, estimate_s: float) -> Iterator[None]:
+    """Counts the seconds of a long step in a terminal. Elsewhere, prints one line."""
+    start = time.monotonic()
+    done = threading.Event()
+
+    def count() -> None:
+        while not done.wait(1):
+            progress(f"{title}: {time.monotonic() - start:.0f} of about {estimate_s:.0f} s ")
+
+    if not sys.stderr.isatty():
+        print(f"{title}: about {estimate_s:.0f} s", file=sys.stderr)
+    counter = threading.Thread(target=count, daemon=True)
+    counter.start()
+    try:
+        yield
+    finally:
+        done.set()
+        counter.join()
+        progress("")
+
+
 def require(program: str, packages: str) -> None:
     if shutil.which(program) is None:
         fail(f"{program} is not installed", f"apt-get install {packages}")

@@ -6,12 +6,12 @@ Each rival has a column. The closed-loop FIX rates are left out, because they ar
 
 from pathlib import Path
 
-from . import components, fix_open_loop, fix_servers, page, shadow, tables
+from . import components, fix_open_loop, fix_servers, page, realistic, shadow, tables
 from .processes import fail
 
 BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
-SOURCES = {"realistic-rate", "sustained-rate", "fix-open-loop", "engines", "failover"}
+SOURCES = {realistic.BLOCK, "realistic-rate", "sustained-rate", "fix-open-loop", "engines", "failover"}
 VENUE = fix_servers.SERVERS["portcullis"].name
 # The compared systems by their names in the page's tables, with the headings of their columns.
 COLUMNS = {
@@ -21,20 +21,19 @@ COLUMNS = {
     "exchange-core": "exchange-core",
     "floor": "a responder that does no work",
 }
-# The blocks with a sustained rate, and their flows. The headline has the first that is measured.
+# The blocks with a saturation rate, and their flows. The headline has the first that is measured.
 RATE_BLOCKS = {
     "realistic-rate": "200 sessions, 1000 instruments, a subscriber, trades and snapshots",
     "sustained-rate": "trades and snapshots",
 }
-RATE = "sustained requests/s"
+RATE = "saturation rate, requests/s"
 MAIN_CASE = "FIX, process"
 
 
 def write(readme: Path, source: Path) -> None:
-    text = headline(source)
-    page.replace(readme, "headline", text)
+    page.replace(readme, "headline", headline(source, manual="docs/"))
     if page.has(source, "headline"):
-        page.replace(source, "headline", text)
+        page.replace(source, "headline", headline(source))
 
 
 def column(source: Path, block: str, heading: str) -> dict[str, str]:
@@ -59,21 +58,44 @@ def rate_block(source: Path) -> str:
     for block in RATE_BLOCKS:
         if page.has_table(source, block) and MAIN_CASE in column(source, block, RATE):
             return block
-    fail(f"{source} has no sustained rate for {MAIN_CASE}", "measure it with --only realistic-rate")
+    fail(f"{source} has no saturation rate for {MAIN_CASE}", "measure it with --only realistic-rate")
 
 
-def sustained_row(source: Path) -> list[str]:
+def realistic_row(source: Path) -> list[str]:
+    def us(heading: str) -> str:
+        return f"{median(column(source, realistic.BLOCK, heading)['portcullis'])} µs"
+
+    title = f"**FIX latency at {tables.whole(realistic.RATE)} requests/s**, end to end, for {realistic.SECONDS} s"
+    title += " with 200 sessions, 1000 instruments, a subscriber, trades and a snapshot"
+    p99 = f"p99 {us(realistic.P99)} over the run, and {us(realistic.TYPICAL_P99)} in the median second"
+    return [title, f"**p50 {us(realistic.P50)}**; {p99}"]
+
+
+def own_figures(source: Path, manual: str) -> str:
+    header = ["measurement", "portcullis"]
+    rows = [saturation_row(source), failover_row(source)]
+    if not page.has_table(source, realistic.BLOCK):
+        return tables.table(header, rows)
+    settings = (
+        f"This latency needs a [pinned]({manual}transports.md#pinning) hot thread, as with `dedicated = true`,\n"
+        f"and routes for the feed's groups, which [`tune-host --feed-routes`]({manual}installation.md#host-tuning)\n"
+        'adds. Neither is the default. It is measured on loopback, with `durability = "process"`.'
+    )
+    return f"{tables.table(header, [realistic_row(source), *rows])}\n\n{settings}"
+
+
+def saturation_row(source: Path) -> list[str]:
     def p99(case: dict[str, str]) -> str:
         cell = case.get("end-to-end p99 µs")
-        return f" at a p99 of {tables.tenths(float(cell.replace(' ', '')) / 1000)} ms" if cell else ""
+        return f", queueing to a p99 of {tables.tenths(float(cell.replace(' ', '')) / 1000)} ms" if cell else ""
 
     block = rate_block(source)
     cases = {row["case"]: row for row in page.rows(source, block)}
     main = cases[MAIN_CASE]
-    rates = f"**{median(main[RATE])}**{p99(main)}"
+    rates = f"{median(main[RATE])} requests/s{p99(main)}"
     if disk := cases.get("FIX, disk"):
         rates += f"; {median(disk[RATE])}{p99(disk)} if durable against power loss"
-    title = f"**Sustained FIX requests/s** of one partition, for {main['run, s']} s with {RATE_BLOCKS[block]}"
+    title = f"Saturation rate of one partition over FIX, for {main['run, s']} s with {RATE_BLOCKS[block]}"
     return [title, rates]
 
 
@@ -102,11 +124,12 @@ def failover_row(source: Path) -> list[str]:
     return [title, f"{killed} ms after `kill -9`; {paused} ms if the leader falls silent"]
 
 
-def headline(source: Path) -> str:
-    own = tables.table(["measurement", "portcullis"], [sustained_row(source), failover_row(source)])
+def headline(source: Path, manual: str = "") -> str:
+    """`manual`: the prefix of links to the manual's pages."""
+    own = own_figures(source, manual)
     compared = tables.table(["comparison", *COLUMNS.values()], [latency_row(source), engine_row(source)])
     has_range = " to " in column(source, rate_block(source), RATE)[MAIN_CASE]
-    exception = "" if has_range else ", except for the sustained rate, which is one search"
+    exception = "" if has_range else ", except for the saturation rate, which is one search"
     note = tables.paragraph(
         f"Figures are medians{exception}, or ranges where rounds disagree.",
         "In the FIX rows portcullis logs durably against `kill -9`, checks risk, matches and publishes;",

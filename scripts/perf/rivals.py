@@ -9,7 +9,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from xml.etree import ElementTree
 
-from .bench import INSTALL, ROOT, TARGET
+from .bench import ROOT, TARGET, install
 from .processes import Command, cpu_ns_by_thread, progress, require, run, warn
 
 SOURCES = ROOT / "perf/rival"
@@ -94,7 +94,7 @@ def build_java(name: str) -> str:
         require(program, JAVA_PACKAGES)
     progress(f"building {name}")
     source, built = SOURCES / name, BUILT / name
-    class_path = f"{built}:{run([INSTALL, 'maven', source]).strip()}/*"
+    class_path = f"{built}:{install('maven', source)}/*"
     inputs = sorted(source.glob("*.*")) + ([DICTIONARY] if name == "artio" else [])
     checksum = hashlib.sha256(b"".join(file.read_bytes() for file in inputs)).hexdigest()
     stamp = built / f"{checksum}.built"

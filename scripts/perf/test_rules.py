@@ -30,7 +30,7 @@ from . import (
     waiting,
 )
 from .bench import ROOT, WARM_UP_S, Bench, Cores, Result
-from .commands import docs, quick
+from .commands import docs, goals
 from .hosts import sweep, testbed
 from .open_loop import OpenLoop, Point
 from .processes import fail
@@ -235,7 +235,7 @@ class ShadowEngine(Planted):
         for generate in (
             lambda: throughput.generate(BENCH),
             lambda: cluster.report(BENCH, cluster.measure(BENCH)),
-            quick.Quick(BENCH, CORES, None).pipelined,
+            goals.Goals(BENCH, CORES, None).pipelined,
         ):
             self.load.return_value = venue() | {"order": times(40, 900)}
             self.assertNotIn("‡", generate())
@@ -391,13 +391,13 @@ class SustainedSearch(Planted):
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
         page.replace(file, "realistic-rate", "Not measured yet.")
-        self.assert_rejected(lambda: readme.headline(file), "has no sustained rate")
+        self.assert_rejected(lambda: readme.headline(file), "has no saturation rate")
 
         brackets = [Bracket(trial(rate)) for rate in (90_000, 60_000, 70_000)]
         brackets[2].held.result["latency"] = times(900, 12_000)
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
         self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 12 000 |", file.read_text())
-        self.assertRegex(readme.headline(file), r"1000 instruments.*70 000\*\* at a p99 of 12 ms")
+        self.assertRegex(readme.headline(file), r"1000 instruments.*70 000 requests/s, queueing to a p99 of 12 ms")
         self.assertNotIn("one search", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
@@ -480,8 +480,8 @@ class Page(Planted):
 
     def test_the_readme_has_the_figures_of_the_page(self) -> None:
         source = ROOT / "docs/performance.md"
-        for file in source, ROOT / "README.md":
-            self.assertIn(readme.headline(source), file.read_text())
+        self.assertIn(readme.headline(source), source.read_text())
+        self.assertIn(readme.headline(source, manual="docs/"), (ROOT / "README.md").read_text())
 
     def test_a_median_that_no_other_round_repeats_is_left_out(self) -> None:
         self.assertEqual(tables.with_range([90, 100, 900]), "100 (90 to 900)")

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
+from .network import GROUPS
 from .processes import Command, run
 
 VENUE_ADDRESS = "10.79.0.1"
@@ -55,4 +56,5 @@ def veth() -> Iterator[Network]:
             run(["ip", "-n", namespace, "addr", "add", f"{address}/24", "dev", "v0"])
             for link in ("lo", "v0"):
                 run(["ip", "-n", namespace, "link", "set", link, "up"])
+        run(["ip", "-n", venue, "route", "add", str(GROUPS), "dev", "lo"])
         yield Network("one veth pair", inside(client), ["--namespace", f"{venue},{VENUE_ADDRESS}"])

@@ -8,12 +8,13 @@ COMMANDS = {
     "clients": "the round trip of an order through the C library and through the Rust client",
     "docs": "regenerate the figures of docs/performance.md and the README",
     "full": "run most measurements once, and keep their results in a directory",
+    "goals": "latency and throughput against their goals, in about two minutes",
     "growth": "the engine and whole processes, as orders, instruments and accounts grow",
     "hosts": "open loops from a client host against one venue host or three",
-    "quick": "latency and throughput against their goals, in about two minutes",
+    "quick": "start here: the latency of two loads beside their floors, in about 90 s",
     "records": "the recorder and its databases; compares layouts or releases",
     "rival": "other FIX servers, exchange-core and Aeron Cluster",
-    "sustained": "the highest rate that holds, with snapshots and the shadow engine keeping up",
+    "sustained": "the saturation rate: the highest that holds, with snapshots and the shadow engine keeping up",
     "web": "the web gateway",
 }
 

@@ -6,6 +6,8 @@ The run continues in both cases, lists these blocks at its end, and exits with s
 
 `disk` and `sustained` do not repeat on a shared machine, and `sustained-rate` is `realistic-rate` with a lighter flow.
 These run only with --only, and are printed unless the page has a block for them.
+`realistic-latency`, the README's first figure, also runs only with --only, because it is of a plain release build.
+It has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 `readme` copies the headline figures, and also runs whenever one of its sources is measured.
 The plots go to images/ beside the page. The veth pair of `curves` needs root, ip and ethtool; without them, it uses
 loopback and leaves out xdp. `records` and `records-age` need PostgreSQL.
@@ -37,6 +39,7 @@ from .. import (
     latency,
     page,
     readme,
+    realistic,
     records,
     records_age,
     sustained,
@@ -67,7 +70,7 @@ README = "readme"
 # With --minutes, a block may take this many times its estimate: with repeated rounds, and at most.
 REPEAT_FACTOR, TIMEOUT_FACTOR = 2, 4
 # Repeated rounds leave this much of --minutes to blocks that take longer than their estimates.
-RESERVE_S = 60
+RESERVE_S = 75
 
 
 @dataclass(frozen=True)
@@ -93,6 +96,11 @@ def loop(bench: Bench, args: Namespace) -> OpenLoop:
     return OpenLoop(cores(bench, args), args.rates, args.set)
 
 
+def realistic_latency(bench: Bench, args: Namespace) -> str:
+    """Names its own machine, because it is measured apart from the other blocks."""
+    return f"{realistic.generate(bench, cores(bench, args))}\n\n{machine(bench)}"
+
+
 def sustained_rate(bench: Bench, args: Namespace, flow: str) -> str:
     plan = replace(rate_options.plan(args, flow), book=bench.scaled(Plan.book, FLOWS[flow].book_min))
     return rate_report.generate(bench, plan)
@@ -102,6 +110,7 @@ def sustained_rate(bench: Bench, args: Namespace, flow: str) -> str:
 BLOCKS = {
     "machine": Block(0, lambda bench, _: machine(bench)),
     "instructions": Block(0, lambda *_: instructions.generate()),
+    realistic.BLOCK: Block(200, realistic_latency),
     "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
     "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
@@ -124,6 +133,7 @@ BLOCKS = {
     "sustained-rate": Block(1400, lambda bench, args: sustained_rate(bench, args, "market")),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts"}
+NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "fix-open-loop", "curves"}
 UNPUBLISHED = {"disk", "sustained", "sustained-rate"}
 # Beside the page; it has the blocks that the page lacks.
 SERVICES_PAGE = "performance-services.md"
@@ -139,11 +149,11 @@ def page_of(name: str, main: Path) -> Path | None:
 
 def parse() -> Namespace:
     parser = new_parser(__doc__, seconds=1.5)
-    listed = "".join(f"\n  {name:15}{block.estimate_s:4} s" for name, block in BLOCKS.items())
-    parser.epilog = f"blocks, with their approximate durations on two cores:{listed}\n  {README:15}   0 s"
+    listed = "".join(f"\n  {name:18}{block.estimate_s:4} s" for name, block in BLOCKS.items())
+    parser.epilog = f"blocks, with their approximate durations on two cores:{listed}\n  {README:18}   0 s"
     add, names = parser.add_argument, [*BLOCKS, README]
-    published = [name for name in names if name not in UNPUBLISHED]
-    add("--only", metavar="BLOCK,...", type=subset_of(names), default=published, help="default: all that a page has")
+    published = [name for name in names if name not in {*UNPUBLISHED, realistic.BLOCK}]
+    add("--only", metavar="BLOCK,...", type=subset_of(names), default=published, help="default: all, except as above")
     add("--page", metavar="FILE", type=Path, default=ROOT / "docs/performance.md", help="default: docs/performance.md")
     add("--cores", metavar="CLIENT,SERVER", type=core_pair, help="of the generator and the hot thread (default: 1,0)")
     add("--minutes", metavar="M", type=within(float, 0.01, 1440), help="a limit; blocks that do not fit in it fail")
@@ -196,7 +206,8 @@ def main() -> None:
     if has_readme:
         page.check(readme_file, readme.BLOCKS)
     problems: dict[str, str] = {}
-    with open_bench(args, needed=PACKAGES if NEED_SERVICES.intersection(names) else BASIC_PROGRAMS) as opened:
+    needed = PACKAGES if NEED_SERVICES.intersection(names) else BASIC_PROGRAMS
+    with open_bench(args, needed=needed, downloads=not NEED_DOWNLOADS.isdisjoint(names)) as opened:
         deadline = time.monotonic() + 60 * (args.minutes or math.inf)
         for index, name in enumerate(names):
             now, block = time.monotonic(), BLOCKS[name]

@@ -1,6 +1,6 @@
 """Runs most measurements once, in about half an hour, and keeps the results in a directory.
 
-They are those of `quick` with more rounds; 1 to 1000 sessions; the highest rate; feed latency; recovery; the codec,
+They are those of `goals` with more rounds; 1 to 1000 sessions; the highest rate; feed latency; recovery; the codec,
 the engine and the feed in isolation; and the comparisons of `rival`. told.txt has all output.
 """
 
@@ -11,10 +11,10 @@ from contextlib import redirect_stdout
 from io import StringIO
 from pathlib import Path
 
-from .. import components, rivals, shadow, tables
+from .. import components, network, rivals, shadow, tables
 from ..bench import ROOT, Bench, add_bin, add_data, open_bench, plain_parser
 from ..processes import run
-from . import quick
+from . import goals
 
 
 def sessions(bench: Bench, out: Path) -> str:
@@ -24,7 +24,7 @@ def sessions(bench: Bench, out: Path) -> str:
         result = bench.measure("load", *bench.new_venue("process"), *options.split())
         (out / f"sessions-{count}.json").write_text(json.dumps(result))
         session_bytes = (result["memory"] or {}).get("session_bytes") or ""
-        rows.append([str(count), *quick.times_us(result["latency"]), tables.cpu_us([result]), str(session_bytes)])
+        rows.append([str(count), *goals.times_us(result["latency"]), tables.cpu_us([result]), str(session_bytes)])
     return tables.table(["sessions", "p50 µs", "p99 µs", "CPU µs per request", "bytes per session"], rows)
 
 
@@ -35,7 +35,7 @@ def highest_rate(bench: Bench, durability: str, out: Path) -> str:
     rate = result["search"]["highest_rate"]
     if rate is None:
         return "no rate holds"
-    row = [tables.whole(rate) + shadow.mark([result]), *quick.times_us(result["latency"]), tables.cpu_us([result])]
+    row = [tables.whole(rate) + shadow.mark([result]), *goals.times_us(result["latency"]), tables.cpu_us([result])]
     return shadow.with_note(tables.table(["requests/s", "p50 µs", "p99 µs", "CPU µs per request"], [row]))
 
 
@@ -53,10 +53,11 @@ def measure(bench: Bench, out: Path) -> list[str]:
 
     (out / "told.txt").write_text("")
     # Its status is 1 if it has advice.
-    doctor = subprocess.run([bench.portcullis, "doctor"], stdout=subprocess.PIPE, text=True, check=False)
+    with network.on_host():
+        doctor = subprocess.run([bench.portcullis, "doctor"], stdout=subprocess.PIPE, text=True, check=False)
     show(f"host, at {time.strftime('%F %T UTC', time.gmtime())}", doctor.stdout)
     with redirect_stdout(StringIO()) as printed:
-        disturbed = quick.report(bench, bench.default_cores, out)
+        disturbed = goals.report(bench, bench.default_cores, out)
     show("latency and throughput", printed.getvalue())
     show("sessions, in an open loop of 20 000 requests/s", sessions(bench, out))
     end_to_end("500 requests/s with disk", "disk", "load --mix order-cancel --rate 500 --seconds 10")
@@ -74,7 +75,8 @@ def measure(bench: Bench, out: Path) -> list[str]:
     show("feed", run([bench.perf, "feed"]))
     if rivals.has_java():
         script = ROOT / "scripts/benchmark"
-        show("comparisons", run([script, "rival", "--bin", bench.programs, "--json", out / "rival.json"]))
+        with network.on_host():
+            show("comparisons", run([script, "rival", "--bin", bench.programs, "--json", out / "rival.json"]))
     else:
         show("comparisons", f"not measured (apt-get install {rivals.JAVA_PACKAGES})")
     return disturbed
@@ -89,7 +91,7 @@ def main() -> None:
     add_bin(parser)
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)
-    with open_bench(args) as bench:
+    with open_bench(args, downloads=rivals.has_java()) as bench:
         disturbed = measure(bench, args.out)
     print(f"kept in {args.out}")
-    quick.require_quiet(disturbed)
+    goals.require_quiet(disturbed)

@@ -98,7 +98,7 @@ def main() -> None:
         fail(f"{args.out} is not empty", "give --out a new directory")
     python = None if args.no_plot else curves.install_matplotlib()
     results = sweep.Results()
-    with open_bench(args) as bench, ExitStack() as stack:
+    with open_bench(args, is_remote=True) as bench, ExitStack() as stack:
         hosts = prepare(bench, args, stack)
         try:
             sweep.sweep(hosts, args.only, sorted(set(args.rates)), results)

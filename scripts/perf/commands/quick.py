@@ -1,152 +1,135 @@
-"""Measures latency and throughput in about two minutes, and compares them with their goals.
+"""Measures the latency of two loads on this machine, each beside its floor, in about 90 s.
 
-Each latency is that of the round with the median ratio to its floor: the skeleton, which has the venue's transport,
-rings and threads and nothing in between, plus a durable write for `disk`. A floor that stays disturbed gives no ratio,
-and exit status 1.
+The loads are the realistic flow at 10 000 requests/s, and orders and cancels at 500 requests/s with durability `disk`.
+A floor gets the same requests at the same times, and only acknowledges them; for `disk`, after a durable write.
+The exit status is 1 if a request is lost or rejected, and never because of a latency. See also `benchmark goals`.
 """
 
-import json
 import os
-from dataclasses import dataclass, field, replace
-from functools import partial
+import tempfile
+from argparse import Namespace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from .. import floor, latency, shadow, tables
-from ..bench import Bench, Cores, Result, add_bin, add_data, add_rounds, core_pair, open_bench, plain_parser
-from ..latency import Case
-from ..processes import fail, progress, run
+from .. import realistic, tables
+from ..bench import Bench, Cores, Result, add_bin, add_data, core_pair, is_in_memory, open_bench, plain_parser, within
+from ..processes import Command, fail, run, timed_progress, warn
+from . import goals
 from .docs import machine
 
-ATTEMPTS = 3
-CASES = [
-    *latency.PAGE_CASES,
-    Case("FIX", "process", "split"),
-    Case("SBE", "process", "split"),
-    *(replace(case, shares_core=True) for case in latency.PAGE_CASES[:3]),
-]
-# Protocol, durability and requests in flight.
-PIPELINED = [("fix", "process", 64), ("fix", "disk", 64), ("fix", "disk", 256), ("sbe", "disk", 256)]
-PIPELINED_S = 1.5
-PERCENTILES = ("p50", "p99")
+DISK_RATE = 500
+# Of the realistic flow's duration.
+DISK_TIME_SHARE = 1 / 3
+# Starting the servers, filling the book and warming up.
+SETUP_S = 4
+WRITING_FLOOR = "--floor-writes-in"
+# On a disk even where /tmp is in memory.
+PERSISTENT_TMP = Path("/var/tmp")
+HEADER = ["measurement", "requests/s", "p50 µs", "p99 µs", "maximum µs", "steal time"]
 
 
-def times_us(times: Result) -> list[str]:
-    return [tables.tenths(times[f"{at}_ns"] / 1000) for at in PERCENTILES]
-
-
-def ratio_goals(case: Case) -> dict[str, float]:
-    """The highest ratio to the floor, by percentile."""
-    if case.durability == "disk":
-        return {"p50": 1.15}
-    return {"p50": 1.25} if case.placement == "split" else {"p50": 1.3, "p99": 1.5}
-
-
-@dataclass
-class Quick:
-    bench: Bench
-    cores: Cores
-    out: Path | None
-    goals: list[list[str]] = field(default_factory=list)
-
-    def keep(self, name: str, result: Result) -> Result:
-        if self.out:
-            file = self.out / f"{name}.json"
-            file.write_text(json.dumps(result))
-            if "order_to_ack" in result or result["depth"]:
-                run([self.bench.perf, "report", file, "--out", file.with_suffix(".html")])
-        return result
-
-    def goal(self, title: str, seen: float | None, limit: float, *, is_minimum: bool = False, mark: str = "") -> None:
-        title += f", at {'least' if is_minimum else 'most'} {limit}"
-        if seen is None:
-            self.goals.append([title, "unreliable", "?"])
-        else:
-            is_met = seen >= limit if is_minimum else seen <= limit
-            text = tables.hundredths(seen) if seen < 10 else tables.whole(seen)
-            self.goals.append([title, text + mark, "met" if is_met else "MISSED"])
-
-    def latencies(self) -> str:
-        rows = []
-        for case in CASES:
-            name = f"{case.protocol.lower()}-{case.durability}-{case.placement}{'-one-core' * case.shares_core}"
-            progress(name)
-            measure = partial(latency.measure, self.bench, self.cores, case, self.bench.rounds)
-            results = [measure()]
-            is_quiet = floor.settle(name, results, self.bench, latency.disturbance, measure)
-            result = self.keep(name, results[0])
-            ratios = result["ratio"]["order_to_ack"] if is_quiet else {}
-            baseline = tables.tenths(latency.baseline_p50_us(result)) if is_quiet else ""
-            cells = (tables.hundredths(ratios[at]) if is_quiet else "unreliable" for at in PERCENTILES)
-            rows.append([name, *times_us(result["order_to_ack"]), baseline, *cells])
-            for at, limit in ratio_goals(case).items():
-                self.goal(f"{name}: {at} / floor", ratios.get(at), limit)
-        return tables.table(["case", "p50 µs", "p99 µs", "floor p50 µs", "p50 / floor", "p99 / floor"], rows)
-
-    def pipelined(self) -> str:
-        rows = []
-        for protocol, durability, depth in PIPELINED:
-            name = f"{protocol}-{durability}-{depth}"
-            options = f"--protocol {protocol} --placement fused --depth {depth} --watch"
-            words = [*self.bench.new_venue(durability), *self.cores.options, *options.split()]
-            rounds = [self.bench.load(words, seconds=PIPELINED_S) for _ in self.bench.each_round(name)]
-            rounds.sort(key=lambda result: result["answered_per_s"])
-            median = self.keep(name, rounds[(len(rounds) - 1) // 2])
-            mark = shadow.mark(rounds)
-            rows.append([name, tables.figure(median["answered_per_s"]) + mark, *times_us(median["order"])])
-            if name == "fix-disk-256":
-                self.goal(f"{name}: requests/s", median["answered_per_s"], 300_000, is_minimum=True, mark=mark)
-        return shadow.with_note(tables.table(["case and requests in flight", "requests/s", "p50 µs", "p99 µs"], rows))
-
-    def open_loops(self) -> str:
-        def load(name: str, durability: str, options: str) -> Result:
-            progress(name)
-            words = ["load", *self.bench.new_venue(durability), "--mix", "order-cancel", *options.split()]
-            return self.keep(name, self.bench.measure(*words))
-
-        rows, cpu_us = [], {}
-        for sessions in (1, 1000):
-            result = load(f"sessions-{sessions}", "process", f"--sessions {sessions} --rate 20000 --seconds 2")
-            cpu_us[sessions], memory = result["venue_cpu_ns_per_request"] / 1000, result["memory"] or {}
-            sizes = (str(memory.get(key) or "") for key in ("logon_bytes", "session_bytes"))
-            rows.append([str(sessions), tables.tenths(cpu_us[sessions]), *times_us(result["latency"]), *sizes])
-        self.goal("CPU time per request: 1000 sessions / one", cpu_us[1000] / cpu_us[1], 1.5)
-        self.goal("bytes that the logon of an idle session adds", memory.get("logon_bytes"), 65_536)
-        slow = load("floor-of-users", "disk", "--rate 500 --seconds 3")
-        self.goal("500 requests/s with disk: p99 µs", slow["latency"]["p99_ns"] / 1000, 1000)
-        header = ["sessions at 20 000 requests/s", "CPU µs per request", "p50 µs", "p99 µs"]
-        return tables.table([*header, "bytes per logon", "bytes per unused session"], rows)
-
-
-def report(bench: Bench, cores: Cores, out: Path | None) -> list[str]:
-    """Prints all tables. Returns the cases whose floors stayed disturbed."""
-    disturbed: list[str] = []
-    quick = Quick(replace(bench, attempts=ATTEMPTS, omitted_floors=disturbed), cores, out)
-    print(machine(bench), end="\n\n")
-    print(f"Client on core {cores.client}, venue on {cores.server}; load {os.getloadavg()[0]:.1f}\n")
-    for section in (quick.latencies, quick.pipelined, quick.open_loops):
-        table = section()
-        progress("")
-        print(table, end="\n\n", flush=True)
-    print(tables.table(["goal", "measured", "result"], quick.goals), end="\n\n")
-    print(run([bench.perf, "floor", "--orders", str(bench.scaled(8000)), *cores.options, "--directory", bench.scratch]))
-    return disturbed
-
-
-def require_quiet(disturbed: list[str]) -> None:
-    if disturbed:
-        cause = f"the floor is disturbed after {ATTEMPTS} attempts: {', '.join(disturbed)}"
-        fail(cause, "stop other work on these cores, or use a host without steal time")
+@dataclass(frozen=True)
+class Load:
+    file_stem: str
+    title: str
+    floor_title: str
+    options: Command
+    seconds: float
 
 
 def main() -> None:
-    parser = plain_parser(__doc__)
-    parser.add_argument("--cores", metavar="CLIENT,VENUE", type=core_pair, help="default: 1,0")
-    parser.add_argument("--out", metavar="DIR", type=Path, help="keep every measurement there, as JSON and HTML")
-    add_data(parser)
-    add_rounds(parser)
-    add_bin(parser)
-    args = parser.parse_args()
+    args = parse()
     if args.out:
         args.out.mkdir(parents=True, exist_ok=True)
+    if not args.data and is_in_memory(Path(tempfile.gettempdir())) and os.access(PERSISTENT_TMP, os.W_OK):
+        args.data = PERSISTENT_TMP
     with open_bench(args) as bench:
-        require_quiet(report(bench, args.cores or bench.default_cores, args.out))
+        print(machine(bench), end="\n\n", flush=True)
+        # A pinned hot thread spins, which would keep the client from the only core.
+        report(bench, args.cores or (bench.default_cores if bench.cores > 1 else None), args.out)
+        if args.out and not is_in_memory(bench.scratch):
+            save_goal_measurements(bench, args.cores or bench.default_cores, args.out)
+
+
+def parse() -> Namespace:
+    parser = plain_parser(__doc__)
+    add = parser.add_argument
+    add("--cores", metavar="CLIENT,VENUE", type=core_pair, help="default: 1,0; on one core, nothing is pinned")
+    text = "keep the measurements there, as JSON and HTML; adds those of `goals`, which take a few minutes"
+    add("--out", metavar="DIR", type=Path, help=text)
+    text = "the table has the round with the median p50 (default: %(default)s)"
+    add("--rounds", metavar="N", type=within(int, 1, 1000), default=1, help=text)
+    text = "duration of the realistic flow; `disk` runs for a third of it (default: %(default)s)"
+    add("--seconds", metavar="S", type=within(float, 1, 600), default=realistic.SECONDS, help=text)
+    add_data(parser)
+    add_bin(parser)
+    return parser.parse_args()
+
+
+def choose_loads(bench: Bench) -> list[Load]:
+    flow = Load("realistic", "realistic flow", "floor", realistic.load_options(bench), bench.seconds)
+    if is_in_memory(bench.scratch):
+        warn(f"not measured: `disk`, because {bench.scratch.parent} is in memory; give --data a directory on a disk")
+        return [flow]
+    options = [*bench.new_venue("disk"), "--mix", "order-cancel", "--rate", str(DISK_RATE)]
+    # --bin may name the programs of an earlier release.
+    if WRITING_FLOOR in run([bench.perf, "load", "--help"]):
+        options += [WRITING_FLOOR, bench.scratch]
+        floor_title = "floor that writes"
+    else:
+        warn(f"the floor of `disk` does not write, because {bench.perf} has no {WRITING_FLOOR}")
+        floor_title = "floor that does not write"
+    return [flow, Load("disk", "durability `disk`", floor_title, options, bench.seconds * DISK_TIME_SHARE)]
+
+
+def report(bench: Bench, cores: Cores | None, out: Path | None) -> None:
+    """Prints the table. A reject ends the script at once, through the generator's exit status."""
+    rows: list[list[str]] = []
+    all_runs: list[Result] = []
+    loads = choose_loads(bench)
+    for index, load in enumerate(loads):
+        options = [*load.options, "--with-floor", *(cores.options if cores else ())]
+        rounds = []
+        for number in range(bench.rounds):
+            step = f"{index * bench.rounds + number + 1} of {len(loads) * bench.rounds}"
+            with timed_progress(f"step {step}: {load.title}, then its floor", 2 * load.seconds + SETUP_S):
+                rounds.append(bench.load(options, seconds=load.seconds))
+        all_runs += [*rounds, *(result["floor"] for result in rounds)]
+        rounds.sort(key=lambda result: result["latency"]["p50_ns"])
+        median = rounds[(len(rounds) - 1) // 2]
+        rows += [row(f"{load.title}, {load.seconds:.3g} s", median), row(load.floor_title, median["floor"])]
+        if out:
+            goals.save(bench, out / f"{load.file_stem}.json", median)
+    print(f"{tables.aligned(HEADER, rows)}\n\n{notes(bench, cores)}", flush=True)
+    require_responses(all_runs)
+
+
+def row(title: str, result: Result) -> list[str]:
+    times = (tables.figure(tables.latency_us([result], at)) for at in ("p50", "p99", "max"))
+    return [title, tables.figure(result["answered_per_s"]), *times, f"{result['steal_percent']:.1f} %"]
+
+
+def notes(bench: Bench, cores: Cores | None) -> str:
+    return tables.paragraph(
+        "Times run from a request's scheduled send time to its response, and include the client's own delays.",
+        "A floor only acknowledges the same requests, so it shows what this machine allows.",
+        "Steal time is CPU time that the hypervisor withheld.",
+        f"The client ran on core {cores.client}, the hot thread on {cores.server}." if cores else "Nothing was pinned.",
+        "The feed's groups had a route." if bench.has_feed_routes else "No route was added for the feed's groups.",
+    )
+
+
+def save_goal_measurements(bench: Bench, cores: Cores, out: Path) -> None:
+    """Programs that read the directory of --out expect these files too. No goal is judged."""
+    warn(f"adding the measurements of `goals` to {out}")
+    measurements = goals.Goals(replace(bench, omitted_floors=[]), cores, out)
+    for section in measurements.sections:
+        section()
+    warn(f"kept in {out}")
+    require_responses(measurements.results)
+
+
+def require_responses(runs: Sequence[Result]) -> None:
+    if lost := sum(result.get("lost", 0) for result in runs):
+        fail(f"{lost} requests got no response", "see the server's messages above")

@@ -45,7 +45,7 @@ def main() -> None:
             args.json.write_text(json.dumps(measurements), encoding="utf-8")
         print(*tables, sep="\n\n", end="\n\n", flush=True)
 
-    with open_bench(args, args.cores) as bench:
+    with open_bench(args, args.cores, downloads=True) as bench:
         if "engine" in args.only:
             times = engines.measure(bench, parts=True)
             publish("engines", times, engines.report(bench, times), engines.report_parts(times))

@@ -1,4 +1,4 @@
-"""Searches the highest open-loop rate that the venue sustains, in about six minutes for each flow and case.
+"""Searches the saturation rate, the highest that the venue sustains, in about six minutes for each flow and case.
 
 A rate holds if no request is lost, no queue grows, and the shadow engine keeps up. A run without a snapshot is
 repeated for up to four times as long. If it still has none, its rate is marked, and the exit status is 1.

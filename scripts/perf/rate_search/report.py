@@ -8,7 +8,7 @@ from .verdict import Trial
 
 HEADER = [
     "case",
-    "sustained requests/s",
+    "saturation rate, requests/s",
     "end-to-end p50 µs",
     "end-to-end p99 µs",
     "run, s",
