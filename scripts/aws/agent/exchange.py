@@ -79,6 +79,7 @@ def install(release: Release) -> None:
     for name, value in values.items():
         write(SECRETS / name, value, 0o640, "portcullis")
     write("/etc/portcullis/venue.toml", to_toml(for_host(venue, place(), str(SECRETS))), 0o640, "portcullis")
+    tuning.install_feed_routes()
     if count(venue) > 1:
         write(ONLY, f"[Service]\nExecStart=\nExecStart={serve_command(place().partition)}\n")
     else:
@@ -109,6 +110,7 @@ def start() -> None:
     finally:
         FIRST_HOST.unlink(missing_ok=True)
         run("systemctl", "daemon-reload")
+    tuning.add_feed_routes()
     if "failed" in run("systemctl", "show", "--property=ActiveState", "portcullis-tune-host"):
         print("warning: this host is not tuned: see `journalctl -u portcullis-tune-host`", file=sys.stderr)
 

@@ -1,6 +1,7 @@
-"""Kernel, isolated cores and network interfaces of a host of the exchange."""
+"""Kernel, isolated cores, network interfaces and feed routes of a host of the exchange."""
 
 import json
+import sys
 from ipaddress import IPv4Interface
 from pathlib import Path
 
@@ -11,6 +12,9 @@ KERNEL = "linux-image-6.12-cloud"
 """Debian 12 boots Linux 6.1, and busy polling with io_uring needs 6.9."""
 XDP_MTU = 3498
 SUBNET_BITS = 20
+TUNE_HOST = "/usr/sbin/portcullis-tune-host"
+FEED_ROUTES = Path("/etc/systemd/system/portcullis-tune-host.service.d/feed-routes.conf")
+"""Sorts after aws.conf, which resets ExecStart and is written only at the first boot."""
 
 
 def prepare(place: Place) -> None:
@@ -27,7 +31,7 @@ def prepare(place: Place) -> None:
     command = "--apply --undo-file /run/portcullis-tune-host.json"
     command += "".join(f" --interface {interface}" for interface in interfaces)
     cores = f" --cores {place.hot_cores}" if place.hot_cores else ""
-    unit = f"[Service]\nExecStart=\nExecStart=/usr/sbin/portcullis-tune-host {command}{cores}\n"
+    unit = f"[Service]\nExecStart=\nExecStart={TUNE_HOST} {command}{cores}\n"
     write_unit("portcullis-tune-host.service.d/aws.conf", unit)
     if place.hot_cores:
         hot = place.hot_cores
@@ -37,6 +41,26 @@ def prepare(place: Place) -> None:
         run("update-grub")
     if place.hot_cores or place.xdp_address:
         Path("/run/portcullis-aws-reboot").touch()
+
+
+def install_feed_routes() -> None:
+    """Makes every boot add the routes, if the installed package can: version 0.4.0 lacks the option."""
+    if "--feed-routes" not in run(TUNE_HOST, "--help"):
+        FEED_ROUTES.unlink(missing_ok=True)
+        return
+    command = f"{TUNE_HOST} --apply --feed-routes /etc/portcullis/venue.toml"
+    # With "-", the unit still starts after an older agent has installed an older package and left this file.
+    write(FEED_ROUTES, f"[Service]\nExecStart=-{command}\nExecReload={command}\n")
+
+
+def add_feed_routes() -> None:
+    """For an upgrade, during which the unit stays active. Restarting it would undo all tuning for a moment."""
+    if not FEED_ROUTES.exists():
+        return
+    try:
+        run("systemctl", "reload", "portcullis-tune-host")
+    except Failure:
+        print("warning: the feed may lack its routes: see `journalctl -u portcullis-tune-host`", file=sys.stderr)
 
 
 def prepare_xdp(interface: str, address: str) -> None:
