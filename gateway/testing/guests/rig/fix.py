@@ -15,7 +15,7 @@ Message = dict[int, str]
 ADDRESS = (GUEST_ADDRESS, 9001)
 BUY, SELL = 1, 2
 CL_ORD_ID, EXEC_ID, ORDER_ID, ORD_STATUS, EXEC_TYPE, TRADE_ID = 11, 17, 37, 39, 150, 527
-NEW, TRADE, ORDER_STATUS = "0", "F", "I"
+NEW, CANCELED, TRADE, ORDER_STATUS = "0", "4", "F", "I"
 ORDER_NUMBERS = itertools.count(1)
 
 
@@ -26,6 +26,7 @@ class Member:
         self.buffer = b""
         self.cl_ord_ids: set[str] = set()
         self.socket = socket.create_connection(ADDRESS, timeout=STEP_TIMEOUT_S)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._send("A", {98: 0, 108: 3600, 141: "Y", 554: self.name.lower()})
         logon = self._receive()
         require(logon[35] == "A", f"{self.name} got {logon} instead of a Logon")
@@ -35,9 +36,28 @@ class Member:
 
     def enter(self, count: int, side: int, price: int, time_in_force: int = 0) -> None:
         """Sends orders for one share each, without waiting."""
-        for number in itertools.islice(ORDER_NUMBERS, count):
-            terms: Fields = {55: "ACME", 54: side, 60: now(), 38: 1, 40: 2, 44: price, 59: time_in_force}
-            self._send("D", {CL_ORD_ID: number, **terms})
+        for _ in range(count):
+            self.socket.sendall(self.encode_order(side, price, time_in_force))
+
+    def encode_order(self, side: int, price: int, time_in_force: int = 0) -> bytes:
+        """Encoding takes a sequence number, so messages must be sent in the order of their encoding."""
+        terms: Fields = {55: "ACME", 54: side, 60: now(), 38: 1, 40: 2, 44: price, 59: time_in_force}
+        return self._encode("D", {CL_ORD_ID: next(ORDER_NUMBERS), **terms})
+
+    def encode_cancel(self, order: Message) -> bytes:
+        terms: Fields = {41: order[CL_ORD_ID], 55: order[55], 54: order[54], 60: now(), 38: 1}
+        return self._encode("F", {CL_ORD_ID: next(ORDER_NUMBERS), **terms})
+
+    def encode_heartbeat(self) -> bytes:
+        return self._encode("0", {})
+
+    def final_exec_type(self) -> str | None:
+        """Of the next report that is not an acknowledgement. Further responses to earlier requests are skipped."""
+        report = self._response()
+        while report.get(EXEC_TYPE) == NEW:
+            report = self._response()
+        self.cl_ord_ids.clear()
+        return report.get(EXEC_TYPE)
 
     def statuses(self, orders: list[Message]) -> list[Message]:
         for order in orders:
@@ -81,13 +101,16 @@ class Member:
                 return message
 
     def _send(self, kind: str, fields: Fields) -> None:
+        self.socket.sendall(self._encode(kind, fields))
+
+    def _encode(self, kind: str, fields: Fields) -> bytes:
         if CL_ORD_ID in fields:
             self.cl_ord_ids.add(str(fields[CL_ORD_ID]))
         self.sent += 1
         fields = {35: kind, 49: self.name, 56: "PORTCULLIS", 34: self.sent, 52: now(), **fields}
         body = "".join(f"{tag}={value}\x01" for tag, value in fields.items())
         message = f"8=FIX.4.4\x019={len(body)}\x01{body}".encode()
-        self.socket.sendall(message + b"10=%03d\x01" % (sum(message) % 256))
+        return message + b"10=%03d\x01" % (sum(message) % 256)
 
     def _receive(self) -> Message:
         while not (trailer := re.search(rb"\x0110=\d{3}\x01", self.buffer)):

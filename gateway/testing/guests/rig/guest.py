@@ -49,6 +49,7 @@ class Machine:
     threads_per_core: int = 1
     boot: str = ""
     systemd: bool = False
+    queues_max: int = QUEUES
 
 
 class Guest:
@@ -121,8 +122,8 @@ class Guest:
         for disk in ("root", "opt", "data"):
             words += f" -drive file={disk}.img,format=raw,if=none,id={disk},cache=unsafe"
             words += f" -device nvme,drive={disk},serial={disk}"
-        words += f" -netdev tap,id=net,ifname=tap0,script=no,downscript=no,queues={QUEUES}"
-        words += f" -device virtio-net-pci,netdev=net,mq=on,vectors={2 * QUEUES + 2},romfile="
+        words += f" -netdev tap,id=net,ifname=tap0,script=no,downscript=no,queues={machine.queues_max}"
+        words += f" -device virtio-net-pci,netdev=net,mq=on,vectors={2 * machine.queues_max + 2},romfile="
         boot = [*BOOT, machine.boot]
         if not machine.systemd:
             boot.append("init=/sbin/guest-agent")

@@ -3,6 +3,8 @@
 import json
 import time
 import tomllib
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from rig.guest import GUEST_ADDRESS, Guest
@@ -16,7 +18,7 @@ START_TIMEOUT_S = 300
 DEFINE_PAUSE = "exec 4<> <(:); pause() { read -t 0.5 -u 4 || true; }"
 
 
-def configure(guest: Guest, *, partitions: int = 1, feed: str = "socket", **host: object) -> None:
+def configure(guest: Guest, *, partitions: int = 1, sessions: int = 4, feed: str = "socket", **host: object) -> None:
     """Writes the demo's file with small tables, long timeouts and these keys of `[host]`."""
     options = ["--partitions", str(partitions)] if partitions > 1 else []
     demo = call(guest.programs / "portcullis", "serve", "--print-config", *options)
@@ -26,7 +28,7 @@ def configure(guest: Guest, *, partitions: int = 1, feed: str = "socket", **host
     config["fix"] |= {"connections_max": 40, "logon_ms": 60000, "sending_time_tolerance_s": 600}
     config["feed"] |= {"ttl": 1, "transport": feed}
     config["limits"] |= {"orders_max": 32768}
-    config["session"] = config["session"][:4]
+    config["session"] = config["session"][:sessions]
     guest.write(CONFIG, as_toml(config))
 
 
@@ -46,8 +48,22 @@ class Server:
             until [[ $(<{self.log_file}) = *$'\\n'ready* ]]; do
                 [ -e /proc/$pid ] && ((SECONDS < {START_TIMEOUT_S})) || {{ echo the venue does not start; exit 1; }}
                 pause
-            done"""
-        guest.check(script)
+            done
+            echo $pid"""
+        self.pid = int(guest.check(script).split()[-1])
+
+    @contextmanager
+    def stopped(self) -> Iterator[None]:
+        """Holds all threads with SIGSTOP, which stands for a long turn at any speed of the host."""
+        self.guest.check(f"""
+            kill -STOP {self.pid}
+            for thread in /proc/{self.pid}/task/*; do
+                while read -r stat <$thread/stat && [[ $stat != *') T '* ]]; do ((SECONDS < 60)); done
+            done""")
+        try:
+            yield
+        finally:
+            self.guest.check(f"kill -CONT {self.pid}")
 
     def log(self) -> str:
         return self.guest.check(f'echo "$(<{self.log_file})"')

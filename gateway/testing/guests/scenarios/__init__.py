@@ -5,7 +5,7 @@ from functools import partial
 
 from rig.guest import Guest, Machine
 
-from scenarios import crashes, network, pinning, tuning, units
+from scenarios import arrival, crashes, network, pinning, tuning, units
 
 Scenario = Callable[[Guest], str]
 
@@ -24,6 +24,14 @@ SCENARIOS: dict[Machine, dict[str, Scenario]] = {
         "power-cut-disk": partial(crashes.nothing_is_lost, durability="disk", cuts_power=True),
         "power-cut-process": crashes.no_id_is_repeated,
     },
+    # For XDP, virtio-net adds a queue for each CPU if it has that many to spare, and receives on them too.
+    Machine(queues_max=2): {
+        "arrival-order-uring": partial(arrival.first_wins, orders="uring"),
+        "arrival-order-uring-off": partial(arrival.first_wins, orders="uring", is_timestamping_off=True),
+        "arrival-order-mio": partial(arrival.first_wins, orders="mio"),
+        "arrival-order-mio-off": partial(arrival.first_wins, orders="mio", is_timestamping_off=True),
+        "arrival-order-xdp": partial(arrival.first_wins, orders="xdp"),
+    },
     Machine(nodes=2, cores_per_node=2, threads_per_core=2, boot="isolcpus=2-3,6-7"): {
         "pinning-supervised": partial(pinning.two_partitions, is_supervised=True),
         "pinning-only": partial(pinning.two_partitions, is_supervised=False),
@@ -32,8 +40,10 @@ SCENARIOS: dict[Machine, dict[str, Scenario]] = {
         "tune-host-undo": tuning.apply_and_undo,
         "tune-host-killed": tuning.killed_half_way,
         "tune-host-old-file": tuning.old_undo_file,
+        "tune-host-routes": tuning.feed_routes,
         "tune-host-doctor": tuning.advice_of_doctor,
         "unit-tune-host": units.tune_host,
+        "unit-feed-routes": units.feed_routes,
         "unit-venue": partial(units.venue, units=["portcullis"]),
         "unit-partitions": partial(units.venue, units=["portcullis@1", "portcullis@2"]),
     },

@@ -5,8 +5,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from rig.expect import require
+from rig.fix import trade
 from rig.guest import Guest
-from rig.venue import CONFIG, configure
+from rig.venue import CONFIG, Server, configure, kill_servers
 
 ISOLATED_CPU = 1
 APPLY = f"tune-host --apply --cores {ISOLATED_CPU} --interface eth0"
@@ -62,13 +63,43 @@ def old_undo_file(guest: Guest) -> str:
     return "one of this boot is undone, although a card and an interrupt have gone; an older one is discarded"
 
 
+def feed_routes(guest: Guest) -> str:
+    """scripts/aws/tests/test_feed_routes.py has the cases that need no venue."""
+    configure(guest, durability="process")
+    Server(guest)
+    original = guest.check("ip route")
+    apply = f"tune-host --apply --feed-routes {CONFIG}"
+    with undone_afterwards(guest):
+        before = routes_built_per_order(guest)
+        guest.check(apply)
+        after = routes_built_per_order(guest)
+        kill_servers(guest)
+        require("\n0 changed, 0 refused" in guest.check(apply), "a second run changed something")
+    require(guest.check("ip route") == original, "--undo did not restore the routes")
+    seen = f"Linux built {before:.2f} routes per order before, and {after:.2f} after"
+    require(before > 1 and after < 0.5, seen)
+    return seen
+
+
+def routes_built_per_order(guest: Guest) -> float:
+    rounds = 25
+    before = routes_built(guest)
+    trade(1, rounds)
+    return (routes_built(guest) - before) / (2 * rounds)
+
+
+def routes_built(guest: Guest) -> int:
+    names, *cpus = map(str.split, guest.check("cat /proc/net/stat/rt_cache").splitlines())
+    return sum(int(cpu[names.index("out_slow_tot")], 16) for cpu in cpus)
+
+
 def advice_of_doctor(guest: Guest) -> str:
     configure(guest, transport="mio")
     with undone_afterwards(guest):
         findings = findings_for_tune_host(guest)
         require(findings, "`doctor` does not advise tune-host on an untuned host")
         for options in sorted({finding["fix"].partition("tune-host")[2] for finding in findings}):
-            guest.check("tune-host" + options.replace("LIST", str(ISOLATED_CPU)))
+            guest.check("tune-host" + options.replace("LIST", str(ISOLATED_CPU)).replace("CONFIG", CONFIG))
         remaining = [f"{finding['what']}: {finding['seen']}" for finding in findings_for_tune_host(guest)]
         require(not remaining, f"`doctor` still advises tune-host for {'; '.join(remaining)}")
     return f"its advice resolved: {', '.join(finding['what'] for finding in findings)}"

@@ -5,7 +5,7 @@ import re
 from rig.expect import require
 from rig.fix import trade
 from rig.guest import Guest
-from rig.venue import SLACK, configure
+from rig.venue import CONFIG, SLACK, configure
 
 from scenarios.tuning import DEFAULT_AFFINITY, ISOLATED_CPU, changes, undone_afterwards
 
@@ -42,6 +42,25 @@ def venue(guest: Guest, units: list[str]) -> str:
         require(re.search(r"transport +uring", log), f"{unit} did not get io_uring")
         require("Deactivated successfully" in log and "Failed with result" not in log, f"{unit} has failed")
     return f"{' and '.join(units)} traded on io_uring before and after a restart, and stopped gracefully"
+
+
+def feed_routes(guest: Guest) -> str:
+    """With a drop-in like that of AWS hosts, which an upgrade adds while the unit is active."""
+    guest.check(INSTALL)
+    configure(guest, partitions=2)
+    unit = "portcullis-tune-host"
+    drop_in = f"/run/systemd/system/{unit}.service.d/with-routes.conf"
+    command = f"/usr/sbin/{unit} --apply --feed-routes {CONFIG}"
+    guest.check(f"systemctl start {unit}")
+    guest.write(drop_in, f"[Service]\nExecStart=-{command}\nExecReload={command}\n")
+    try:
+        guest.check("systemctl daemon-reload")
+        for verb, expected in [("reload", 6), ("restart", 6), ("stop", 0)]:
+            routes = guest.check(f"systemctl {verb} {unit}; ip route show root 224.0.0.0/4").splitlines()
+            require(len(routes) == expected, f"{len(routes)} routes after a {verb}")
+    finally:
+        guest.check(f"systemctl stop {unit}; rm {drop_in}; systemctl daemon-reload")
+    return "two partitions have 6 routes after a reload and a restart, and none after a stop"
 
 
 def tune_host(guest: Guest) -> str:
