@@ -16,6 +16,8 @@ mod next_hops;
 mod socket_option;
 pub mod stream;
 
+#[cfg(not(counted))]
+pub use links::card_with;
 pub use stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
     WhenFull,

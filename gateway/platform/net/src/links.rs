@@ -78,6 +78,14 @@ pub(crate) fn with_address(address: Ipv4Addr) -> io::Result<Vec<Link>> {
     Ok(links)
 }
 
+/// The name of the device that has this address.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn card_with(address: Ipv4Addr) -> io::Result<Option<String>> {
+    Ok(with_address(address)?.into_iter().next().map(|link| link.name))
+}
+
 /// The value of an attribute; empty if there is none.
 fn attribute(attributes: &[u8], kind: u16) -> io::Result<Vec<u8>> {
     for attribute in NlasIterator::new(attributes) {

@@ -76,6 +76,7 @@ conformance! {
     no_event_is_lost_when_the_caller_has_room_for_one
     who_stops_listening_keeps_its_connections
     a_ring_before_the_wait_ends_it
+    reads_account_for_every_byte
 }
 
 /// The same over TLS. The cases that are left out count bytes of the network or of one buffer, or
@@ -120,6 +121,7 @@ conformance_over_tls! {
     stalled_readers_do_not_starve_the_others
     who_stops_listening_keeps_its_connections
     a_ring_before_the_wait_ends_it
+    reads_account_for_every_byte
 }
 
 fn limits(connections_max: u16) -> TransportLimits {
@@ -602,4 +604,16 @@ fn a_ring_before_the_wait_ends_it<R: Rig>(open: impl FnOnce(TransportLimits) -> 
     let started = Instant::now();
     bench.transport().wait(testkit::WAIT_TIMEOUT);
     assert!(started.elapsed() < testkit::WAIT_TIMEOUT, "slept although it had rung");
+}
+
+fn reads_account_for_every_byte<R: Rig>(open: impl FnOnce(TransportLimits) -> R) {
+    let mut bench = Bench::new(open, small_buffers());
+    let (mut client, conn) = bench.connect();
+    bench.assert_echoes(&mut client, conn, b"after the handshake");
+    bench.transport().record_reads(10_000);
+    bench.assert_echoes(&mut client, conn, &patterned(1, 0..100_000));
+    let mut reads = Vec::new();
+    bench.transport().take_reads(&mut reads);
+    assert!(reads.iter().all(|read| read.conn == conn));
+    assert_eq!(reads.iter().map(|read| read.bytes).sum::<usize>(), 100_000);
 }

@@ -1,8 +1,10 @@
-//! Receive timestamps.
+//! Receive timestamps, and the order of reads.
 
+use super::bench::Bench;
 use super::real::real_kinds;
-use super::rigs::timestamped;
+use super::rigs::{Rig, timestamped};
 use net::stream::timestamps::TimestampSource::{Hardware, Software};
+use sys::threads::{clock, cpu};
 
 #[test]
 fn timestamps_change_neither_the_bytes_nor_their_end() {
@@ -26,4 +28,49 @@ fn a_hardware_timestamp_is_converted_from_tai_and_never_invented() {
     assert_eq!(Hardware.parse(&control(136, 999_999_000)), Some(99_999_999_000));
     assert_eq!(Hardware.parse(&control(0, 0)), None);
     assert_eq!(Software.parse(&[]), None);
+}
+
+#[test]
+fn one_poll_reads_all_connections_in_the_order_in_which_they_became_ready() {
+    // Loopback keeps the order of the packets of one core.
+    cpu::pin(cpu::allowed_cores().unwrap()[0]).unwrap();
+    for kind in real_kinds() {
+        check_reads(Bench::with_events(timestamped(kind), super::limits(64), 256));
+        check_reads(Bench::with_events(super::tls::over(kind), super::limits(64), 256));
+    }
+}
+
+fn check_reads(mut bench: Bench<impl Rig>) {
+    // More than newer kernels complete in one enter.
+    const CLIENTS: usize = 50;
+    let mut clients = Vec::from_iter((0..CLIENTS).map(|_| bench.connect()));
+    for (client, conn) in &mut clients {
+        bench.assert_echoes(client, *conn, b"after the handshake");
+    }
+    // The kernel begins to take timestamps a moment after the first socket asks for them.
+    bench.until("timestamps", |bench| {
+        let (client, conn) = &mut clients[0];
+        bench.assert_echoes(client, *conn, b"again");
+        bench.transport().take_arrival_ns(*conn).is_some()
+    });
+    bench.settle();
+    bench.transport().record_reads(256);
+    let mut expected = Vec::new();
+    for number in (0..CLIENTS).map(|place| place * 7 % CLIENTS) {
+        let (client, conn) = &mut clients[number];
+        assert_eq!(bench.rig.send(client, b"first"), 5);
+        expected.push(*conn);
+    }
+    let between_ns = clock::utc_now_ns();
+    assert_eq!(bench.rig.send(&mut clients[0].0, b"again"), 5);
+
+    // A connection that the caller has used gets no earlier place.
+    bench.transport().consume(expected[9], 0);
+    bench.transport().poll(&mut Vec::with_capacity(256));
+    let mut reads = Vec::new();
+    bench.transport().take_reads(&mut reads);
+    assert_eq!(Vec::from_iter(reads.iter().map(|read| read.conn)), expected);
+    assert_eq!([reads[0].bytes, reads[1].bytes], [10, 5]);
+    let times = Vec::from_iter(reads.iter().map(|read| read.timestamp_ns.unwrap()));
+    assert!(times[1..].is_sorted() && times[0] >= between_ns, "{times:?}");
 }

@@ -49,6 +49,11 @@ pub(crate) fn over_at(
         let (inner, fallback) = net::open(kind, limits).unwrap();
         assert_eq!(fallback, None);
         let mut transport = TlsTransport::new(inner, limits, 0, certificates);
+        if kind != TransportKind::Xdp {
+            transport
+                .enable_timestamps(net::stream::timestamps::TimestampSource::Software)
+                .unwrap();
+        }
         let address = transport.listen(at).unwrap();
         let mut roots = RootCertStore::empty();
         roots.add(own.cert.der().clone()).unwrap();

@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use crate::stream::buffers::{ReceiveBuffer, SendBuffer};
+use crate::stream::reads::{Read, ReadLog};
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, TransportLimits, TransportStats, WhenFull,
 };
@@ -64,6 +65,7 @@ pub(super) struct Connections<S> {
     closing: Vec<u16>,
     linger_ns: u64,
     when_full: WhenFull,
+    pub(super) reads: ReadLog,
     pub(super) stats: TransportStats,
 }
 
@@ -97,6 +99,7 @@ impl<S: Default> Connections<S> {
             closing: Vec::with_capacity(slots_max),
             when_full: limits.when_full,
             linger_ns: u64::try_from(limits.linger.as_nanos()).unwrap_or(u64::MAX),
+            reads: ReadLog::default(),
             stats: TransportStats::default(),
         }
     }
@@ -183,6 +186,14 @@ impl<S: Default> Connections<S> {
             conn.listed = true;
             self.with_events.push_back(slot);
         }
+    }
+
+    /// Announces the bytes that a read has put into the receive buffer.
+    pub(super) fn on_read(&mut self, slot: u16, bytes: usize, timestamp_ns: Option<u64>) {
+        let conn = ConnId { slot, generation: self.generation(slot) };
+        self.reads.record(Read { conn, bytes, timestamp_ns });
+        self.stats.bytes_in += bytes as u64;
+        self.raise(slot, READABLE);
     }
 
     pub(super) fn has_events(&self) -> bool {

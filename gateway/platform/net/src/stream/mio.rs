@@ -2,11 +2,12 @@
 //! kernel-bypass libraries that replace the socket calls.
 //!
 //! epoll is edge-triggered and announces each change only once. So every connection remembers
-//! whether reading or writing may still succeed, until the kernel returns `WouldBlock`. Table and
-//! buffers: `connections.rs`. Contract: `transport.rs`.
+//! whether reading or writing may still succeed, until the kernel has no more bytes or room. epoll
+//! lists sockets in the order in which they became ready, and they are read in that order. Table
+//! and buffers: `connections.rs`. Contract: `transport.rs`.
 
 use std::collections::VecDeque;
-use std::io::{self, Read, Write};
+use std::io::{self, Read as _, Write};
 use std::net::{Shutdown, SocketAddr};
 use std::os::fd::AsRawFd;
 use std::time::Duration;
@@ -16,8 +17,9 @@ use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
 
 use crate::stream::busy_poll;
-use crate::stream::connections::{CLOSED, Connections, Phase, READABLE, WRITABLE};
-use crate::stream::timestamps::TimestampSource;
+use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::reads::{Read, ReadLog};
+use crate::stream::timestamps::{TimestampSource, Timestamps};
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
@@ -25,8 +27,8 @@ use sys::tcp;
 use sys::threads::clock;
 use sys::threads::doorbell::{Doorbell, Sleeper, WAKE_TOKEN};
 
-/// Socket events per system call.
-const SOCKET_EVENTS_MAX: usize = 1024;
+/// Room for the events of listeners and doorbells. One system call returns all events.
+const OTHER_EVENTS_MAX: usize = 512;
 /// Limit per poll for accepted connections, and for discarded chunks of a closing one, so that
 /// neither delays the others.
 const STEPS_MAX: usize = 64;
@@ -41,11 +43,13 @@ const LISTENER_0: usize = 1 << 21;
 #[derive(Default)]
 struct Io {
     stream: Option<TcpStream>,
-    /// The kernel has not returned `WouldBlock` since the last announcement.
+    /// The kernel has not run out of bytes, or of room, since the last announcement.
     may_read: bool,
     may_write: bool,
-    /// `errno` of a failed write. Reported when reading ends, after everything received before.
-    write_error: Option<i32>,
+    /// The end of the stream or urgent data was announced. A read stops short before either.
+    has_boundary: bool,
+    /// `errno` of a failed write or peek. Reported when reading ends, after all received bytes.
+    error: Option<i32>,
     arrival_ns: Option<u64>,
 }
 
@@ -68,6 +72,8 @@ pub struct MioTransport {
     /// Waits for the other descriptor that wakes this thread.
     awaits_watched: bool,
     timestamps: Option<TimestampSource>,
+    /// A read that leaves room has emptied the socket. epoll(7) promises that for the kernel's TCP.
+    trusts_short_reads: bool,
     /// Slots whose receive queues are polled in rotation; `None`: busy polling is off.
     busy_polled: Option<VecDeque<u16>>,
 }
@@ -82,13 +88,14 @@ impl MioTransport {
         let sleeper = Sleeper::sharing(&poll)?;
         Ok(Self {
             poll,
-            sockets: Events::with_capacity(SOCKET_EVENTS_MAX),
+            sockets: Events::with_capacity(usize::from(limits.connections_max) + OTHER_EVENTS_MAX),
             listeners: Vec::new(),
             first: 0,
             connections: Connections::new(limits),
             sleeper,
             awaits_watched: false,
             timestamps: None,
+            trusts_short_reads: sys::preload::network_stack().is_none(),
             busy_polled: None,
         })
     }
@@ -130,8 +137,9 @@ impl MioTransport {
                     // stale. An unnecessary check of a reused slot would only cost a `WouldBlock`.
                     let slot = slot as u16;
                     let io = &mut self.connections.at(slot).io;
-                    io.may_read |=
-                        event.is_readable() || event.is_read_closed() || event.is_error();
+                    let is_ending = event.is_read_closed() || event.is_error();
+                    io.has_boundary |= is_ending || event.is_priority();
+                    io.may_read |= event.is_readable() || is_ending;
                     io.may_write |= event.is_writable() || event.is_error();
                     self.connections.touch(slot);
                 }
@@ -193,7 +201,7 @@ impl MioTransport {
         {
             slots.push_back(slot);
         }
-        let interest = Interest::READABLE | Interest::WRITABLE;
+        let interest = Interest::READABLE | Interest::WRITABLE | Interest::PRIORITY;
         if let Err(error) = self.poll.registry().register(stream, Token(slot.into()), interest) {
             // The kernel has no memory for this peer, so it cannot be served.
             let errno = error.raw_os_error().unwrap_or(libc::ENOMEM);
@@ -232,40 +240,36 @@ impl MioTransport {
     }
 
     fn read(&mut self, slot: u16) {
-        let mut came = 0;
-        let conn = self.connections.at(slot);
+        let mut conn = self.connections.at(slot);
         while conn.io.may_read && conn.ended.is_none() && !conn.receive.is_full() {
             let Some(stream) = &mut conn.io.stream else { break };
             // Room for at least one typical read, so that the buffer is not moved for a few bytes.
             let room = conn.receive.room(4096);
+            let room_bytes = room.len();
             let read = match self.timestamps {
-                None => stream.read(room),
-                Some(source) => source.read(&*stream, room).map(|(bytes, arrival_ns)| {
-                    conn.io.arrival_ns = arrival_ns;
-                    bytes
-                }),
+                None => stream.read(room).map(|bytes| (bytes, Timestamps::default())),
+                Some(source) => source.receive(&*stream, room),
             };
             match read {
-                Ok(0) => {
-                    let failed = conn.io.write_error.map(CloseReason::of_errno);
+                Ok((0, _)) => {
+                    let failed = conn.io.error.map(CloseReason::of_errno);
                     conn.ended = Some(failed.unwrap_or(CloseReason::Eof));
                 }
-                Ok(bytes) => {
+                Ok((bytes, timestamps)) => {
                     conn.receive.filled(bytes);
-                    came += bytes;
+                    conn.io.arrival_ns = timestamps.source_ns;
+                    let is_empty = self.trusts_short_reads && bytes < room_bytes;
+                    conn.io.may_read = !is_empty || conn.io.has_boundary;
+                    let is_paused = conn.receive.is_full();
+                    self.connections.stats.reads_paused += u64::from(is_paused);
+                    self.connections.on_read(slot, bytes, timestamps.kernel_ns);
+                    conn = self.connections.at(slot);
                 }
                 Err(error) => note_read_error(error, &mut conn.io, &mut conn.ended),
             }
         }
-        let ended = conn.ended.is_some();
-        let paused = conn.io.may_read && conn.receive.is_full();
-        if came > 0 {
-            self.connections.stats.bytes_in += came as u64;
-            self.connections.stats.reads_paused += u64::from(paused && !ended);
-            self.connections.raise(slot, READABLE);
-        }
         // `may_read` also records that the end was not reported yet: nothing is read after it.
-        if ended && std::mem::take(&mut self.connections.at(slot).io.may_read) {
+        if conn.ended.is_some() && std::mem::take(&mut conn.io.may_read) {
             self.connections.raise(slot, CLOSED);
         }
     }
@@ -294,7 +298,7 @@ impl MioTransport {
                 }
                 Err(error) => {
                     conn.io.may_write = false;
-                    conn.io.write_error = Some(error.raw_os_error().unwrap_or(libc::EPIPE));
+                    conn.io.error = Some(error.raw_os_error().unwrap_or(libc::EPIPE));
                     conn.send.break_off();
                 }
             }
@@ -379,6 +383,10 @@ impl StreamTransport for MioTransport {
 
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {
         events.clear();
+        // A connection that the caller has used would otherwise be read ahead of its place.
+        if self.connections.touched() > 0 {
+            self.settle();
+        }
         self.poll_kernel(Duration::ZERO);
         self.accept();
         self.expire();
@@ -454,13 +462,21 @@ impl StreamTransport for MioTransport {
         let Some(slot) = slots.pop_front() else { return };
         slots.push_back(slot);
         let conn = self.connections.at(slot);
-        if conn.phase == Phase::Open && conn.ended.is_none() {
-            conn.io.may_read = true;
-            self.read(slot);
+        if conn.phase == Phase::Open
+            && conn.ended.is_none()
+            && let Some(stream) = &conn.io.stream
+        {
+            // A read would pass the connections that became ready earlier. A peek polls the queue
+            // as well, and leaves the bytes to epoll.
+            let error = stream.peek(&mut [0]).err().and_then(|error| error.raw_os_error());
+            if !matches!(error, None | Some(libc::EAGAIN | libc::EINTR)) {
+                conn.io.error = error;
+            }
         }
     }
 
     fn enable_timestamps(&mut self, source: TimestampSource) -> io::Result<()> {
+        source.probe()?;
         self.timestamps = Some(source);
         Ok(())
     }
@@ -468,6 +484,14 @@ impl StreamTransport for MioTransport {
     fn take_arrival_ns(&mut self, conn: ConnId) -> Option<u64> {
         let slot = self.connections.find(conn)?;
         self.connections.at(slot).io.arrival_ns.take()
+    }
+
+    fn record_reads(&mut self, reads_max: usize) {
+        self.connections.reads = ReadLog::with_capacity(reads_max);
+    }
+
+    fn take_reads(&mut self, reads: &mut Vec<Read>) {
+        self.connections.reads.move_to(reads);
     }
 
     fn doorbell(&self) -> Doorbell {

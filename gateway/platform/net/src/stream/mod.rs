@@ -6,6 +6,7 @@ mod busy_poll;
 pub(crate) mod connections;
 pub mod mio;
 pub mod proxied;
+pub mod reads;
 pub mod sim;
 pub mod timestamps;
 #[cfg(not(counted))]

@@ -4,6 +4,7 @@
 //! address if they are a header. Later bytes are not touched. Contract: `stream/transport.rs`.
 
 use crate::BoxedTransport;
+use crate::stream::reads::{ClockReading, Read};
 use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -255,6 +256,18 @@ impl StreamTransport for Proxied {
 
     fn take_arrival_ns(&mut self, conn: ConnId) -> Option<u64> {
         self.inner.take_arrival_ns(conn)
+    }
+
+    fn record_reads(&mut self, reads_max: usize) {
+        self.inner.record_reads(reads_max);
+    }
+
+    fn take_reads(&mut self, reads: &mut Vec<Read>) {
+        self.inner.take_reads(reads);
+    }
+
+    fn read_clock(&self) -> ClockReading {
+        self.inner.read_clock()
     }
 
     fn writes_files(&self) -> bool {

@@ -12,7 +12,8 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use crate::stream::connections::{CLOSED, Connections, Phase, READABLE, WRITABLE};
+use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::reads::{ClockReading, Read, ReadLog};
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
@@ -40,11 +41,29 @@ struct Link {
     to_client: VecDeque<u8>,
     client: End,
     server: End,
+    /// When the first byte of `to_server` was sent, on the monotonic clock.
+    ready_ns: u64,
+    /// When its last byte was sent, UTC.
+    timestamp_ns: u64,
+}
+
+/// How the clients' bytes reach the gateway.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Delivery {
+    /// In random pieces, which arrive in the order of the connections' slots.
+    Pieces,
+    /// When they are sent. As in Linux, a read takes all bytes that wait in its socket.
+    Immediate,
+    /// The same, and a read has the timestamp of its last byte.
+    Timestamped,
 }
 
 struct Wire {
     random: u64,
     now_ns: u64,
+    /// How far UTC is ahead of `now_ns`.
+    utc_offset_ns: u64,
+    delivery: Delivery,
     /// Per listener: whether it still accepts.
     listening: Vec<bool>,
     /// Listener and link of connections that are not accepted yet.
@@ -75,6 +94,8 @@ impl SimNet {
         Self(Arc::new(Mutex::new(Wire {
             random: seed,
             now_ns: 0,
+            utc_offset_ns: 1 << 60,
+            delivery: Delivery::Pieces,
             listening: Vec::new(),
             arrivals: VecDeque::new(),
             links: Vec::new(),
@@ -97,6 +118,17 @@ impl SimNet {
         wire.now_ns = wire.now_ns.saturating_add(by_ns);
     }
 
+    /// Steps UTC, and leaves the monotonic clock alone.
+    pub fn step_utc(&self, by_ns: i64) {
+        let mut wire = self.wire();
+        wire.utc_offset_ns = wire.utc_offset_ns.strict_add_signed(by_ns);
+    }
+
+    /// Changes how bytes are delivered. Advance the clock between two sends whose order matters.
+    pub fn set_delivery(&self, delivery: Delivery) {
+        self.wire().delivery = delivery;
+    }
+
     /// Connects a new client to `listener`. `None`: it does not accept.
     pub fn connect(&self, listener: u8) -> Option<SimClient> {
         let mut wire = self.wire();
@@ -109,6 +141,8 @@ impl SimNet {
             to_client: VecDeque::new(),
             client: End::Open,
             server: End::Open,
+            ready_ns: 0,
+            timestamp_ns: 0,
         });
         wire.arrivals.push_back((listener, link));
         Some(SimClient(link))
@@ -117,6 +151,7 @@ impl SimNet {
     /// Sends as much of `bytes` as the window has room for. Returns how much.
     pub fn client_send(&self, client: SimClient, bytes: &[u8]) -> usize {
         let mut wire = self.wire();
+        let Wire { now_ns, utc_offset_ns, .. } = *wire;
         let Some(link) = wire.links.get_mut(client.0) else { return 0 };
         if link.client == End::Open && matches!(link.server, End::Gone) {
             // The gateway's end is closed, so these bytes get a reset.
@@ -126,6 +161,12 @@ impl SimNet {
             return 0;
         }
         let taken = bytes.len().min(WINDOW_BYTES.saturating_sub(link.to_server.len()));
+        if link.to_server.is_empty() {
+            link.ready_ns = now_ns;
+        }
+        if taken > 0 {
+            link.timestamp_ns = now_ns.saturating_add(utc_offset_ns);
+        }
         link.to_server.extend(&bytes[..taken]);
         taken
     }
@@ -253,7 +294,12 @@ impl SimTransport {
             self.connections.stats.reads_paused += 1;
         } else {
             let room = conn.receive.room(4096).len();
-            let bytes = wire.piece(waiting.min(room));
+            let bytes = match wire.delivery {
+                Delivery::Pieces => wire.piece(waiting.min(room)),
+                Delivery::Immediate | Delivery::Timestamped => waiting.min(room),
+            };
+            let is_timestamped = wire.delivery == Delivery::Timestamped;
+            let timestamp_ns = is_timestamped.then_some(wire.links[conn.io.link].timestamp_ns);
             for (to, from) in conn
                 .receive
                 .room(0)
@@ -263,8 +309,7 @@ impl SimTransport {
                 *to = from;
             }
             conn.receive.filled(bytes);
-            self.connections.stats.bytes_in += bytes as u64;
-            self.connections.raise(slot, READABLE);
+            self.connections.on_read(slot, bytes, timestamp_ns);
         }
     }
 
@@ -308,9 +353,15 @@ impl SimTransport {
     fn step_all(&mut self) {
         let net = self.net.clone();
         let mut wire = net.wire();
-        for slot in 0..self.connections.len() {
-            self.step(&mut wire, slot);
+        let slots = 0..self.connections.len();
+        if wire.delivery == Delivery::Pieces {
+            return slots.for_each(|slot| self.step(&mut wire, slot));
         }
+        let mut slots: Vec<u16> = slots.collect();
+        slots.sort_by_key(|&slot| {
+            wire.links.get(self.connections.at(slot).io.link).map(|link| link.ready_ns)
+        });
+        slots.into_iter().for_each(|slot| self.step(&mut wire, slot));
     }
 }
 
@@ -396,6 +447,20 @@ impl StreamTransport for SimTransport {
                 self.net.advance(timeout);
             }
         }
+    }
+
+    fn record_reads(&mut self, reads_max: usize) {
+        self.connections.reads = ReadLog::with_capacity(reads_max);
+    }
+
+    fn take_reads(&mut self, reads: &mut Vec<Read>) {
+        self.connections.reads.move_to(reads);
+    }
+
+    fn read_clock(&self) -> ClockReading {
+        let Wire { now_ns, utc_offset_ns, .. } = *self.net.wire();
+        let utc_ns = now_ns.saturating_add(utc_offset_ns);
+        ClockReading { before_ns: now_ns, utc_ns, after_ns: now_ns }
     }
 
     fn doorbell(&self) -> Doorbell {

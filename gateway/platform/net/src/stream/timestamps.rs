@@ -1,6 +1,7 @@
 //! Receive timestamps of TCP sockets. Source: Linux, Documentation/networking/timestamping.rst.
 
 use crate::socket_option;
+use socket2::{Domain, Socket, Type};
 use std::io;
 use std::os::fd::{AsFd, AsRawFd};
 
@@ -18,6 +19,15 @@ pub enum TimestampSource {
     Hardware,
 }
 
+/// When the last byte of a read arrived, UTC.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Timestamps {
+    /// By the kernel. This decides time priority, because all cards share the kernel's clock.
+    pub(super) kernel_ns: Option<u64>,
+    /// By the configured source, for measurements.
+    pub(super) source_ns: Option<u64>,
+}
+
 impl TimestampSource {
     /// Requests timestamps. Accepted sockets inherit this from their listener.
     pub fn enable(self, socket: impl AsFd) -> io::Result<()> {
@@ -28,8 +38,22 @@ impl TimestampSource {
         socket_option::set(socket, libc::SOL_SOCKET, libc::SO_TIMESTAMPING, flags.cast_signed())
     }
 
+    /// Checks that the network stack accepts the option, so that no listener fails later.
+    pub(super) fn probe(self) -> io::Result<()> {
+        self.enable(Socket::new(Domain::IPV4, Type::STREAM, None)?)
+    }
+
     /// Reads into `buffer`. Returns the number of bytes, and when the last of them arrived.
     pub fn read(self, socket: impl AsFd, buffer: &mut [u8]) -> io::Result<(usize, Option<u64>)> {
+        self.receive(socket, buffer).map(|(bytes, timestamps)| (bytes, timestamps.source_ns))
+    }
+
+    /// The same with both timestamps.
+    pub(super) fn receive(
+        self,
+        socket: impl AsFd,
+        buffer: &mut [u8],
+    ) -> io::Result<(usize, Timestamps)> {
         #[repr(align(8))]
         struct Control([u8; CONTROL_BYTES]);
         let mut control = Control([0; CONTROL_BYTES]);
@@ -42,7 +66,17 @@ impl TimestampSource {
         // SAFETY: `header` points to `buffer` and `control` with their lengths.
         let bytes = unsafe { libc::recvmsg(socket.as_fd().as_raw_fd(), &raw mut header, 0) };
         let bytes = usize::try_from(bytes).map_err(|_| io::Error::last_os_error())?;
-        Ok((bytes, self.parse(&control.0)))
+        Ok((bytes, self.timestamps(&control.0)))
+    }
+
+    /// Both timestamps of a control message.
+    pub(super) fn timestamps(self, control: &[u8]) -> Timestamps {
+        let kernel_ns = Self::Software.parse(control);
+        let source_ns = match self {
+            Self::Software => kernel_ns,
+            Self::Hardware => self.parse(control),
+        };
+        Timestamps { kernel_ns, source_ns }
     }
 
     /// The arrival time in a control message, UTC. `None`: it has none from this source.

@@ -10,6 +10,7 @@ use std::io;
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
+use crate::stream::reads::{ClockReading, Read};
 use crate::stream::timestamps::TimestampSource;
 use sys::fs::disk::{DiskWrite, DiskWritten};
 use sys::fs::file::RealFile;
@@ -251,10 +252,11 @@ pub trait StreamTransport {
     /// Takes the place of `wait` on a thread that never sleeps: polls the network card briefly.
     fn busy_poll(&mut self) {}
 
-    /// Records when bytes arrive, for [`Self::take_arrival_ns`]. Call it before `listen`.
+    /// Records when bytes arrive, for [`Self::take_reads`] and [`Self::take_arrival_ns`]. Call it
+    /// before `listen`.
     ///
     /// # Errors
-    /// The transport does not support it.
+    /// The transport or the network stack does not support it.
     fn enable_timestamps(&mut self, _source: TimestampSource) -> io::Result<()> {
         Err(io::ErrorKind::Unsupported.into())
     }
@@ -262,6 +264,21 @@ pub trait StreamTransport {
     /// The timestamp of the latest read, UTC. Each is returned once.
     fn take_arrival_ns(&mut self, _conn: ConnId) -> Option<u64> {
         None
+    }
+
+    /// From now on, records up to `reads_max` reads between two calls of [`Self::take_reads`].
+    fn record_reads(&mut self, _reads_max: usize) {}
+
+    /// Appends the recorded reads, in the order in which their connections became ready. A `poll`
+    /// reads every connection that was ready before the call, unless its buffer is full.
+    ///
+    /// Reads can be missing, and the first ones of a connection can count the bytes of a PROXY
+    /// header or a TLS handshake. Only `received` says which bytes there are.
+    fn take_reads(&mut self, _reads: &mut Vec<Read>) {}
+
+    /// Reads the clock of the timestamps.
+    fn read_clock(&self) -> ClockReading {
+        ClockReading::of_host()
     }
 
     /// Whether this transport also writes files to the device.

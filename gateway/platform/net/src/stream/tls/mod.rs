@@ -14,6 +14,7 @@ mod handshakes;
 mod session;
 
 use crate::BoxedTransport;
+use crate::stream::reads::{ClockReading, Read, ReadLog};
 use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -47,6 +48,10 @@ struct Link {
     /// The caller has closed the connection, and its last bytes wait for room until this time.
     closing: Option<u64>,
     is_touched: bool,
+    /// Decrypted bytes have not been announced by an event yet.
+    has_new_bytes: bool,
+    /// Of the inner transport's latest read.
+    timestamp_ns: Option<u64>,
 }
 
 /// The transport; see the top of this file.
@@ -63,6 +68,10 @@ pub struct TlsTransport {
     /// Events of TLS connections that the caller does not have yet.
     events: VecDeque<NetEvent>,
     has_polled_inner: bool,
+    /// The inner transport's reads while they are decrypted; kept for its capacity.
+    wire_reads: Vec<Read>,
+    /// The reads of all connections, in decrypted bytes.
+    reads: ReadLog,
     handshakes: Handshakes,
 }
 
@@ -86,6 +95,8 @@ impl TlsTransport {
             closing: 0,
             events: VecDeque::with_capacity(places * 4),
             has_polled_inner: false,
+            wire_reads: Vec::new(),
+            reads: ReadLog::default(),
         }
     }
 
@@ -128,6 +139,8 @@ impl TlsTransport {
                 has_reported_end: false,
                 closing: None,
                 is_touched: false,
+                has_new_bytes: false,
+                timestamp_ns: None,
             };
             if let Some(place) = self.links.get_mut(usize::from(conn.slot)) {
                 *place = Some(link);
@@ -143,14 +156,41 @@ impl TlsTransport {
         if let NetEvent::Closed { why, .. } = event {
             link.ended = Some(why);
         }
-        self.advance(conn.slot);
+        // `settle` ends a closing connection. Here its further events would outlive the link.
+        if link.closing.is_none() {
+            self.advance(conn.slot);
+        }
         false
+    }
+
+    /// Decrypts the inner transport's reads one by one, so that a record counts with the read that
+    /// completed it, and keeps its place among the connections without TLS.
+    fn decrypt_reads(&mut self) {
+        let Self { inner, links, wire_reads, reads, .. } = self;
+        inner.take_reads(wire_reads);
+        for read in wire_reads.drain(..) {
+            let place = links.get_mut(usize::from(read.conn.slot)).and_then(Option::as_mut);
+            let Some(link) = place.filter(|link| link.is(read.conn)) else {
+                reads.record(read);
+                continue;
+            };
+            link.timestamp_ns = read.timestamp_ns;
+            let Some(session) = &mut link.session else { continue };
+            if session.is_handshaking() || session.is_full() {
+                continue; // `advance` takes these bytes later.
+            }
+            let bytes = session.decrypt(&mut **inner, read.conn, read.bytes);
+            if bytes > 0 {
+                reads.record(Read { bytes, ..read });
+                link.has_new_bytes = true;
+            }
+        }
     }
 
     /// Does all that is possible for a TLS connection: the next step of its handshake, bytes in,
     /// bytes out, its end.
     fn advance(&mut self, slot: u16) {
-        let Self { inner, links, events, handshakes, .. } = self;
+        let Self { inner, links, events, handshakes, reads, .. } = self;
         let Some(link) = links.get_mut(usize::from(slot)).and_then(Option::as_mut) else { return };
         link.is_touched = false;
         let conn = ConnId { slot, generation: link.generation };
@@ -169,7 +209,12 @@ impl TlsTransport {
                 return;
             }
         } else {
-            if session.decrypt(&mut **inner, conn) {
+            let bytes = session.decrypt(&mut **inner, conn, usize::MAX);
+            if bytes > 0 {
+                reads.record(Read { conn, bytes, timestamp_ns: link.timestamp_ns });
+                link.has_new_bytes = true;
+            }
+            if std::mem::take(&mut link.has_new_bytes) {
                 events.push_back(NetEvent::Readable { conn });
             }
             session.encrypt(&mut **inner, conn);
@@ -207,6 +252,7 @@ impl TlsTransport {
 
     /// Encrypts what callers have committed, and goes on where they have made room.
     fn settle(&mut self) {
+        self.decrypt_reads();
         while let Some(slot) = self.touched.pop() {
             self.advance(slot);
         }
@@ -271,9 +317,11 @@ impl StreamTransport for TlsTransport {
         self.take_handshakes();
         self.settle();
         // Every other time at least, so that neither kind of events delays the other for long.
-        self.has_polled_inner = self.events.is_empty() || !self.has_polled_inner;
+        let has_room = self.events.len() * 2 < events.capacity();
+        self.has_polled_inner = has_room || !self.has_polled_inner;
         if self.has_polled_inner {
             self.inner.poll(events);
+            self.decrypt_reads();
             let mut kept = 0;
             for at in 0..events.len() {
                 let event = events[at];
@@ -402,6 +450,20 @@ impl StreamTransport for TlsTransport {
 
     fn take_arrival_ns(&mut self, conn: ConnId) -> Option<u64> {
         self.inner.take_arrival_ns(conn)
+    }
+
+    fn record_reads(&mut self, reads_max: usize) {
+        self.inner.record_reads(reads_max);
+        self.wire_reads = Vec::with_capacity(reads_max);
+        self.reads = ReadLog::with_capacity(reads_max);
+    }
+
+    fn take_reads(&mut self, reads: &mut Vec<Read>) {
+        self.reads.move_to(reads);
+    }
+
+    fn read_clock(&self) -> ClockReading {
+        self.inner.read_clock()
     }
 
     fn writes_files(&self) -> bool {

@@ -132,9 +132,15 @@ impl Session {
 
     // ----- bytes in -----
 
-    /// Decrypts what has arrived, as long as the caller keeps up. `true`: it has new bytes.
-    pub(super) fn decrypt(&mut self, inner: &mut dyn StreamTransport, conn: ConnId) -> bool {
-        let mut has_new = false;
+    /// Decrypts up to `wire_bytes` of what has arrived, as long as the caller keeps up. Returns the
+    /// number of new bytes for the caller.
+    pub(super) fn decrypt(
+        &mut self,
+        inner: &mut dyn StreamTransport,
+        conn: ConnId,
+        mut wire_bytes: usize,
+    ) -> usize {
+        let mut new_bytes = 0;
         self.is_full = false;
         while self.end.is_none() {
             if self.received.is_full() {
@@ -148,28 +154,30 @@ impl Session {
                 }
                 Ok(bytes) => {
                     self.received.filled(bytes);
-                    has_new = true;
+                    new_bytes += bytes;
                     continue;
                 }
                 Err(error) if error.kind() == ErrorKind::WouldBlock => {}
                 Err(_) => self.fail(),
             }
             let wire = inner.received(conn);
-            if wire.is_empty() {
-                break;
-            }
             if wire.len() > FIRST_READ_BYTES {
                 self.heap_reserve = Vec::new();
+            }
+            let wire = &wire[..wire.len().min(wire_bytes)];
+            if wire.is_empty() {
+                break;
             }
             let mut rest = wire;
             let read = self.tls.read_tls(&mut rest);
             let used = wire.len() - rest.len();
+            wire_bytes -= used;
             inner.consume(conn, used);
             if read.is_err() || self.tls.process_new_packets().is_err() {
                 self.fail();
             }
         }
-        has_new
+        new_bytes
     }
 
     pub(super) fn received(&self) -> &[u8] {

@@ -13,6 +13,8 @@ use io_uring::types::{CancelBuilder, Fd};
 use socket2::Socket;
 
 use crate::stream::busy_poll;
+use crate::stream::connections::CLOSED;
+use crate::stream::transport::CloseReason;
 use crate::stream::uring::{Io, Operation, UringTransport};
 use sys::tcp;
 use sys::threads::clock;
@@ -133,7 +135,22 @@ impl UringTransport {
             return;
         };
         self.has_napi_queue |= self.is_napi_registered && busy_poll::check_queue(&socket);
+        self.admit(number as u8, peer, socket);
+    }
+
+    /// Gives a socket a slot, if one is free.
+    pub(super) fn admit(&mut self, listener: u8, peer: SocketAddr, socket: Socket) -> Option<u16> {
+        let fd = socket.as_raw_fd();
         let io = Io { socket: Some(socket), ..Io::default() };
-        self.connections.admit(number as u8, peer, io);
+        let slot = self.connections.admit(listener, peer, io)?;
+        if let Some(order) = &mut self.ready_order
+            && let Err(error) = order.watch(slot, fd)
+        {
+            // The kernel has no memory for this peer, so it cannot be served in its turn.
+            let errno = error.raw_os_error().unwrap_or(libc::ENOMEM);
+            self.connections.at(slot).ended = Some(CloseReason::Error(errno));
+            self.connections.raise(slot, CLOSED);
+        }
+        Some(slot)
     }
 }

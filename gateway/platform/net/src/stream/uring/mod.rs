@@ -13,7 +13,8 @@
 //! The ring belongs to the thread that first polls, flushes or waits. `setup.rs` creates rings and
 //! checks whether this host allows them, `listening.rs` accepts, `closing.rs` ends connections,
 //! `files.rs` writes files, `provided.rs` manages the receive buffers, `operation.rs` identifies
-//! completions, and `stream/connections.rs` is the table. Contract: `stream/transport.rs`.
+//! completions, `ready_order.rs` corrects their order, and `stream/connections.rs` is the table.
+//! Contract: `stream/transport.rs`.
 
 use problems::ProblemKind;
 use std::io;
@@ -27,7 +28,8 @@ use io_uring::types::{Fd, Napi};
 use io_uring::{IoUring, cqueue, opcode};
 use socket2::Socket;
 
-use crate::stream::connections::{CLOSED, Connections, Phase, READABLE, WRITABLE};
+use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::reads::{Read, ReadLog};
 use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -36,6 +38,7 @@ use files::FileWrite;
 use listening::Listener;
 use operation::Operation;
 use provided::{Backlog, Counts, Provided};
+use ready_order::ReadyOrder;
 use sys::fs::disk::{DiskWrite, DiskWritten};
 use sys::fs::file::RealFile;
 use sys::threads::clock;
@@ -46,6 +49,7 @@ mod files;
 mod listening;
 mod operation;
 mod provided;
+mod ready_order;
 mod setup;
 mod timestamped;
 
@@ -53,6 +57,9 @@ pub use setup::{ProbeError, probe};
 
 /// Longest stay in the kernel for busy polling. Any completion, or the doorbell, ends it earlier.
 const BUSY_POLL_US: u32 = 200;
+/// Newer kernels run only 20 pieces of deferred work in one enter, and a piece can end without a
+/// completion. After this many completions, sockets may still be waiting.
+const BUSY_ENTER_COMPLETIONS: usize = 10;
 
 #[derive(Default)]
 struct Io {
@@ -95,6 +102,8 @@ pub struct UringTransport {
     /// Operations without their last completion.
     in_flight: usize,
     timestamps: Option<TimestampSource>,
+    /// Only if the kernel completes receives out of order.
+    ready_order: Option<ReadyOrder>,
     is_napi_registered: bool,
     /// A connection has come from a receive queue that can be polled. Without one, a wait sleeps.
     has_napi_queue: bool,
@@ -121,6 +130,10 @@ impl UringTransport {
 
     fn with_counts(limits: TransportLimits, counts: Counts) -> io::Result<Self> {
         let connections: Connections<Io> = Connections::new(limits);
+        let ready_order = match ready_order::completions_keep_order()? {
+            true => None,
+            false => Some(ReadyOrder::new(limits.connections_max)?),
+        };
         let ring = setup::ring(limits.connections_max.into(), counts.offered.into())?;
         let provided = Provided::new(&ring, counts)?;
         Ok(Self {
@@ -136,6 +149,7 @@ impl UringTransport {
             enabled: false,
             in_flight: 0,
             timestamps: None,
+            ready_order,
             is_napi_registered: false,
             has_napi_queue: false,
         })
@@ -300,27 +314,33 @@ impl UringTransport {
 
     /// Passes on bytes that had to wait for room.
     fn drain_backlog(&mut self, slot: u16) {
-        let mut delivered_bytes = 0;
-        let conn = self.connections.at(slot);
-        while let Some(bytes) = self.provided.oldest(conn.io.backlog) {
-            if !conn.receive.take(bytes) {
-                break;
+        loop {
+            let conn = self.connections.at(slot);
+            let Some(waiting) = self.provided.oldest(conn.io.backlog) else { return };
+            if !conn.receive.take(waiting) {
+                return;
             }
-            delivered_bytes += bytes.len() as u64;
+            let bytes = waiting.len();
+            let header = self.provided.oldest_header(conn.io.backlog);
+            let timestamps = timestamped::timestamps(self.timestamps, header);
             self.provided.release_oldest(&mut conn.io.backlog);
-        }
-        if delivered_bytes > 0 {
             let is_last = conn.ended.is_some() && conn.io.backlog.is_empty();
-            self.connections.stats.bytes_in += delivered_bytes;
-            self.connections.raise(slot, if is_last { READABLE | CLOSED } else { READABLE });
+            self.connections.on_read(slot, bytes, timestamps.kernel_ns);
+            if is_last {
+                self.connections.raise(slot, CLOSED);
+            }
         }
     }
 
     // ----- completions -----
 
-    fn reap(&mut self) {
+    /// Handles all completions. Returns their number.
+    fn reap(&mut self) -> usize {
+        let earlier_reads = self.connections.reads.len();
+        let mut completions = 0;
         loop {
             let Some(completion) = self.ring.completion().next() else { break };
+            completions += 1;
             let user_data = completion.user_data();
             let result = completion.result();
             let flags = completion.flags();
@@ -348,6 +368,13 @@ impl UringTransport {
                 }
             }
         }
+        if let Some(order) = &mut self.ready_order
+            && self.connections.reads.len() > earlier_reads
+        {
+            self.connections.stats.enters += 1;
+            order.sort(self.connections.reads.after(earlier_reads));
+        }
+        completions
     }
 
     fn on_receive(&mut self, slot: u16, mut result: i32, buffer: Option<u16>, more: bool) {
@@ -356,23 +383,22 @@ impl UringTransport {
 
         // Deliver the bytes, or keep their buffer until the connection has room.
         if let Some(buffer) = buffer {
-            if let Some(source) = self.timestamps
-                && result > 0
-            {
-                conn.io.arrival_ns = timestamped::arrival_ns(source, self.provided.header(buffer));
-                result -= timestamped::HEADER_BYTES as i32;
+            if result > 0 {
+                result -= self.provided.header_bytes as i32;
             }
             let bytes = usize::try_from(result).unwrap_or(0);
             let open = conn.phase == Phase::Open;
             if open && bytes > 0 {
+                let timestamps =
+                    timestamped::timestamps(self.timestamps, self.provided.header(buffer));
+                conn.io.arrival_ns = timestamps.source_ns;
                 let fits = conn.io.backlog.is_empty()
                     && conn.receive.take(self.provided.bytes(buffer, bytes));
                 if !fits {
                     self.provided.add_to_backlog(&mut conn.io.backlog, buffer, bytes);
                     return;
                 }
-                self.connections.stats.bytes_in += bytes as u64;
-                self.connections.raise(slot, READABLE);
+                self.connections.on_read(slot, bytes, timestamps.kernel_ns);
             }
             self.provided.offer_buffer(buffer);
         }
@@ -448,8 +474,7 @@ impl StreamTransport for UringTransport {
 
     fn adopt(&mut self, socket: std::net::TcpStream) -> io::Result<ConnId> {
         let peer = socket.peer_addr()?;
-        let io = Io { socket: Some(socket.into()), ..Io::default() };
-        let admitted = self.connections.admit(0, peer, io);
+        let admitted = self.admit(0, peer, socket.into());
         self.connections.mark_adopted(admitted)
     }
 
@@ -457,13 +482,14 @@ impl StreamTransport for UringTransport {
         events.clear();
         self.reap();
         self.expire();
-        // Pending events go to the caller first. An enter could deliver more bytes for a connection
-        // before the caller has had a chance to consume the last ones.
-        if !self.connections.has_events() {
-            self.arm_listeners();
+        self.arm_listeners();
+        // Enough enters to reach every socket that is ready now, however many follow meanwhile.
+        for _ in 0..=self.in_flight / BUSY_ENTER_COMPLETIONS {
             self.queue_operations();
             self.enter_if_due();
-            self.reap();
+            if self.reap() < BUSY_ENTER_COMPLETIONS {
+                break;
+            }
         }
         self.connections.take_events(events)
     }
@@ -489,6 +515,9 @@ impl StreamTransport for UringTransport {
         self.arm_listeners();
         self.queue_operations();
         self.enter_if_due();
+        if self.ready_order.is_some() {
+            self.reap(); // Its events must be taken before more bytes arrive.
+        }
     }
 
     fn queued_bytes(&self, conn: ConnId) -> usize {
@@ -553,6 +582,7 @@ impl StreamTransport for UringTransport {
 
     fn enable_timestamps(&mut self, source: TimestampSource) -> io::Result<()> {
         assert!(self.listeners.is_empty(), "receives without a header may be in flight");
+        source.probe()?;
         self.timestamps = Some(source);
         self.provided.header_bytes = timestamped::HEADER_BYTES;
         Ok(())
@@ -561,6 +591,17 @@ impl StreamTransport for UringTransport {
     fn take_arrival_ns(&mut self, conn: ConnId) -> Option<u64> {
         let slot = self.connections.find(conn)?;
         self.connections.at(slot).io.arrival_ns.take()
+    }
+
+    fn record_reads(&mut self, reads_max: usize) {
+        self.connections.reads = ReadLog::with_capacity(reads_max);
+        if let Some(order) = &mut self.ready_order {
+            order.reserve(reads_max);
+        }
+    }
+
+    fn take_reads(&mut self, reads: &mut Vec<Read>) {
+        self.connections.reads.move_to(reads);
     }
 
     fn writes_files(&self) -> bool {

@@ -185,6 +185,11 @@ impl Provided {
         Some(self.bytes(backlog.first, usize::from(bytes)))
     }
 
+    /// The header of the oldest buffer of `backlog`, which must have one.
+    pub(super) fn oldest_header(&self, backlog: Backlog) -> &[u8] {
+        self.header(backlog.first)
+    }
+
     /// Removes the oldest buffer of `backlog` and offers it again.
     pub(super) fn release_oldest(&mut self, backlog: &mut Backlog) {
         let buffer = backlog.first;

@@ -113,7 +113,7 @@ pub(super) fn ring(connections: u32, buffers: u32) -> io::Result<IoUring> {
     build(submissions, completions.clamp(submissions * 4, COMPLETIONS_MAX))
 }
 
-fn build(submissions: u32, completions: u32) -> io::Result<IoUring> {
+pub(super) fn build(submissions: u32, completions: u32) -> io::Result<IoUring> {
     let mut ring = IoUring::builder();
     ring.setup_r_disabled()
         .setup_single_issuer()

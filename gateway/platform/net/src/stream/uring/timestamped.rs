@@ -1,7 +1,7 @@
 //! Receives with timestamps: a multishot `recvmsg`, which puts a header before the bytes in each
 //! buffer.
 
-use crate::stream::timestamps::{CONTROL_BYTES, TimestampSource, message_header};
+use crate::stream::timestamps::{CONTROL_BYTES, TimestampSource, Timestamps, message_header};
 use crate::stream::uring::provided::GROUP;
 use io_uring::opcode::RecvMsgMulti;
 use io_uring::squeue::Entry;
@@ -23,7 +23,11 @@ pub(super) fn receive(socket: Fd) -> Entry {
     RecvMsgMulti::new(socket, &raw const LAYOUT.0, GROUP).build()
 }
 
-/// The arrival time in the header of a buffer.
-pub(super) fn arrival_ns(source: TimestampSource, header: &[u8]) -> Option<u64> {
-    source.parse(RecvMsgOut::parse(header, &LAYOUT.0).ok()?.control_data())
+/// The timestamps in the header of a buffer. Without a source, buffers have no header.
+pub(super) fn timestamps(source: Option<TimestampSource>, header: &[u8]) -> Timestamps {
+    let Some(source) = source else { return Timestamps::default() };
+    match RecvMsgOut::parse(header, &LAYOUT.0) {
+        Ok(message) => source.timestamps(message.control_data()),
+        Err(_) => Timestamps::default(),
+    }
 }

@@ -35,6 +35,7 @@ use sys::threads::{clock, poll};
 
 use crate::multicast::interfaces::Interface;
 use crate::stream::busy_poll;
+use crate::stream::reads::{Read, ReadLog};
 use crate::stream::transport::{
     Close, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
@@ -79,7 +80,7 @@ impl XdpTransport {
 
     fn receive(&mut self, now_ns: u64) {
         let Some(stack) = &mut self.stack else { return };
-        stack.receive(now_ns, |slot| self.streams.touch(slot));
+        stack.receive(now_ns, |slot, flows| streams::on_segment(&mut self.streams, slot, flows));
         self.streams.expire(now_ns);
         streams::accept(&mut self.streams, &mut stack.tcp, now_ns);
     }
@@ -212,6 +213,14 @@ impl StreamTransport for XdpTransport {
             self.streams.stats.enters += 1;
             queue.busy_poll();
         }
+    }
+
+    fn record_reads(&mut self, reads_max: usize) {
+        self.streams.reads = ReadLog::with_capacity(reads_max);
+    }
+
+    fn take_reads(&mut self, reads: &mut Vec<Read>) {
+        self.streams.reads.move_to(reads);
     }
 
     fn doorbell(&self) -> Doorbell {

@@ -131,16 +131,17 @@ impl Stack {
         }
     }
 
-    /// Processes received frames, and calls `on_change` with the slots that they belong to.
-    pub(super) fn receive(&mut self, now_ns: u64, mut on_change: impl FnMut(u16)) {
+    /// Processes received frames, and calls `on_change` after each with the slot it belongs to.
+    pub(super) fn receive(&mut self, now_ns: u64, mut on_change: impl FnMut(u16, &mut Flows)) {
         self.follow_interface();
         let Some((sender, others)) = self.queues.split_first_mut() else { return };
         let mut on_frame = |frame: &[u8], sender: &mut Queue| match Segment::parse(frame) {
             // Without a frame for the reply, the segment is dropped as on a congested link.
             Some(_) if !sender.can_send() => self.tcp.count_drop(),
             Some(segment) => {
-                let slot = self.tcp.on_segment(&segment, sender, now_ns);
-                slot.into_iter().for_each(&mut on_change);
+                if let Some(slot) = self.tcp.on_segment(&segment, sender, now_ns) {
+                    on_change(slot, &mut self.tcp.flows);
+                }
             }
             None => self.tcp.on_too_large(frame),
         };

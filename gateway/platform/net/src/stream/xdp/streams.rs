@@ -5,7 +5,7 @@ use smoltcp::socket::tcp::{RecvError, Socket};
 
 use super::flows::{FlowId, Flows, Stage};
 use super::stack::Tcp;
-use crate::stream::connections::{CLOSED, Connections, Phase, READABLE, WRITABLE};
+use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
 use crate::stream::transport::CloseReason;
 
 pub(super) type Streams = Connections<FlowId>;
@@ -24,6 +24,16 @@ pub(super) fn accept(streams: &mut Streams, tcp: &mut Tcp, now_ns: u64) {
             Some(slot) => tcp.flows.at(id).stage = Stage::Accepted { slot },
             None => tcp.flows.close(id, now_ns),
         }
+    }
+}
+
+/// Reads a segment before the next frame is processed, so that reads have the order of the frames.
+pub(super) fn on_segment(streams: &mut Streams, slot: u16, flows: &mut Flows) {
+    streams.touch(slot);
+    let conn = streams.at(slot);
+    if conn.phase == Phase::Open {
+        let socket = flows.at(conn.io).socket();
+        read(streams, slot, socket);
     }
 }
 
@@ -64,7 +74,7 @@ fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
             Ok(0) => break,
             Ok(bytes) => {
                 conn.receive.filled(bytes);
-                received += bytes as u64;
+                received += bytes;
             }
             Err(RecvError::Finished) => conn.ended = Some(CloseReason::Eof),
             Err(RecvError::InvalidState) => conn.ended = Some(CloseReason::Reset),
@@ -73,9 +83,8 @@ fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
     let has_ended = conn.ended.is_some();
     let is_paused = conn.receive.is_full();
     if received > 0 {
-        streams.stats.bytes_in += received;
         streams.stats.reads_paused += u64::from(is_paused);
-        streams.raise(slot, READABLE);
+        streams.on_read(slot, received, None);
     }
     if has_ended {
         streams.raise(slot, CLOSED);
