@@ -292,10 +292,15 @@ impl<D: Disk> Journal<D> {
         self.segment_allocator.take().expect("the segment allocator is taken once")
     }
 
-    /// Runs the segment allocator on its own thread. `is_replicated`: for the log of a cluster.
+    /// Runs the segment allocator on its own thread, and the writeback of a cached log on another.
+    /// `is_replicated`: for the log of a cluster.
     pub fn allocate_segments_on_thread(&mut self, is_replicated: bool) {
         let mut segment_allocator = self.segment_allocator();
         segment_allocator.is_replicated = is_replicated;
+        if self.durability != Durability::Disk {
+            let writeback = segment_allocator.writeback();
+            thread::spawn("writeback", move || writeback.run());
+        }
         thread::spawn("segments", move || segment_allocator.run());
     }
 

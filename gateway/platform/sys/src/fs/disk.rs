@@ -153,6 +153,15 @@ pub trait DiskFile: Clone + Send + Sync + 'static {
     /// succeeds proves nothing.
     fn sync(&self) -> io::Result<()>;
 
+    /// Starts to write a range from the kernel's cache to the device. It makes nothing durable, and
+    /// leaves errors of the device to the next [`Self::sync`].
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn start_writeback(&self, _range: std::ops::Range<u64>) -> io::Result<()> {
+        Ok(())
+    }
+
     /// Reserves the blocks of a range that holds no data, so later writes cannot run out of space.
     ///
     /// # Errors

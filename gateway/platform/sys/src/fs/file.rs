@@ -223,6 +223,18 @@ impl DiskFile for RealFile {
         self.file.sync_data()
     }
 
+    fn start_writeback(&self, range: Range<u64>) -> io::Result<()> {
+        let fd = self.file.as_raw_fd();
+        let offset = range.start.cast_signed();
+        let bytes = (range.end - range.start).cast_signed();
+        // WHY: rustix has no sync_file_range.
+        // SAFETY: the call takes no pointer, and the descriptor is open.
+        match unsafe { libc::sync_file_range(fd, offset, bytes, libc::SYNC_FILE_RANGE_WRITE) } {
+            0 => Ok(()),
+            _ => Err(io::Error::last_os_error()),
+        }
+    }
+
     fn reserve(&self, range: Range<u64>) -> io::Result<()> {
         match fallocate(&self.file, FallocateFlags::empty(), range.start, range.end - range.start) {
             // The file system has no such call.

@@ -1,5 +1,6 @@
 //! Creates, reuses and deletes the segments of a journal, on a cold thread.
 
+use super::writeback::Writeback;
 use super::{Fresh, GROWTH_STEP, Layout, Segments, Shared, access};
 use crate::journal::{Durability, Settings};
 use engine::log::BATCH_ALIGN;
@@ -147,6 +148,16 @@ impl<D: Disk> SegmentAllocator<D> {
                 }
                 Err(_) => return,
             }
+        }
+    }
+
+    /// The writeback of the same log.
+    pub(in crate::journal) fn writeback(&self) -> Writeback<D> {
+        Writeback {
+            disk: self.disk.clone(),
+            layout: self.layout.clone(),
+            shared: Arc::downgrade(&self.shared),
+            started_bytes: self.shared.log_bytes.load(Ordering::Relaxed),
         }
     }
 

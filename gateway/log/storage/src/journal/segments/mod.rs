@@ -10,9 +10,10 @@
 //!
 //! A new log starts small, so that a venue for a test does not take three whole segments: its first
 //! segment has holes after 8 MiB. The allocator fills them, and creates the next
-//! segments, in proportion to the length of the log. Next: `allocator.rs`.
+//! segments, in proportion to the length of the log. Next: `allocator.rs`, `writeback.rs`.
 
 mod allocator;
+mod writeback;
 
 pub use allocator::SegmentAllocator;
 pub(super) use allocator::open;
