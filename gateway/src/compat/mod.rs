@@ -101,7 +101,13 @@ pub(crate) mod in_startup {
         let gateways = config::compat::gateway_count(&config.host);
         let options = config::VenueOptions::default();
         let feed = config::FeedOptions::default();
-        let file = config::ConfigFile { config: config.clone(), gateways, options, feed };
+        let file = config::ConfigFile {
+            config: config.clone(),
+            gateways,
+            options,
+            feed,
+            timestamps: None,
+        };
         let threads = Assignment::of(&[file], 0, Launch::Separate)?;
         run(
             config,
@@ -110,6 +116,7 @@ pub(crate) mod in_startup {
                 is_halted: false,
                 is_restored: false,
                 threads,
+                timestamps: None,
                 options,
                 feed,
                 simulated: None,

@@ -1,7 +1,7 @@
 //! A configuration file as the startup code needs it: with the facts that [`Config`] has no key for.
 
 use crate::checks::first;
-use crate::{Config, ConfigError, FeedOptions, text_of};
+use crate::{Config, ConfigError, FeedOptions, ReceiveTimestamps, text_of};
 use admin::tables::VenueOptions;
 use serde::Deserialize;
 use std::path::Path;
@@ -44,12 +44,20 @@ pub struct ConfigFile {
     pub options: VenueOptions,
     /// The further keys of `[feed]`.
     pub feed: FeedOptions,
+    /// `host.receive_timestamps`, if the file has the key. `config` cannot tell `off` from no key.
+    pub timestamps: Option<ReceiveTimestamps>,
 }
 
 #[derive(Deserialize)]
 struct Options {
     venue: VenueOptions,
     feed: FeedOptions,
+    host: HostKeys,
+}
+
+#[derive(Deserialize)]
+struct HostKeys {
+    receive_timestamps: Option<ReceiveTimestamps>,
 }
 
 /// The keys of a table that one of the [`Options`] has.
@@ -99,8 +107,9 @@ impl ConfigFile {
     /// # Panics
     /// If it was not.
     pub fn of(config: Config, text: &str) -> Self {
-        let Options { venue, feed } = toml::from_str(text).expect("the text has been parsed");
-        Self { config, gateways: GatewayCount::of(text), options: venue, feed }
+        let Options { venue, feed, host } = toml::from_str(text).expect("the text has been parsed");
+        let timestamps = host.receive_timestamps;
+        Self { config, gateways: GatewayCount::of(text), options: venue, feed, timestamps }
     }
 
     /// See [`Config::read_for`].

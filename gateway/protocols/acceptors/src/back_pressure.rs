@@ -39,12 +39,18 @@ pub struct GatewayHealth {
     pub clients_behind: AtomicU64,
     shape_hits: AtomicU64,
     shape_misses: AtomicU64,
+    /// How long requests wait in a lasting queue; 0: there is none.
+    lasting_wait_ns: AtomicU64,
 }
 
 impl GatewayHealth {
     /// Records a heartbeat of the gateway's thread.
     pub fn turns_at(&self, now: u64) {
         self.turned_ns.store(now, Ordering::Relaxed);
+    }
+
+    pub(crate) fn set_lasting_wait(&self, wait_ns: Option<u64>) {
+        self.lasting_wait_ns.store(wait_ns.unwrap_or(0), Ordering::Relaxed);
     }
 
     pub(crate) fn add_shape_counts(&self, [hits, misses]: [u64; 2]) {
@@ -87,6 +93,12 @@ impl Health {
     /// FIX orders, cancels and replaces that a learned shape has decoded, and the others.
     pub fn shape_counts(&self) -> [u64; 2] {
         [self.sum(|gateway| &gateway.shape_hits), self.sum(|gateway| &gateway.shape_misses)]
+    }
+
+    /// How long requests wait to be decoded, if any gateway has a lasting queue.
+    pub fn lasting_wait_ns(&self) -> Option<u64> {
+        let waits = self.gateways.iter().map(|it| it.lasting_wait_ns.load(Ordering::Relaxed));
+        waits.max().filter(|&wait_ns| wait_ns > 0)
     }
 
     /// Records a heartbeat of the engine's thread.

@@ -1,6 +1,7 @@
 //! The gateways of order entry. All listen at the same addresses, and the kernel gives each
 //! connection to one of them. The first one shares its thread with the feed.
 
+use super::Start;
 use super::placement::pin;
 use super::process::ColdThreads;
 use crate::server::administration::Admin;
@@ -42,7 +43,10 @@ pub(super) struct Ends {
 }
 
 /// A transport for one gateway, and why it is not io_uring.
-pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport, Option<String>)> {
+pub(super) fn open_transport(
+    config: &Config,
+    start: &Start,
+) -> anyhow::Result<(BoxedTransport, Option<String>)> {
     config.check_xdp()?;
     // A follower does not listen, and would otherwise find this only in a failover.
     if config.host.transport == Transport::Xdp
@@ -63,12 +67,16 @@ pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport,
     {
         transport = Box::new(TlsTransport::new(transport, limits, first as u8, certificates));
     }
-    configure_receiving(config, &mut transport)?;
+    configure_receiving(config, start, &mut transport)?;
     Ok((transport, fallback))
 }
 
 /// Applies `host.waiting` and `host.receive_timestamps`.
-fn configure_receiving(config: &Config, transport: &mut BoxedTransport) -> anyhow::Result<()> {
+fn configure_receiving(
+    config: &Config,
+    start: &Start,
+    transport: &mut BoxedTransport,
+) -> anyhow::Result<()> {
     let name = transport.name();
     if let Some(stack) = sys::preload::network_stack()
         && name == "uring"
@@ -85,7 +93,13 @@ fn configure_receiving(config: &Config, transport: &mut BoxedTransport) -> anyho
              Hot threads spin, and packets arrive by interrupt"));
     }
     let source = match config.host.receive_timestamps {
-        ReceiveTimestamps::Off => return Ok(()),
+        ReceiveTimestamps::Off => {
+            // AF_XDP has no timestamps and needs none: it reads each frame by itself.
+            if start.timestamps.is_none() && config.host.transport != Transport::Xdp {
+                enable_default_timestamps(transport);
+            }
+            return Ok(());
+        }
         ReceiveTimestamps::Software => TimestampSource::Software,
         ReceiveTimestamps::Hardware => TimestampSource::Hardware,
     };
@@ -93,6 +107,16 @@ fn configure_receiving(config: &Config, transport: &mut BoxedTransport) -> anyho
         let fix = "remove the key, or use the transport uring or mio";
         config.error("host.receive_timestamps", format!("transport {name}: {error}"), fix).into()
     })
+}
+
+fn enable_default_timestamps(transport: &mut BoxedTransport) {
+    if let Err(error) = transport.enable_timestamps(TimestampSource::Software) {
+        let text = format!(
+            "the network stack has no receive timestamps ({error}), so a request has the time \
+             priority of its connection's first unread byte"
+        );
+        ProblemKind::SetupIsLimited.raise("receive timestamps", text);
+    }
 }
 
 /// Listens with all transports. Returns the address of each listener.

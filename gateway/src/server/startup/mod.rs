@@ -32,7 +32,7 @@ mod standby;
 use crate::server::config::Config;
 use crate::server::threads::EnginePart;
 use anyhow::Context;
-use config::{ConfigFile, FeedOptions, GatewayCount, VenueOptions};
+use config::{ConfigFile, FeedOptions, GatewayCount, ReceiveTimestamps, VenueOptions};
 use engine::partition::outages::OutagePolicy;
 use engine::{Log, Rules};
 use leader::Leader;
@@ -61,6 +61,7 @@ pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result
         threads: Assignment::of(&[fixed], 0, Launch::Separate)?,
         options: file.options,
         feed: file.feed,
+        timestamps: file.timestamps,
         simulated: Some(clock),
     };
     run(&file.config, start, &mut std::io::sink())
@@ -81,6 +82,8 @@ pub struct Start {
     pub options: VenueOptions,
     /// The same for `[feed]`.
     pub feed: FeedOptions,
+    /// `host.receive_timestamps`, if the file has the key.
+    pub timestamps: Option<ReceiveTimestamps>,
     /// The clock of a sandbox.
     pub simulated: Option<Clock>,
 }
@@ -112,7 +115,7 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
         ProblemKind::SetupIsLimited.raise("feed.epoch", warning);
     }
     let config = &process.complete(&loaded.config)?;
-    let mut standby = Standby::open(&mut process, config, loaded, cluster, simulated)?;
+    let mut standby = Standby::open(&mut process, config, loaded, cluster, &start)?;
     if simulated.is_none() {
         log_end.begin_run(config, standby.log.recovered.commands)?;
         let policy = OutagePolicy {

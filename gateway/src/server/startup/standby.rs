@@ -101,16 +101,16 @@ impl Standby {
         config: &Config,
         loaded: Loaded,
         cluster: Option<cluster::Host>,
-        simulated: Option<Clock>,
+        start: &super::Start,
     ) -> anyhow::Result<Self> {
         let limits = config.engine_limits(hash_seed());
-        if simulated.is_none() {
+        if start.simulated.is_none() {
             populate::start(|| {
                 ProblemKind::SetupIsLimited.raise("page faults", POPULATE_UNSUPPORTED)
             });
         }
-        let mut host = allocations_of(|| Host::open(config, &process.layout))?;
-        if simulated.is_some() {
+        let mut host = allocations_of(|| Host::open(config, &process.layout, start))?;
+        if start.simulated.is_some() {
             // A sandbox's packets must not depend on timing, and have left when a control returns.
             host.packet_rule = PacketRule::EachBatch;
             host.publisher = None;
@@ -181,7 +181,7 @@ impl Standby {
         peers.into_iter().for_each(|peers| engine.rings.add_links(peers));
         let reports = shadow.engine.counts();
         // A sandbox's logons and controls wait for that thread, often on a busy host.
-        let feed = process.run_shadow(config, shadow, &host, questions, simulated.is_none());
+        let feed = process.run_shadow(config, shadow, &host, questions, start.simulated.is_none());
         let _ = process.known.shadow_engine.set(requester);
         Ok(Self {
             host,
@@ -419,11 +419,11 @@ pub(super) struct Host {
 }
 
 impl Host {
-    fn open(config: &Config, layout: &Layout) -> anyhow::Result<Self> {
+    fn open(config: &Config, layout: &Layout, start: &super::Start) -> anyhow::Result<Self> {
         let cores = layout.cores;
         let placement = layout.placement;
         // Each has a budget of its own, because clients are spread over all.
-        let open = || allocations_of(|| open_transport(config));
+        let open = || allocations_of(|| open_transport(config, start));
         let (transport, fallback) = open()?;
         let mut transports = vec![transport];
         for _ in 1..config.host.gateways {

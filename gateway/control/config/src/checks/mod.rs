@@ -110,7 +110,7 @@ impl Config {
             let problem = format!("{} cores for {} gateways", cores.len(), host.gateways);
             return Err(self.error("host.gateway_core", problem, "name one core for each gateway"));
         }
-        if host.receive_timestamps != super::ReceiveTimestamps::Off && !host.stage_times {
+        if host.receive_timestamps == super::ReceiveTimestamps::Hardware && !host.stage_times {
             let fix = "remove stage_times or receive_timestamps";
             return Err(self.error("host.receive_timestamps", "nothing would record them", fix));
         }

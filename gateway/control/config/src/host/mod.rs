@@ -74,9 +74,10 @@ pub struct Host {
     /// See docs/transports.md#busy-polling.
     #[serde(default)]
     pub waiting: WaitingMode,
-    /// Also record the time in the network stack.
+    /// Unless it is `off`, the kernel's timestamps decide time priority. `software` and `hardware`
+    /// also record the stage `receive`.
     ///
-    /// Default: `off`.
+    /// Default: the kernel's where they work, without that stage.
     /// See docs/transports.md#stage-times.
     #[serde(default)]
     pub receive_timestamps: ReceiveTimestamps,

@@ -36,7 +36,6 @@ impl Gateway {
             connection: Connection::new(now, protocol, head, &self.settings.limits),
             grant: None,
             cursor,
-            queued: false,
             close_reason: None,
             pending_disconnect: None,
             is_disconnect_logged: false,
@@ -120,6 +119,7 @@ impl Gateway {
         let Some(entry) = self.clients.get_mut(usize::from(conn.slot)) else { return };
         if let Some(mut client) = entry.take_if(|client| client.id == conn) {
             self.connected.remove_connection(conn.slot);
+            self.read_queue.remove(conn.slot);
             client.connection.return_shapes(&mut self.spare_shapes);
             client.cursor.reset();
             self.spare_cursors.push(client.cursor);

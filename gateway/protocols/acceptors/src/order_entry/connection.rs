@@ -256,7 +256,19 @@ impl Connection {
         &mut self,
         now: u64,
         bytes: &[u8],
-        messages_max: usize,
+        mut messages_max: usize,
+        shared: &mut Shared<'_>,
+        ring: &mut impl Ring,
+    ) -> (usize, Outcome) {
+        self.decode(now, bytes, &mut messages_max, shared, ring)
+    }
+
+    /// The same, and counts `messages_left` down for each message after the logon.
+    pub(super) fn decode(
+        &mut self,
+        now: u64,
+        bytes: &[u8],
+        messages_left: &mut usize,
         shared: &mut Shared<'_>,
         ring: &mut impl Ring,
     ) -> (usize, Outcome) {
@@ -264,7 +276,7 @@ impl Connection {
             live.on_received(now); // Any bytes at all are a sign of life.
         }
         let mut consumed = 0;
-        for _ in 0..messages_max {
+        while *messages_left > 0 {
             let rest = bytes.get(consumed..).unwrap_or(&[]);
             match &self.state {
                 State::Closed => return (bytes.len(), Outcome::NeedsBytes),
@@ -340,8 +352,41 @@ impl Connection {
                     consumed += len;
                 }
             }
+            *messages_left -= 1;
         }
         (consumed, Outcome::Waits)
+    }
+
+    /// The messages at the start of `bytes` that can only take orders or quotes out of the market.
+    /// If no other whole message follows them, that is all of `bytes`.
+    pub(super) fn leading_cancels<'b>(
+        &self,
+        now: u64,
+        bytes: &'b [u8],
+        messages_max: usize,
+        shared: &mut Shared<'_>,
+    ) -> &'b [u8] {
+        if !matches!(self.state, State::Live(_)) {
+            return &[];
+        }
+        let mut end = 0;
+        for _ in 0..messages_max {
+            match self.next_frame(&bytes[end..], shared.limits.message_bytes_max) {
+                Frame::Message { body, len } if self.is_cancel(now, body, shared) => end += len,
+                Frame::Incomplete { .. } => return bytes,
+                _ => break,
+            }
+        }
+        &bytes[..end]
+    }
+
+    fn is_cancel(&self, now: u64, body: &[u8], shared: &mut Shared<'_>) -> bool {
+        // The usual FIX requests are told by their type, because the general decoder is slow.
+        if self.protocol == WireProtocol::Fix && can_have_shape(body) {
+            return msg_type_of(body) == msg_type::ORDER_CANCEL_REQUEST;
+        }
+        self.decode_command(now, body, Rate::Within, shared);
+        only_removes(shared.slot.bytes())
     }
 
     /// Whether the soft rate counts this message. It counts no session message.
@@ -623,7 +668,6 @@ impl Connection {
     pub(super) fn prefetch(&self) {
         prefetch(&self.state);
         prefetch(&self.shapes);
-        prefetch(&self.credentials);
         prefetch(&self.rejected);
         prefetch(&self.soft_rate);
     }

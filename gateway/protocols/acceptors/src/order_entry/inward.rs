@@ -1,101 +1,167 @@
-//! Takes the transport's events, and reads the clients' bytes in rotation.
+//! Takes the transport's events and reads, and decodes the clients' bytes in order of arrival.
 //!
-//! When the ring is full or a client is above its rate, nothing is read: the bytes stay in the
-//! transport's buffer and TCP pushes back. Next: `connection.rs` turns bytes into commands.
+//! When the ring is full or a client is above its rate, nothing is decoded: the bytes stay in the
+//! transport's buffer and TCP pushes back. Next: `priority/` decides the order, and `connection.rs`
+//! turns bytes into commands.
 
-use crate::command_ring::RING_COMMANDS_MAX;
 use crate::order_entry::Gateway;
 use crate::order_entry::connection::{Connection, Outcome, Shared, WireProtocol};
+use crate::order_entry::priority::read_queue::{Progress, Scope, Stop, Visit};
 use net::{Close, ConnId, NetEvent};
 use sbe_schemas::types::DisconnectReason;
 
-/// Messages read from one connection before the others are served: one batch of the log.
-const CONNECTION_MESSAGES_MAX: usize = RING_COMMANDS_MAX;
+/// The result of a visit to a connection.
+struct Decoded {
+    conn: ConnId,
+    progress: Progress,
+    outcome: Outcome,
+    /// The peer has closed the connection, and the visit has reached its last byte.
+    end: Option<DisconnectReason>,
+}
 
 impl Gateway {
     pub(super) fn take_net_events(&mut self, now: u64) -> usize {
-        let done = self.transport.poll(&mut self.net_events);
+        self.arrivals.begin_poll(self.transport.read_clock());
+        let events = self.transport.poll(&mut self.net_events);
+        self.reads.clear();
+        self.transport.take_reads(&mut self.reads);
+        if !self.reads.is_empty() {
+            self.queue_reads();
+        } else if self.read_queue.is_empty() {
+            self.arrivals.on_idle_poll();
+        }
         for index in 0..self.net_events.len() {
             let Some(event) = self.net_events.get(index).copied() else { break };
             match event {
                 NetEvent::Accepted { conn, peer, listener } => {
                     self.on_accepted(now, conn, peer.ip(), listener);
                 }
-                NetEvent::Readable { conn } => {
-                    if let Some(stages) = &self.stages {
-                        stages.on_read(|| self.transport.take_arrival_ns(conn));
-                    }
-                    self.enqueue_for_reading(conn);
-                }
+                NetEvent::Readable { conn } => self.on_readable(now, conn),
                 NetEvent::Writable { conn } => self.catch_up_client(now, conn),
-                NetEvent::Closed { conn, why } => {
-                    if let Some(client) = self.client(conn) {
-                        client.close_reason = Some(match why {
-                            net::CloseReason::Eof => DisconnectReason::PeerClosed,
-                            _ => DisconnectReason::TransportError,
-                        });
-                    } else if let Some(links) = &mut self.links {
-                        links.on_closed(conn);
-                    }
-                    self.enqueue_for_reading(conn);
-                }
+                NetEvent::Closed { conn, why } => self.on_closed(conn, why),
             }
         }
-        done
+        events + self.reads.len()
     }
 
-    pub(super) fn enqueue_for_reading(&mut self, conn: ConnId) {
-        if let Some(client) = self.client(conn)
-            && !client.queued
-        {
-            client.queued = true;
-            self.read_queue.push_back(conn);
+    fn queue_reads(&mut self) {
+        self.arrivals.rank(&self.reads, self.transport.read_clock(), &mut self.ranked_reads);
+        self.read_queue.keep_cancels_ahead_of(&self.ranked_reads[0]);
+        for (read, &arrival) in self.reads.iter().zip(&self.ranked_reads) {
+            let bytes = read.bytes.min(self.unqueued_bytes(read.conn));
+            if bytes > 0 {
+                self.read_queue.add(read.conn.slot, bytes, arrival);
+            }
         }
     }
 
-    /// Reads a few messages from each connection with unread bytes, in rotation. A connection that
-    /// found the ring full is first in the next turn, so a client that floods is never served twice
-    /// before the others.
+    /// The received bytes of a client that the queue does not know.
+    fn unqueued_bytes(&self, conn: ConnId) -> usize {
+        let client = self.clients.get(usize::from(conn.slot)).and_then(Option::as_ref);
+        if client.is_none_or(|client| client.id != conn) {
+            return 0;
+        }
+        self.transport.received(conn).len() - self.read_queue.known_bytes(conn.slot)
+    }
+
+    fn on_readable(&mut self, now: u64, conn: ConnId) {
+        // A client whose bytes wait for their turn is not silent.
+        if let Some(client) = self.client(conn) {
+            client.connection.on_stall(now);
+        }
+        if let Some(stages) = &self.stages {
+            stages.on_read(|| self.transport.take_arrival_ns(conn));
+        }
+        // The first bytes of a connection, or those of a read that was not recorded.
+        let bytes = self.unqueued_bytes(conn);
+        if bytes > 0 {
+            self.read_queue.add(conn.slot, bytes, self.arrivals.last());
+        }
+    }
+
+    fn on_closed(&mut self, conn: ConnId, why: net::CloseReason) {
+        if let Some(client) = self.client(conn) {
+            client.close_reason = Some(match why {
+                net::CloseReason::Eof => DisconnectReason::PeerClosed,
+                _ => DisconnectReason::TransportError,
+            });
+            // The end waits only for the client's own requests: its next Logon must not pass it.
+            if !self.read_queue.has(conn.slot) {
+                self.read_queue.add(conn.slot, 0, self.arrivals.first());
+            }
+        } else if let Some(links) = &mut self.links {
+            links.on_closed(conn);
+        }
+    }
+
+    /// Has the bytes decoded that a client sent before the response to its logon.
+    pub(super) fn enqueue_for_reading(&mut self, conn: ConnId) {
+        if self.client(conn).is_some() && !self.read_queue.has(conn.slot) {
+            self.read_queue.add(conn.slot, 0, self.arrivals.last());
+        }
+    }
+
+    /// Decodes the reads that are due, until the turn's budget is spent or the ring is full. What
+    /// is left comes first in the next turn. Returns the bytes consumed.
     pub(super) fn read_queued(&mut self, now: u64) -> usize {
+        self.budget.begin_turn();
         if self.health.is_stalled() {
             self.blocked |= !self.read_queue.is_empty();
             return 0;
         }
         let mut done = 0;
-        for _ in 0..self.read_queue.len() {
-            let Some(conn) = self.read_queue.pop_front() else { break };
-            if let Some(client) = self.client(conn) {
-                client.queued = false;
+        while let Some(slot) = self.read_queue.next_slot(&self.arrivals) {
+            if !self.budget.admit(slot) {
+                return done;
             }
+            let visit = self.read_queue.begin_visit(&self.arrivals);
             if !self.read_queue.is_empty() {
                 self.prefetch_queued();
             }
-            let (used, ring_is_full) = self.read_connection(now, conn);
-            done += used;
-            if ring_is_full {
-                break;
+            let decoded = self.read_connection(now, &visit);
+            let progress = decoded.progress;
+            self.read_queue.end_visit(&visit, progress, &mut self.arrivals);
+            if progress.messages > 0 {
+                self.budget.spend(slot, progress.messages);
+                self.record_wait(&visit, progress.messages);
+            }
+            self.act_on_outcome(decoded);
+            done += progress.bytes;
+            if progress.stop == Stop::RingFull {
+                return done;
             }
         }
+        self.budget.end_burst();
         done
     }
 
-    /// Prefetches for the next three connections. Each step reads what the previous call has fetched.
-    #[inline(never)]
-    fn prefetch_queued(&self) {
-        let queued = |place: usize| {
-            let slot = self.read_queue.get(place)?.slot;
-            Some(&self.clients.get(usize::from(slot))?.as_ref()?.connection)
-        };
-        queued(2).inspect(|connection| connection.prefetch());
-        queued(1).and_then(Connection::shapes).inspect(|shapes| shapes.prefetch_fields());
-        queued(0).and_then(Connection::shapes).inspect(|shapes| shapes.prefetch_tables());
+    fn record_wait(&mut self, visit: &Visit, messages: usize) {
+        self.queue_watch.on_wait(self.arrivals.now_ns(), visit.queue_ns);
+        if let Some(stages) = &self.stages {
+            stages.on_decoded(visit.wait_ns, messages);
+        }
     }
 
-    /// Turns one connection's bytes into commands. Returns the bytes consumed, and whether the ring
-    /// was full.
-    fn read_connection(&mut self, now: u64, conn: ConnId) -> (usize, bool) {
-        let entry = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
-        let Some(client) = entry.filter(|client| client.id == conn) else { return (0, false) };
+    /// Prefetches for the next connections. The tables are found through the fields that the
+    /// previous call has fetched.
+    #[inline(never)]
+    fn prefetch_queued(&self) {
+        let mut upcoming = self
+            .read_queue
+            .upcoming_slots()
+            .filter_map(|slot| Some(&self.clients.get(usize::from(slot))?.as_ref()?.connection));
+        upcoming.next().and_then(Connection::shapes).inspect(|shapes| shapes.prefetch_tables());
+        for connection in upcoming {
+            connection.prefetch();
+            connection.shapes().inspect(|shapes| shapes.prefetch_fields());
+        }
+    }
+
+    /// Turns the bytes of one visit into commands.
+    fn read_connection(&mut self, now: u64, visit: &Visit) -> Decoded {
+        let entry = self.clients[usize::from(visit.slot)].as_mut();
+        let client = entry.expect("a client leaves the queue when it is removed");
+        let conn = client.id;
         let mut shared = Shared {
             scanner: &mut self.scanner,
             slot: &mut self.slot,
@@ -109,33 +175,41 @@ impl Gateway {
             venue_tags_for: &self.settings.venue_tags_for,
             acting: &self.settings.acting,
         };
-        let bytes = self.transport.received(conn);
-        let (used, outcome) = client.connection.on_bytes(
-            now,
-            bytes,
-            CONNECTION_MESSAGES_MAX,
-            &mut shared,
-            &mut self.ring,
-        );
+        let received = self.transport.received(conn);
+        let mut bytes = &received[..visit.bytes];
+        if visit.scope == Scope::LeadingCancels {
+            bytes = client.connection.leading_cancels(now, bytes, visit.messages_max, &mut shared);
+        }
+        let mut messages_left = visit.messages_max;
+        let (mut used, outcome) =
+            client.connection.decode(now, bytes, &mut messages_left, &mut shared, &mut self.ring);
+        if let Outcome::Close(_) = outcome {
+            used = bytes.len(); // The rest is only logged.
+        }
+        let stop = match outcome {
+            Outcome::RingFull => Stop::RingFull,
+            Outcome::Waits if messages_left == 0 => Stop::ShareUsed,
+            Outcome::Waits => Stop::Throttled,
+            _ if bytes.len() < visit.bytes => Stop::CancelsFinished,
+            _ => Stop::Finished,
+        };
+        // EOF is reported only after all bytes before it are submitted.
+        let is_drained = outcome == Outcome::NeedsBytes
+            && bytes.len() == received.len()
+            && !client.connection.waits_for_response();
+        let end = if is_drained { client.close_reason } else { None };
 
         // Statistics and logs. The message log also gets the incomplete end of a connection.
         let [hits, misses] = client.connection.take_shape_counts();
         self.shape_counts = [self.shape_counts[0] + hits, self.shape_counts[1] + misses];
-        let credentials = client.connection.take_credentials();
-        let close_reason = client.close_reason;
-        let address = client.address;
         if let Some(rejected) = client.connection.take_rejected() {
-            self.auth.log_rejected(address, rejected);
+            self.auth.log_rejected(client.address, rejected);
         }
         let has_rejected = client.connection.take_has_rejected();
         if (has_rejected || self.message_log.is_active())
             && client.connection.protocol() == WireProtocol::Fix
         {
-            let is_last = matches!(outcome, Outcome::Close(_))
-                || close_reason.is_some()
-                    && outcome == Outcome::NeedsBytes
-                    && !client.connection.waits_for_response();
-            let bytes = if is_last { bytes } else { bytes.get(..used).unwrap_or(bytes) };
+            let bytes = if end.is_some() { bytes } else { &bytes[..used] };
             self.message_log.record_received(
                 conn,
                 client.connection.comp_id(),
@@ -144,40 +218,34 @@ impl Gateway {
             );
         }
         self.transport.consume(conn, used);
+        let progress = Progress { bytes: used, messages: visit.messages_max - messages_left, stop };
+        Decoded { conn, progress, outcome, end }
+    }
+
+    fn act_on_outcome(&mut self, Decoded { conn, progress, outcome, end }: Decoded) {
         match outcome {
-            Outcome::RingFull => {
-                self.blocked = true;
-                if let Some(client) = self.client(conn) {
-                    client.queued = true;
-                    self.read_queue.push_front(conn);
-                }
-                return (used, true);
-            }
-            Outcome::Waits => {
-                self.blocked |= used == 0;
-                self.enqueue_for_reading(conn);
-            }
+            Outcome::RingFull => self.blocked = true,
+            Outcome::Waits => self.blocked |= progress.bytes == 0,
             Outcome::Close(reason) => self.disconnect_client(conn, reason),
             Outcome::Refuse(rejection) => self.reject_logon(conn, &rejection),
-            Outcome::Check => {
-                let is_queued =
-                    credentials.is_some_and(|secret| self.auth.request(conn, address, secret));
-                if !is_queued {
-                    // The queue of the password checks is full.
-                    self.remove_client(conn, Close::Now);
-                }
-            }
+            Outcome::Check => self.request_check(conn),
             Outcome::NeedsBytes => {
-                // EOF is reported only after all bytes before it are submitted.
-                let waits_for_response =
-                    self.client(conn).is_some_and(|client| client.connection.waits_for_response());
-                if let Some(reason) = close_reason
-                    && !waits_for_response
-                {
+                if let Some(reason) = end {
                     self.disconnect_client(conn, reason);
                 }
             }
         }
-        (used, false)
+    }
+
+    /// Has the secret of a client's logon checked.
+    fn request_check(&mut self, conn: ConnId) {
+        let Some(client) = self.client(conn) else { return };
+        let address = client.address;
+        let credentials = client.connection.take_credentials();
+        let is_queued = credentials.is_some_and(|secret| self.auth.request(conn, address, secret));
+        if !is_queued {
+            // The queue of the password checks is full.
+            self.remove_client(conn, Close::Now);
+        }
     }
 }

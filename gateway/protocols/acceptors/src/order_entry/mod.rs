@@ -5,7 +5,7 @@
 //! partition's ring, and writes events to clients.
 //!
 //! - `clients.rs`: accepts, admits and removes connections
-//! - `inward.rs`: selects the connection to read; `connection.rs` turns its bytes into commands
+//! - `inward.rs`: reads connections in the order of `priority/`; `connection.rs` decodes their bytes
 //! - `obligations.rs`: timers, and commands that must not be lost
 //! - `outward.rs`: events to clients; `resend_cursor.rs` has what a client still has to get
 
@@ -15,6 +15,7 @@ pub mod connection;
 mod inward;
 mod obligations;
 mod outward;
+mod priority;
 mod rejected_logons;
 mod resend_budget;
 pub mod resend_cursor;
@@ -33,6 +34,10 @@ use crate::message_log::{Port, Tap};
 use crate::operator_responses::OperatorResponse;
 use crate::order_entry::connected::{Connected, Turns};
 use crate::order_entry::connection::{Connection, WireProtocol};
+use crate::order_entry::priority::arrivals::{Arrival, Arrivals};
+use crate::order_entry::priority::queue_watch::QueueWatch;
+use crate::order_entry::priority::read_queue::ReadQueue;
+use crate::order_entry::priority::turn_budget::TurnBudget;
 use crate::order_entry::resend_cursor::ResendCursor;
 use crate::order_entry::spare_shapes::SpareShapes;
 use crate::order_entry::stage_times::StageClock;
@@ -43,9 +48,10 @@ use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
 use codecs::trading_day::TradingDay;
 use engine::Event;
+use net::stream::reads::Read;
 use net::{BoxedTransport, ConnId, NetEvent, StreamTransport};
 use sbe_schemas::types::{CommandHead, DisconnectReason, DueWhat};
-use std::collections::{HashMap, VecDeque};
+use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -55,6 +61,11 @@ use zerocopy::little_endian::U64;
 
 /// Events written in one turn.
 const TURN_EVENTS_MAX: usize = 1024;
+/// Room in one poll for the events, and for the reads, of each connection.
+const POLLED_PER_CONNECTION: usize = 4;
+/// Room for further reads: baskets take one for each 2 KiB with io_uring, and for each frame with
+/// AF_XDP.
+const BASKET_READS_MAX: usize = 4096;
 /// Interval at which deadlines and heartbeats are checked.
 const TICK_NS: u64 = 20_000_000;
 /// A turn that is later than this was delayed by the host, so no client is reported as silent.
@@ -93,8 +104,6 @@ struct Client {
     /// The access against which its secret was checked.
     grant: Option<Grant>,
     cursor: ResendCursor,
-    /// Whether the connection is in the queue of those with unread bytes.
-    queued: bool,
     /// The peer has closed the connection. This reason is reported once its last bytes are read.
     close_reason: Option<DisconnectReason>,
     /// The end of the connection must be written to the log.
@@ -135,6 +144,9 @@ pub struct Gateway {
     settings: Settings,
     transport: BoxedTransport,
     net_events: Vec<NetEvent>,
+    /// The reads of the last poll, and the arrival of each.
+    reads: Vec<Read>,
+    ranked_reads: Vec<Arrival>,
     /// One entry for each connection slot of the transport.
     clients: Vec<Option<Client>>,
     admission: Admission,
@@ -144,7 +156,10 @@ pub struct Gateway {
     /// Cursors for new connections, so that accepting one allocates nothing.
     spare_cursors: Vec<ResendCursor>,
     spare_shapes: SpareShapes,
-    read_queue: VecDeque<ConnId>,
+    arrivals: Arrivals,
+    read_queue: ReadQueue,
+    budget: TurnBudget,
+    queue_watch: QueueWatch,
     ring: CommandSender,
     events: EventReader<Event>,
     message_store: MessageStoreClient,
@@ -186,7 +201,7 @@ impl Gateway {
     /// [`crate::admission::transport_limits`] gives it.
     pub fn new(
         settings: Settings,
-        transport: BoxedTransport,
+        mut transport: BoxedTransport,
         connections_max: u16,
         ring: CommandSender,
         events: EventReader<Event>,
@@ -200,17 +215,25 @@ impl Gateway {
         directory.assume_rules(engine::Rules::FIRST);
         let has_fix = settings.listeners.contains(&WireProtocol::Fix);
         let spare_shapes = SpareShapes::new(if has_fix { connections_max.into() } else { 0 });
+        let reads_max = places * POLLED_PER_CONNECTION + BASKET_READS_MAX;
+        transport.record_reads(reads_max);
+        let arrivals = Arrivals::new(transport.read_clock());
         Self {
             settings,
             transport,
-            net_events: Vec::with_capacity(256),
+            net_events: Vec::with_capacity(places * POLLED_PER_CONNECTION),
+            reads: Vec::with_capacity(reads_max),
+            ranked_reads: Vec::with_capacity(reads_max),
             clients: (0..places).map(|_| None).collect(),
             admission: Admission::new(connections_max),
             connected,
             clients_elsewhere: 0,
             spare_cursors: (0..places).map(|_| ResendCursor::default()).collect(),
             spare_shapes,
-            read_queue: VecDeque::with_capacity(places * 2),
+            arrivals,
+            read_queue: ReadQueue::new(places),
+            budget: TurnBudget::default(),
+            queue_watch: QueueWatch::default(),
             ring,
             events,
             message_store,
@@ -315,7 +338,6 @@ impl Gateway {
             }
         }
         self.last_turn = now;
-        // Silence is judged only after all waiting bytes are read.
         let mut done = self.take_net_events(now);
         if let Some(links) = &mut self.links {
             done += links.receive(&mut *self.transport);
@@ -341,13 +363,17 @@ impl Gateway {
         if let Some(links) = &mut self.links {
             done += links.send(&mut *self.transport);
         }
-        if now >= self.next_tick {
+        // Deadlines are judged only after the waiting bytes are decoded.
+        if now >= self.next_tick && !self.budget.is_cut() {
             self.next_tick = now + TICK_NS;
             self.check_timers(now);
             self.report_health(now);
         }
         self.ring.ring_bell();
-        self.connected.end_turn(&self.ring);
+        // A turn that was cut short may not have reached the end of a connection.
+        if !self.budget.is_cut() {
+            self.connected.end_turn(&self.ring);
+        }
         self.transport.flush();
         if let Some(stages) = &mut self.stages {
             stages.end_turn();
@@ -363,6 +389,7 @@ impl Gateway {
         health.command_bytes.store(self.ring.waiting_bytes() as u64, Ordering::Relaxed);
         health.events.store(self.events.len() as u64, Ordering::Relaxed);
         health.clients_behind.store(behind as u64, Ordering::Relaxed);
+        health.set_lasting_wait(self.queue_watch.lasting_wait_ns(self.arrivals.now_ns()));
         health.add_shape_counts(std::mem::take(&mut self.shape_counts));
     }
 

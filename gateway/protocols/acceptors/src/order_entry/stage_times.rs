@@ -3,8 +3,8 @@
 //! ```text
 //! bytes read ── to engine ──► batch ── commit, match ──► report ── write ──► given to the kernel
 //! ```
-//! The first two moments are in every report. With receive timestamps, the stage `receive`
-//! precedes them: the time that bytes waited in the network stack.
+//! The first two moments are in every report. `wait` precedes them: the time in the socket and in the
+//! gateway's buffer. On request, the stage `receive` has the time in the network stack.
 //! The gateway reads the clock twice more in a turn that writes reports, however many they are, so
 //! an order pays for six additions. `portcullis operate timings` prints the result.
 
@@ -18,6 +18,8 @@ use sys::threads::stopwatch::Stopwatch;
 pub const STAGES: [&str; 3] = ["to_engine", "commit_and_match", "write"];
 /// The stage before [`STAGES`], if it is recorded. It counts reads, not requests.
 pub const RECEIVE_STAGE: &str = "receive";
+/// The time before a message is decoded, as a lower bound. It overlaps the stages.
+pub const WAIT: &str = "wait";
 
 /// Buckets for each doubling: a time is at most 1/8 shorter than what is printed.
 const PER_DOUBLING: usize = 8;
@@ -128,11 +130,12 @@ fn end_of(bucket: usize) -> u64 {
 pub struct StageTimes {
     stages: [Histogram; STAGES.len()],
     receive: Option<Histogram>,
+    wait: Histogram,
 }
 
 impl Default for StageTimes {
     fn default() -> Self {
-        Self { stages: STAGES.map(|_| Histogram::new()), receive: None }
+        Self { stages: STAGES.map(|_| Histogram::new()), receive: None, wait: Histogram::new() }
     }
 }
 
@@ -156,10 +159,14 @@ impl StageReader {
         receive.into_iter().chain(others)
     }
 
-    /// For each stage the number of requests, p50, p99 and the longest time, nanoseconds, and how
-    /// many took how long.
+    fn waits(&self) -> Counts {
+        Counts::of(self.0.iter().map(|times| &times.wait))
+    }
+
+    /// For each stage and for [`WAIT`]: the number of requests, p50, p99 and the longest time,
+    /// nanoseconds, and how many took how long.
     pub fn json(&self) -> serde_json::Value {
-        let reported = self.stages().map(|(name, times)| {
+        let reported = self.stages().chain([(WAIT, self.waits())]).map(|(name, times)| {
             let (count, [p50, p99, longest]) = times.quantiles([0.5, 0.99, 1.0]);
             let reported = serde_json::json!({
                 "count": count, "p50_ns": p50, "p99_ns": p99, "max_ns": longest,
@@ -168,6 +175,11 @@ impl StageReader {
             (name.to_owned(), reported)
         });
         reported.collect::<serde_json::Map<_, _>>().into()
+    }
+
+    /// The distribution of [`WAIT`].
+    pub fn wait_distribution(&self) -> Distribution {
+        self.waits().distribution()
     }
 
     /// The distribution of each stage.
@@ -224,6 +236,11 @@ impl StageClock {
         {
             receive.record((self.now_ns)().saturating_sub(arrival_ns), 1);
         }
+    }
+
+    /// So many messages are decoded after this wait.
+    pub(super) fn on_decoded(&self, wait_ns: u64, messages: usize) {
+        self.times.wait.record(wait_ns, messages as u64);
     }
 
     /// A report is about to be written.

@@ -84,7 +84,7 @@ impl Subject {
     }
 }
 
-fn order(number: u64, time_in_force: TimeInForce) -> oe::NewOrder {
+pub fn order(number: u64, time_in_force: TimeInForce) -> oe::NewOrder {
     oe::NewOrder {
         cl_ord_id: fill_text(format!("order{number}").as_bytes()).expect("short"),
         instrument: 1.into(),

@@ -24,6 +24,7 @@ mod planted;
 mod replay_service;
 mod sbe_pair;
 mod session_hours;
+mod time_priority;
 
 use testkit::allocations::Counting;
 use testkit::tier;
