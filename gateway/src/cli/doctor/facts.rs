@@ -38,6 +38,10 @@ pub trait Facts {
     fn bond_problem(&self, _address: Ipv4Addr) -> Result<Option<String>, String> {
         Err("the kernel reports no value".into())
     }
+    /// Names the card that has this address, or says why that is unknown.
+    fn card_with(&self, _address: Ipv4Addr) -> Result<Option<String>, String> {
+        Err("the kernel reports no value".into())
+    }
 }
 
 /// This host.
@@ -98,6 +102,10 @@ impl Facts for ThisHost {
 
     fn bond_problem(&self, address: Ipv4Addr) -> Result<Option<String>, String> {
         net::stream::xdp::bond::problem(address).map_err(|error| error.to_string())
+    }
+
+    fn card_with(&self, address: Ipv4Addr) -> Result<Option<String>, String> {
+        net::card_with(address).map_err(|error| error.to_string())
     }
 }
 

@@ -31,7 +31,8 @@ pub(super) fn look(config: &Path) -> Vec<Finding> {
     findings
 }
 
-fn read(config: &Path) -> Result<Vec<ConfigFile>, ConfigError> {
+/// The file of each partition.
+pub(super) fn read(config: &Path) -> Result<Vec<ConfigFile>, ConfigError> {
     match PartitionedFile::read(config)? {
         Some(file) => file.parse(None, None),
         None => Ok(vec![ConfigFile::read(config, None)?]),
