@@ -189,6 +189,20 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Check that it has a core. If the log names a batch, keep a copy of the data directory and report it."
+      - alert: RequestsWait
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="RequestsWait"})
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            For 2 s or more, requests have waited over 50 ms to be decoded, and not for their session's rate limit.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='RequestsWait',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Lower `fix.rate_soft` and `fix.rate_hard`, give the hot threads free cores, or add a partition."
       - alert: ShadowEngineBehind
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="ShadowEngineBehind"})

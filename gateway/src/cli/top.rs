@@ -3,7 +3,7 @@
 //! It queries the operator's socket, as `portcullis operate` does. Times and rates are those of the
 //! last interval.
 
-use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
+use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT};
 use admin::current_problems::CurrentProblem;
 use app::operator::request;
 use problems::Severity;
@@ -88,8 +88,8 @@ fn draw(before: &Seen, now: &Seen) -> String {
     let _ = writeln!(out, "{}\n", health(now.problems.clone()));
 
     let _ = writeln!(out, "{:<18}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs");
-    let receive = now.timings["timings"].get(RECEIVE_STAGE).map(|_| RECEIVE_STAGE);
-    for stage in receive.into_iter().chain(STAGES) {
+    let is_recorded = |stage: &&str| now.timings["timings"].get(stage).is_some();
+    for stage in [RECEIVE_STAGE, WAIT].into_iter().filter(is_recorded).chain(STAGES) {
         let times = recent(&before.timings, &now.timings, stage);
         let [p50, p99] = [0.5, 0.99].map(|share| longest_of(&times, share));
         let count: u64 = times.iter().map(|(_, count)| count).sum();

@@ -16,6 +16,7 @@ DELAYS_S: dict[str, int | None] = {
     "CapacityNearlyFull": 60,
     "JournalStalled": None,  # The alarm JournalStalled.
     "EngineStalled": None,  # The alarm EngineStalled.
+    "RequestsWait": 0,
     "ShadowEngineBehind": 180,
     "DiskLow": None,  # The alarm DiskLow.
     "DiskNearlyFull": None,  # The alarm DiskFilling.

@@ -123,6 +123,11 @@ kinds! {
         meaning "The engine's thread does not turn.",
         remedy "Check that it has a core. If the log names a batch, keep a copy of the data \
             directory and report it.";
+    RequestsWait: Warning, EachProcess after 0, [],
+        meaning "For 2 s or more, requests have waited over 50 ms to be decoded, and not for their \
+            session's rate limit.",
+        remedy "Lower `fix.rate_soft` and `fix.rate_hard`, give the hot threads free cores, or add \
+            a partition.";
     ShadowEngineBehind: Page, EachProcess after 180, [],
         meaning "The shadow engine lacks more than 100 000 commands, so resends and a restart \
             take longer.",

@@ -2,7 +2,7 @@
 
 use super::vocabulary::Reader;
 use crate::cli::venue_problems;
-use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
+use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT};
 use admin::audit_entry::{AuditEntry, ValueChange};
 use admin::envelope::Operation;
 use admin::response::{Change, Drift, Page};
@@ -209,7 +209,7 @@ pub(super) fn fields(kind: Kind) {
 /// A row for each stage, in the order in which a request passes them.
 fn print_timings(stages: &Fields) {
     println!("{:<18}{:>12}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs", "max µs");
-    for name in [RECEIVE_STAGE].into_iter().chain(STAGES) {
+    for name in [RECEIVE_STAGE, WAIT].into_iter().chain(STAGES) {
         let Some(stage) = stages.get(name) else { continue };
         let us = |key: &str| stage[key].as_f64().unwrap_or_default() / 1000.0;
         let p50 = us("p50_ns");

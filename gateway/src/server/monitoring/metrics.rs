@@ -8,9 +8,9 @@ use crate::server::config::Config;
 use crate::server::monitoring::cluster_metrics;
 use crate::server::operator::QuerySender;
 use acceptors::back_pressure::Health;
-use acceptors::order_entry::stage_times::StageReader;
+use acceptors::order_entry::stage_times::{Distribution, StageReader};
 use admin::current_problems::TradingHealth;
-use app::metrics::Scrape;
+use app::metrics::{Labels, Scrape};
 use engine::Engine;
 use engine::state::inspection::Capacity;
 use engine::state::partitions::LinkStatus;
@@ -329,9 +329,15 @@ impl Metrics {
         let name = "request_stage_seconds";
         let help = "Request latency by stage";
         for (stage, times) in self.stages.distributions() {
-            let buckets = times.up_to.iter().map(|&(end_ns, count)| (end_ns as f64 / 1e9, count));
-            let sum = times.sum_ns as f64 / 1e9;
-            scrape.histogram_with(name, help, &[("stage", stage)], buckets, sum, times.count);
+            write_times(scrape, name, help, &[("stage", stage)], &times);
         }
+        let help = "Lower bound of the wait before a request is decoded";
+        write_times(scrape, "request_wait_seconds", help, &[], &self.stages.wait_distribution());
     }
+}
+
+fn write_times(scrape: &mut Scrape, name: &str, help: &str, labels: Labels, times: &Distribution) {
+    let buckets = times.up_to.iter().map(|&(end_ns, count)| (end_ns as f64 / 1e9, count));
+    let sum = times.sum_ns as f64 / 1e9;
+    scrape.histogram_with(name, help, labels, buckets, sum, times.count);
 }

@@ -116,6 +116,7 @@ impl Observer {
             trading: TradingHealth { recovery: metrics.health.recovery(), ..self.trading.clone() },
             log_time: utc_now_ns().saturating_add_signed(log_ahead_ns),
             log_ahead_ns,
+            lasting_wait_ns: metrics.health.lasting_wait_ns(),
             is_journal_stalled: metrics.health.is_stalled(),
             shadow_lag_commands: committed_seq.saturating_sub(metrics.reports.applied_seq()),
             unsent_packets: sum(&metrics.unsent),

@@ -13,6 +13,7 @@ pub mod operator;
 mod orders;
 mod pacing;
 mod page_faults;
+mod priority;
 mod problems;
 mod proxied;
 mod replay;

@@ -33,6 +33,8 @@ pub(super) struct Serving {
     pub(super) trading: TradingHealth,
     pub(super) log_time: u64,
     pub(super) log_ahead_ns: i64,
+    /// How long requests wait in a lasting queue.
+    pub(super) lasting_wait_ns: Option<u64>,
     pub(super) is_journal_stalled: bool,
     pub(super) shadow_lag_commands: u64,
     pub(super) unsent_packets: u64,
@@ -95,6 +97,10 @@ impl Diagnosis {
         found.extend(seen.trading.problems(seen.log_time));
         if seen.is_journal_stalled {
             found.push(Kind::JournalStalled.of("", "the log commits nothing"));
+        }
+        if let Some(wait_ns) = seen.lasting_wait_ns {
+            let text = format!("requests wait {} ms before they are decoded", wait_ns / NS_PER_MS);
+            found.push(Kind::RequestsWait.of("", text));
         }
         if seen.shadow_lag_commands > SHADOW_LAG_COMMANDS_MAX {
             let text = format!("the shadow engine lacks {} commands", seen.shadow_lag_commands);

@@ -92,6 +92,7 @@ fn each_problem_of_a_leader_is_raised_and_clears() {
         check(&[(kind, subject)], |seen| change(seen.serving.as_mut().unwrap()));
     };
     check(Kind::JournalStalled, "", |seen| seen.is_journal_stalled = true);
+    check(Kind::RequestsWait, "", |seen| seen.lasting_wait_ns = Some(60_000_000));
     check(Kind::ShadowEngineBehind, "", |seen| seen.shadow_lag_commands = 100_001);
     check(Kind::ClockStepped, "", |seen| seen.log_ahead_ns = -200_000_000);
     check(Kind::FeedPacketsUnsent, "", |seen| seen.unsent_packets = 1);

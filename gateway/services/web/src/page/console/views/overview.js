@@ -17,7 +17,9 @@ import { approvalsTile } from "./approvals.js";
 /** @typedef {import("../monitor.js").Sample} Sample */
 
 const SPANS = { "1 min": 60_000, "5 min": 300_000, "15 min": 900_000, "1 h": HISTORY_MS };
-const STAGES = ["commit_and_match", "to_engine", "write", "receive"];
+const STAGES = ["commit_and_match", "to_engine", "write"];
+/** Not every venue records these. */
+const OPTIONAL_STAGES = ["wait", "receive"];
 const SAMPLE_AGE_MAX_MS = 5000;
 /** These survive a visit to another page. */
 let [spanMs, stage] = [SPANS["1 min"], STAGES[0]];
@@ -189,7 +191,7 @@ export function overview({ signal }) {
     spanMs = Number(value);
     show();
   })(String(spanMs));
-  const recorded = STAGES.filter((name) => name !== "receive" || monitor.status.timings?.receive);
+  const recorded = [...STAGES, ...OPTIONAL_STAGES.filter((name) => monitor.status.timings?.[name])];
   const stages = h(
     "select",
     { "aria-label": "Stage" },
