@@ -85,9 +85,7 @@ class Script(unittest.TestCase):
             hmac_key = """text:\"""
             [feed] # """"
             [[ partition ]]
-            feed = { # TOML 1.1
-                "a" = "\x3239.2.1.1:1", 'b' = '239.2.1.2:2',
-            }
+            feed = { "a" = "\u003239.2.1.1:1", 'b' = '239.2.1.2:2' }
             [[partition]]
             [partition.feed]
             interface = "10.8.0.1"
@@ -167,7 +165,7 @@ class Script(unittest.TestCase):
         for text, cause in [
             ("", "has no .feed."),
             ("\xff", "not UTF-8"),
-            (FEED + "ttl = [", "line 6: expected a value"),
+            (FEED + "ttl = [", "Invalid value"),
             (FEED + "[partition]\nnumber = 2", "wrong type"),
             (FEED.replace("b =", "c ="), "feed.b is missing"),
             (FEED.replace("239.1.1.3", "10.1.1.3"), "not a multicast group"),
