@@ -77,6 +77,7 @@ conformance! {
     who_stops_listening_keeps_its_connections
     a_ring_before_the_wait_ends_it
     reads_account_for_every_byte
+    only_a_small_send_is_held_and_it_leaves_when_the_hold_ends
 }
 
 /// The same over TLS. The cases that are left out count bytes of the network or of one buffer, or
@@ -122,6 +123,7 @@ conformance_over_tls! {
     who_stops_listening_keeps_its_connections
     a_ring_before_the_wait_ends_it
     reads_account_for_every_byte
+    only_a_small_send_is_held_and_it_leaves_when_the_hold_ends
 }
 
 fn limits(connections_max: u16) -> TransportLimits {
@@ -616,4 +618,26 @@ fn reads_account_for_every_byte<R: Rig>(open: impl FnOnce(TransportLimits) -> R)
     bench.transport().take_reads(&mut reads);
     assert!(reads.iter().all(|read| read.conn == conn));
     assert_eq!(reads.iter().map(|read| read.bytes).sum::<usize>(), 100_000);
+}
+
+fn only_a_small_send_is_held_and_it_leaves_when_the_hold_ends<R: Rig>(
+    open: impl FnOnce(TransportLimits) -> R,
+) {
+    let mut bench = Bench::new(open, limits(8));
+    let (mut client, conn) = bench.connect();
+    bench.assert_echoes(&mut client, conn, b"after the handshake");
+    let mut got = Vec::new();
+    let mut received = |bench: &mut Bench<R>| {
+        bench.rig.recv(&mut client, &mut got);
+        got.len()
+    };
+    bench.transport().hold_small_sends(true);
+    bench.server_sends(conn, &[1; 100]);
+    bench.settle();
+    assert_eq!(received(&mut bench), 0);
+    bench.transport().hold_small_sends(false);
+    bench.until("the small send", |bench| received(bench) == 100);
+    bench.transport().hold_small_sends(true);
+    bench.server_sends(conn, &[2; 3000]);
+    bench.until("the large send", |bench| received(bench) > 100);
 }

@@ -20,6 +20,9 @@ pub(super) const READABLE: u8 = 2;
 pub(super) const WRITABLE: u8 = 4;
 pub(super) const CLOSED: u8 = 8;
 
+/// A connection with this many bytes to send is never held.
+const SMALL_SEND_BYTES: usize = 2048;
+
 /// State of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Phase {
@@ -51,9 +54,10 @@ pub(super) struct Connection<S> {
     listener: u8,
     peer: SocketAddr,
     events: u8,
-    /// Already listed in `with_events` or `touched`.
+    /// Already listed in `with_events`, `touched` or `held`.
     listed: bool,
     is_touched: bool,
+    is_held: bool,
 }
 
 /// All slots, and short lists of those that need work.
@@ -63,6 +67,9 @@ pub(super) struct Connections<S> {
     with_events: VecDeque<u16>,
     touched: Vec<u16>,
     closing: Vec<u16>,
+    holds_small_sends: bool,
+    /// Slots whose send was held.
+    held: Vec<u16>,
     linger_ns: u64,
     when_full: WhenFull,
     pub(super) reads: ReadLog,
@@ -88,6 +95,7 @@ impl<S: Default> Connections<S> {
             events: 0,
             listed: false,
             is_touched: false,
+            is_held: false,
         };
         let slots_max = usize::from(limits.connections_max);
         Self {
@@ -97,6 +105,8 @@ impl<S: Default> Connections<S> {
             // While one round is being processed, each slot may be entered for the next.
             touched: Vec::with_capacity(slots_max * 2),
             closing: Vec::with_capacity(slots_max),
+            holds_small_sends: false,
+            held: Vec::with_capacity(slots_max),
             when_full: limits.when_full,
             linger_ns: u64::try_from(limits.linger.as_nanos()).unwrap_or(u64::MAX),
             reads: ReadLog::default(),
@@ -261,6 +271,34 @@ impl<S: Default> Connections<S> {
         while let Some(slot) = self.touched.pop() {
             self.at(slot).is_touched = false;
         }
+    }
+
+    pub(super) fn hold_small_sends(&mut self, is_on: bool) {
+        self.holds_small_sends = is_on;
+        if is_on {
+            return;
+        }
+        for index in 0..self.held.len() {
+            let slot = self.held[index];
+            self.at(slot).is_held = false;
+            self.touch(slot);
+        }
+        self.held.clear();
+    }
+
+    /// Whether the slot's bytes wait for more. If so, the end of the hold touches the slot.
+    #[inline]
+    pub(super) fn hold_send(&mut self, slot: u16) -> bool {
+        if !self.holds_small_sends {
+            return false;
+        }
+        let conn = &mut self.slots[usize::from(slot)];
+        let is_small = (1..SMALL_SEND_BYTES).contains(&conn.send.queued_bytes());
+        if is_small && !conn.is_held {
+            conn.is_held = true;
+            self.held.push(slot);
+        }
+        is_small
     }
 
     // ----- closing -----

@@ -220,7 +220,9 @@ impl MioTransport {
             match self.connections.at(slot).phase {
                 Phase::Free => continue,
                 Phase::Open => {
-                    self.write(slot);
+                    if !self.connections.hold_send(slot) {
+                        self.write(slot);
+                    }
                     self.read(slot);
                 }
                 Phase::Draining { .. } | Phase::Lingering { .. } => self.wind_down(slot),
@@ -412,6 +414,10 @@ impl StreamTransport for MioTransport {
 
     fn flush(&mut self) {
         self.settle();
+    }
+
+    fn hold_small_sends(&mut self, is_on: bool) {
+        self.connections.hold_small_sends(is_on);
     }
 
     fn queued_bytes(&self, conn: ConnId) -> usize {

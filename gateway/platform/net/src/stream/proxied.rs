@@ -234,6 +234,10 @@ impl StreamTransport for Proxied {
         self.inner.flush();
     }
 
+    fn hold_small_sends(&mut self, is_on: bool) {
+        self.inner.hold_small_sends(is_on);
+    }
+
     fn queued_bytes(&self, conn: ConnId) -> usize {
         self.inner.queued_bytes(conn)
     }

@@ -314,6 +314,9 @@ impl SimTransport {
     }
 
     fn transmit(&mut self, wire: &mut Wire, slot: u16) {
+        if self.connections.hold_send(slot) {
+            return;
+        }
         let conn = self.connections.at(slot);
         if wire.links[conn.io.link].client == End::Reset {
             conn.send.break_off();
@@ -423,6 +426,10 @@ impl StreamTransport for SimTransport {
                 self.transmit(&mut wire, slot);
             }
         }
+    }
+
+    fn hold_small_sends(&mut self, is_on: bool) {
+        self.connections.hold_small_sends(is_on);
     }
 
     fn queued_bytes(&self, conn: ConnId) -> usize {

@@ -221,6 +221,10 @@ pub trait StreamTransport {
     /// committed meanwhile follows automatically when it has completed and `poll` is called.
     fn flush(&mut self);
 
+    /// While this is on, a transport may keep a few committed bytes of a connection until more join
+    /// them. A send costs about the same for one report as for ten. Turn it off before a `wait`.
+    fn hold_small_sends(&mut self, _is_on: bool) {}
+
     /// Committed bytes that the kernel has not taken yet.
     fn queued_bytes(&self, conn: ConnId) -> usize;
 

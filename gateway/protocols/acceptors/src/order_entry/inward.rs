@@ -131,7 +131,6 @@ impl Gateway {
                 return done;
             }
         }
-        self.budget.end_burst();
         done
     }
 

@@ -37,7 +37,7 @@ use crate::order_entry::connection::{Connection, WireProtocol};
 use crate::order_entry::priority::arrivals::{Arrival, Arrivals};
 use crate::order_entry::priority::queue_watch::QueueWatch;
 use crate::order_entry::priority::read_queue::ReadQueue;
-use crate::order_entry::priority::turn_budget::TurnBudget;
+use crate::order_entry::priority::turn_budget::{Load, TurnBudget};
 use crate::order_entry::resend_cursor::ResendCursor;
 use crate::order_entry::spare_shapes::SpareShapes;
 use crate::order_entry::stage_times::StageClock;
@@ -61,6 +61,8 @@ use zerocopy::little_endian::U64;
 
 /// Events written in one turn.
 const TURN_EVENTS_MAX: usize = 1024;
+/// Commands of this size in the ring, about fifty, are a backlog.
+const BACKLOG_BYTES: usize = 8 << 10;
 /// Room in one poll for the events, and for the reads, of each connection.
 const POLLED_PER_CONNECTION: usize = 4;
 /// Room for further reads: baskets take one for each 2 KiB with io_uring, and for each frame with
@@ -359,7 +361,8 @@ impl Gateway {
 
     /// The second half of a turn: encodes events and resends, runs timers, and sends.
     pub fn respond(&mut self, now: u64) -> usize {
-        let mut done = self.write_events(now) + self.write_pieces(now);
+        let events = self.write_events(now);
+        let mut done = events + self.write_pieces(now);
         if let Some(links) = &mut self.links {
             done += links.send(&mut *self.transport);
         }
@@ -374,11 +377,28 @@ impl Gateway {
         if !self.budget.is_cut() {
             self.connected.end_turn(&self.ring);
         }
-        self.transport.flush();
-        if let Some(stages) = &mut self.stages {
-            stages.end_turn();
-        }
+        self.send_or_hold(events);
         done
+    }
+
+    fn send_or_hold(&mut self, written_events: usize) {
+        let load = match (written_events, self.ring.waiting_bytes()) {
+            (0, 0) => Load::Idle,
+            (TURN_EVENTS_MAX.., _) | (1.., BACKLOG_BYTES..) => Load::Backlog,
+            _ => Load::Busy,
+        };
+        let held_before = self.budget.holds_sends();
+        self.budget.end_turn(load);
+        let holds = self.budget.holds_sends();
+        if holds != held_before {
+            self.transport.hold_small_sends(holds);
+        }
+        self.transport.flush();
+        match &mut self.stages {
+            Some(stages) if holds => stages.hold_turn(),
+            Some(stages) => stages.end_turn(),
+            None => {}
+        }
     }
 
     fn report_health(&mut self, now: u64) {

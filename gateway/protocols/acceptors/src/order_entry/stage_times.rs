@@ -8,6 +8,7 @@
 //! The gateway reads the clock twice more in a turn that writes reports, however many they are, so
 //! an order pays for six additions. `portcullis operate timings` prints the result.
 
+use crate::order_entry::priority::turn_budget::HELD_TURNS_MAX;
 use crate::order_entry::traces::Tracer;
 use engine::Event;
 use std::sync::Arc;
@@ -201,6 +202,13 @@ pub struct StageClock {
     reports: u64,
     /// The time at which this turn began, and a stopwatch since then; `None`: `now_ns` is read.
     turn: Option<(u64, Stopwatch)>,
+    held_turns: Vec<HeldTurn>,
+}
+
+/// An earlier turn whose reports are sent with those of a later one.
+struct HeldTurn {
+    first_report_ns: u64,
+    reports: u64,
 }
 
 impl StageClock {
@@ -214,6 +222,7 @@ impl StageClock {
             first_report_ns: 0,
             reports: 0,
             turn: None,
+            held_turns: Vec::with_capacity(HELD_TURNS_MAX),
         }
     }
 
@@ -262,11 +271,21 @@ impl StageClock {
         }
     }
 
+    /// Ends a turn whose stage `write` lasts until the next [`Self::end_turn`].
+    pub(super) fn hold_turn(&mut self) {
+        let first_report_ns = std::mem::take(&mut self.first_report_ns);
+        let reports = std::mem::take(&mut self.reports);
+        self.held_turns.push(HeldTurn { first_report_ns, reports });
+    }
+
     /// Records the stage `write`, once the kernel has everything that this turn has written.
     #[inline(always)]
     pub fn end_turn(&mut self) {
-        if self.reports > 0 {
+        if self.reports > 0 || !self.held_turns.is_empty() {
             let now = self.now();
+            while let Some(held) = self.held_turns.pop() {
+                self.times.stages[2].record(now.saturating_sub(held.first_report_ns), held.reports);
+            }
             self.times.stages[2].record(now.saturating_sub(self.first_report_ns), self.reports);
             if let Some(tracer) = &mut self.tracer {
                 tracer.end_turn(now, self.log_ahead_ns);

@@ -389,6 +389,10 @@ impl StreamTransport for TlsTransport {
         self.inner.flush();
     }
 
+    fn hold_small_sends(&mut self, is_on: bool) {
+        self.inner.hold_small_sends(is_on);
+    }
+
     fn queued_bytes(&self, conn: ConnId) -> usize {
         if self.is_plain(conn) {
             return self.inner.queued_bytes(conn);

@@ -250,7 +250,9 @@ impl UringTransport {
             match self.connections.at(slot).phase {
                 Phase::Free => {}
                 Phase::Open => {
-                    self.start_send(slot);
+                    if !self.connections.hold_send(slot) {
+                        self.start_send(slot);
+                    }
                     self.drain_backlog(slot);
                     self.start_or_pause_receive(slot);
                 }
@@ -518,6 +520,10 @@ impl StreamTransport for UringTransport {
         if self.ready_order.is_some() {
             self.reap(); // Its events must be taken before more bytes arrive.
         }
+    }
+
+    fn hold_small_sends(&mut self, is_on: bool) {
+        self.connections.hold_small_sends(is_on);
     }
 
     fn queued_bytes(&self, conn: ConnId) -> usize {

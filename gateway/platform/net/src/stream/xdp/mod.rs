@@ -172,6 +172,10 @@ impl StreamTransport for XdpTransport {
         }
     }
 
+    fn hold_small_sends(&mut self, is_on: bool) {
+        self.streams.hold_small_sends(is_on);
+    }
+
     fn queued_bytes(&self, conn: ConnId) -> usize {
         self.streams.queued_bytes(conn)
     }

@@ -47,7 +47,9 @@ pub(super) fn settle(streams: &mut Streams, flows: &mut Flows, now_ns: u64) {
         match streams.at(slot).phase {
             Phase::Free => continue,
             Phase::Open => {
-                write(streams, slot, socket);
+                if !streams.hold_send(slot) {
+                    write(streams, slot, socket);
+                }
                 read(streams, slot, socket);
             }
             Phase::Draining { .. } | Phase::Lingering { .. } => wind_down(streams, slot, socket),

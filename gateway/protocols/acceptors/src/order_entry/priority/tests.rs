@@ -3,7 +3,7 @@
 use super::arrivals::Arrivals;
 use super::queue_watch::QueueWatch;
 use super::read_queue::{Progress, ReadQueue, Scope, Stop, Visit};
-use super::turn_budget::TurnBudget;
+use super::turn_budget::{Load, TurnBudget};
 use net::ConnId;
 use net::stream::reads::{ClockReading, Read};
 use sbe_schemas::internal::NS_PER_MS;
@@ -203,9 +203,24 @@ fn the_turns_of_each_burst_begin_short_and_grow() {
             }
             connections
         });
-        budget.end_burst();
+        budget.begin_turn();
+        budget.end_turn(Load::Idle);
         assert_eq!(turns, [8, 16, 32, 44]);
     }
+}
+
+#[test]
+fn only_a_long_burst_holds_sends_and_only_for_seven_turns() {
+    let mut budget = TurnBudget::default();
+    let mut turn = |load| {
+        budget.begin_turn();
+        budget.spend(0, 10_000);
+        budget.admit(1);
+        budget.end_turn(load);
+        if budget.holds_sends() { '.' } else { 'S' }
+    };
+    assert_eq!(String::from_iter([Load::Backlog; 14].map(&mut turn)), "SSSS.......S..");
+    assert_eq!(turn(Load::Busy), 'S', "the log has stalled, or the backlog has ended");
 }
 
 #[test]

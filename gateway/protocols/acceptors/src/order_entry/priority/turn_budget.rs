@@ -3,6 +3,9 @@
 //! The first turn of a burst is short, so that its first response does not wait for the last request.
 //! Each further turn is twice as long, because every turn costs a write of the log and a packet of
 //! the feed. A burst of 100 connections takes turns of 8, 16, 32 and 44.
+//!
+//! In a long burst, the order of arrival mixes the connections, so that nearly every report would
+//! take a send of its own. While more reports are about to follow, several turns share their sends.
 
 use super::read_queue::CONNECTION_MESSAGES_MAX;
 
@@ -10,6 +13,21 @@ use super::read_queue::CONNECTION_MESSAGES_MAX;
 const FIRST_CONNECTIONS: usize = 8;
 /// From this turn of a burst on, only the command ring limits a turn.
 const DOUBLINGS_MAX: u32 = 10;
+
+/// From this turn of a burst on, sends can be held.
+const HOLDING_DOUBLINGS: u32 = 4;
+/// Turns in a row that hold their small sends. Without sends, a turn takes about 0.3 ms.
+pub(crate) const HELD_TURNS_MAX: usize = 7;
+
+/// What the second half of a turn has found.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Load {
+    /// No event was written, and no command waits.
+    Idle,
+    Busy,
+    /// Events were written, and many more events or commands wait.
+    Backlog,
+}
 
 /// See the top of this file.
 #[derive(Default)]
@@ -19,12 +37,13 @@ pub(crate) struct TurnBudget {
     messages: usize,
     last_slot: Option<u16>,
     is_cut: bool,
+    held_turns: usize,
 }
 
 impl TurnBudget {
     pub(crate) fn begin_turn(&mut self) {
         let doublings = DOUBLINGS_MAX.min(self.doublings + u32::from(self.is_cut));
-        *self = Self { doublings, ..Self::default() };
+        *self = Self { doublings, held_turns: self.held_turns, ..Self::default() };
     }
 
     /// Whether the turn goes on with this connection. It never ends within a basket.
@@ -43,9 +62,20 @@ impl TurnBudget {
         }
     }
 
-    /// The turn has decoded everything that was due.
-    pub(crate) fn end_burst(&mut self) {
-        self.doublings = 0;
+    /// A burst ends with the first turn that has nothing to do.
+    pub(crate) fn end_turn(&mut self, load: Load) {
+        if load == Load::Idle && self.messages == 0 {
+            self.doublings = 0;
+        }
+        let holds = load == Load::Backlog
+            && self.doublings >= HOLDING_DOUBLINGS
+            && self.held_turns < HELD_TURNS_MAX;
+        self.held_turns = if holds { self.held_turns + 1 } else { 0 };
+    }
+
+    /// Whether the turn that has ended leaves its small sends to a later one.
+    pub(crate) fn holds_sends(&self) -> bool {
+        self.held_turns > 0
     }
 
     /// Whether this budget has left requests to the next turn.
