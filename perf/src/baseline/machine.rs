@@ -88,29 +88,48 @@ impl Machine {
 /// # Errors
 /// The directory does not exist, or its file system does not support durable direct writes.
 pub(crate) fn writes(directory: &Path) -> anyhow::Result<Distribution> {
-    let path = directory.join(format!("portcullis-perf-floor-{}.tmp", std::process::id()));
-    let times = writes_to(&path).with_context(|| path.display().to_string());
-    let _ = std::fs::remove_file(&path);
-    times
-}
-
-fn writes_to(path: &Path) -> anyhow::Result<Distribution> {
-    // The whole file is allocated first, like a segment of the journal.
-    File::create(path)?.write_all_at(&vec![0; BLOCK_BYTES * WRITES as usize], 0)?;
-    File::open(path)?.sync_all()?;
-    let flags = OFlags::DIRECT | OFlags::DSYNC;
-    let file = OpenOptions::new().write(true).custom_flags(flags.bits() as i32).open(path)?;
-    let mut room = vec![0_u8; 2 * BLOCK_BYTES];
-    let start = room.as_ptr().align_offset(BLOCK_BYTES);
-    let block = room.get_mut(start..start + BLOCK_BYTES).context("a block in two")?;
+    let mut file = DurableFile::create(directory)?;
     let mut times = Distribution::new();
-    for n in 0..WRITES {
-        block.fill(n as u8);
+    for _ in 0..WRITES {
         let begun = Instant::now();
-        file.write_all_at(block, n * BLOCK_BYTES as u64)?;
+        file.write_block()?;
         times.record(begun.elapsed());
     }
     Ok(times)
+}
+
+/// An unlinked file whose blocks are overwritten in turn, with synchronous direct I/O.
+pub(crate) struct DurableFile {
+    file: File,
+    /// Two blocks long, so that it contains an aligned block.
+    buffer: Vec<u8>,
+    blocks_written: u64,
+}
+
+impl DurableFile {
+    pub(crate) fn create(directory: &Path) -> anyhow::Result<Self> {
+        let path = directory.join(format!("portcullis-perf-floor-{}.tmp", std::process::id()));
+        let opened = Self::allocate(&path).with_context(|| path.display().to_string());
+        let _ = std::fs::remove_file(&path);
+        Ok(Self { file: opened?, buffer: vec![1; 2 * BLOCK_BYTES], blocks_written: 0 })
+    }
+
+    /// The whole file is allocated first, like a segment of the journal.
+    fn allocate(path: &Path) -> std::io::Result<File> {
+        File::create(path)?.write_all_at(&vec![0; BLOCK_BYTES * WRITES as usize], 0)?;
+        File::open(path)?.sync_all()?;
+        let flags = OFlags::DIRECT | OFlags::DSYNC;
+        OpenOptions::new().write(true).custom_flags(flags.bits() as i32).open(path)
+    }
+
+    /// Returns once the block is on the device.
+    pub(crate) fn write_block(&mut self) -> anyhow::Result<()> {
+        let start = self.buffer.as_ptr().align_offset(BLOCK_BYTES);
+        let block = self.buffer.get(start..start + BLOCK_BYTES).context("a block in two")?;
+        let offset = self.blocks_written % WRITES * BLOCK_BYTES as u64;
+        self.blocks_written += 1;
+        self.file.write_all_at(block, offset).context("a durable write failed")
+    }
 }
 
 fn packets() -> anyhow::Result<Distribution> {

@@ -3,6 +3,7 @@
 //!
 //! An order at a price at which the mixes trade also gets a fill. The other side gets none.
 
+use super::machine::DurableFile;
 use crate::client::hosts::command_in;
 use crate::workload::mix::{MEETING, ONE};
 use anyhow::{Context, bail, ensure};
@@ -18,6 +19,7 @@ use mio::{Events, Interest, Poll, Token};
 use std::collections::HashMap;
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{IpAddr, SocketAddr};
+use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 use std::time::Duration;
 use sys::threads::clock::utc_now_ns;
@@ -42,6 +44,9 @@ pub(crate) struct ResponderArgs {
     /// Exit at the end of standard input.
     #[arg(long)]
     attached: bool,
+    /// Write one block durably in this directory before responding to the requests of a read.
+    #[arg(long, value_name = "DIR")]
+    writes_in: Option<PathBuf>,
 }
 
 /// This server as a child process. It ends when it is dropped, or with this process.
@@ -52,10 +57,18 @@ pub(crate) struct Responder {
 
 impl Responder {
     /// Starts it on a free port, and waits until it listens.
-    pub(crate) fn start(namespace: Option<&str>, ip: IpAddr, spin: bool) -> anyhow::Result<Self> {
+    pub(crate) fn start(
+        namespace: Option<&str>,
+        ip: IpAddr,
+        spin: bool,
+        writes_in: Option<&Path>,
+    ) -> anyhow::Result<Self> {
         let mut command = command_in(namespace, &std::env::current_exe()?);
         command.args(["answers", "0", "--attached", "--address", &ip.to_string()]);
         command.args(spin.then_some("--spin")).stdin(Stdio::piped()).stdout(Stdio::piped());
+        if let Some(directory) = writes_in {
+            command.arg("--writes-in").arg(directory);
+        }
         let child = command.spawn().context("cannot start the floor")?;
         let mut responder = Self { child, address: (ip, 0).into() };
         let output = BufReader::new(responder.child.stdout.as_mut().context("a pipe")?);
@@ -83,6 +96,7 @@ impl Drop for Responder {
 pub(crate) fn run(args: &ResponderArgs) -> anyhow::Result<String> {
     let mut listener =
         TcpListener::bind((args.address, args.port).into()).context("cannot listen")?;
+    let mut log = args.writes_in.as_deref().map(DurableFile::create).transpose()?;
     let mut poll = Poll::new()?;
     let mut events = Events::with_capacity(256);
     poll.registry().register(&mut listener, LISTENER, Interest::READABLE)?;
@@ -116,7 +130,8 @@ pub(crate) fn run(args: &ResponderArgs) -> anyhow::Result<String> {
                 peers.insert(Token(accepted), peer);
             }
             if let Some(peer) = peers.get_mut(&token)
-                && (event.is_read_closed() || !peer.serve(&mut scanner, &mut buffer)?)
+                && (event.is_read_closed()
+                    || !peer.serve(&mut scanner, &mut buffer, log.as_mut())?)
             {
                 peers.remove(&token);
             }
@@ -143,7 +158,12 @@ struct Peer {
 
 impl Peer {
     /// Responds to all requests that have arrived. `false`: the connection has ended.
-    fn serve(&mut self, scanner: &mut Scanner, buffer: &mut [u8]) -> anyhow::Result<bool> {
+    fn serve(
+        &mut self,
+        scanner: &mut Scanner,
+        buffer: &mut [u8],
+        mut log: Option<&mut DurableFile>,
+    ) -> anyhow::Result<bool> {
         loop {
             let mut have = self.partial.len();
             buffer[..have].copy_from_slice(&self.partial);
@@ -161,6 +181,10 @@ impl Peer {
                     Frame::Incomplete { .. } => break,
                     other => bail!("what came is no FIX message: {other:?}"),
                 }
+            }
+            let has_requests = rest.len() < have;
+            if has_requests && let Some(log) = &mut log {
+                log.write_block()?;
             }
             rest.clone_into(&mut self.partial);
             while !self.out.is_empty() {

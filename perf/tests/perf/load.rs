@@ -278,3 +278,14 @@ fn the_realistic_flow_is_the_same_work_on_one_thread_and_on_three() {
         2
     );
 }
+
+#[test]
+#[ignore = "full tier: a timed load"]
+fn a_floor_that_writes_answers_every_request_or_says_that_it_cannot_write() {
+    let options = "--rate 200 --seconds 0.1 --with-floor --floor-writes-in";
+    let result = result(&format!("{options} {}", env!("CARGO_TARGET_TMPDIR")));
+    assert_eq!(number(&result["floor"], "answered"), number(&result, "due"));
+    let output = load(&format!("{options} /nowhere"));
+    assert!(!output.status.success());
+    assert!(String::from_utf8_lossy(&output.stderr).contains("/nowhere"));
+}

@@ -154,6 +154,10 @@ pub(crate) struct LoadArgs {
     /// if --cores gives it a core of its own.
     #[arg(long)]
     pub(super) with_floor: bool,
+    /// The floor writes 4 KiB durably in this directory before it responds to the requests of a
+    /// read. With one session, this is the floor of durability `disk`.
+    #[arg(long, value_name = "DIR", requires = "with_floor")]
+    pub(super) floor_writes_in: Option<PathBuf>,
     /// With --start: sample the venue's background work in a closed loop too.
     #[arg(long, requires = "start")]
     pub(super) watch: bool,

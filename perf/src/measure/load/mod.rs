@@ -125,7 +125,8 @@ fn load_floor(args: &LoadArgs, pace: Pace) -> anyhow::Result<Step> {
         Some(namespace) => (Some(namespace.name.as_str()), namespace.address),
         None => (None, Ipv4Addr::LOCALHOST.into()),
     };
-    let start = || Responder::start(namespace, ip, args.has_separate_cores());
+    let writes_in = args.floor_writes_in.as_deref();
+    let start = || Responder::start(namespace, ip, args.has_separate_cores(), writes_in);
     let responder = Cores::start_venue(args.cores, start)?;
     let mut crew = Crew::new(args, responder.address, None)?;
     crew.log_on(args.sessions() + usize::from(args.idle))?;
