@@ -67,7 +67,7 @@ pub(super) struct Connections<S> {
     with_events: VecDeque<u16>,
     touched: Vec<u16>,
     closing: Vec<u16>,
-    holds_small_sends: bool,
+    pub(super) holds_small_sends: bool,
     /// Slots whose send was held.
     held: Vec<u16>,
     linger_ns: u64,

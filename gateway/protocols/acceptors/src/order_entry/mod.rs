@@ -161,6 +161,9 @@ pub struct Gateway {
     arrivals: Arrivals,
     read_queue: ReadQueue,
     budget: TurnBudget,
+    /// This turn has polled, and its budget has left nothing out. Only such a turn judges silence,
+    /// and tells the other gateways that it has seen the ends of connections.
+    is_whole_turn: bool,
     queue_watch: QueueWatch,
     ring: CommandSender,
     events: EventReader<Event>,
@@ -194,6 +197,8 @@ pub struct Gateway {
     stages: Option<StageClock>,
     /// Only in the first gateway of a host with a log stream.
     links: Option<Box<LinkSockets>>,
+    /// The links have received something in the last turn.
+    links_are_busy: bool,
     /// Hits and misses of FIX shapes that the health does not have yet.
     shape_counts: [u64; 2],
 }
@@ -235,6 +240,7 @@ impl Gateway {
             arrivals,
             read_queue: ReadQueue::new(places),
             budget: TurnBudget::default(),
+            is_whole_turn: true,
             queue_watch: QueueWatch::default(),
             ring,
             events,
@@ -260,6 +266,7 @@ impl Gateway {
             operator_bell: None,
             stages: None,
             links: None,
+            links_are_busy: false,
             shape_counts: [0; 2],
         }
     }
@@ -340,9 +347,13 @@ impl Gateway {
             }
         }
         self.last_turn = now;
-        let mut done = self.take_net_events(now);
+        // Turns that share their sends share a poll too, unless that would slow a link down.
+        let polls = !self.budget.holds_sends() || self.links_are_busy;
+        let mut done = if polls { self.take_net_events(now) } else { 0 };
         if let Some(links) = &mut self.links {
-            done += links.receive(&mut *self.transport);
+            let received = links.receive(&mut *self.transport);
+            self.links_are_busy = received > 0;
+            done += received;
         }
         // The settings are updated after the poll, so that none is older than a message.
         if let Some(market) = self.market.update() {
@@ -354,6 +365,7 @@ impl Gateway {
         // Obligations come first, because unread messages can wait in a socket but they cannot.
         done += self.offer_obligations();
         done += self.read_queued(now);
+        self.is_whole_turn = polls && !self.budget.is_cut();
         self.evict_pending_logons();
         self.ring.ring_bell(); // An engine on another thread works while this one responds.
         done
@@ -366,15 +378,13 @@ impl Gateway {
         if let Some(links) = &mut self.links {
             done += links.send(&mut *self.transport);
         }
-        // Deadlines are judged only after the waiting bytes are decoded.
-        if now >= self.next_tick && !self.budget.is_cut() {
+        if now >= self.next_tick && self.is_whole_turn {
             self.next_tick = now + TICK_NS;
             self.check_timers(now);
             self.report_health(now);
         }
         self.ring.ring_bell();
-        // A turn that was cut short may not have reached the end of a connection.
-        if !self.budget.is_cut() {
+        if self.is_whole_turn {
             self.connected.end_turn(&self.ring);
         }
         self.send_or_hold(events);

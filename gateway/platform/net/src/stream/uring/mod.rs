@@ -516,6 +516,9 @@ impl StreamTransport for UringTransport {
         self.reap();
         self.arm_listeners();
         self.queue_operations();
+        if self.connections.holds_small_sends && self.ring.submission().is_empty() {
+            return; // An enter would only receive, in equally small pieces.
+        }
         self.enter_if_due();
         if self.ready_order.is_some() {
             self.reap(); // Its events must be taken before more bytes arrive.

@@ -4,8 +4,8 @@
 //! Each further turn is twice as long, because every turn costs a write of the log and a packet of
 //! the feed. A burst of 100 connections takes turns of 8, 16, 32 and 44.
 //!
-//! In a long burst, the order of arrival mixes the connections, so that nearly every report would
-//! take a send of its own. While more reports are about to follow, several turns share their sends.
+//! In a long burst, the order of arrival mixes the connections, so that nearly every request would
+//! take a read and a send of its own. While there is a backlog, several turns share them.
 
 use super::read_queue::CONNECTION_MESSAGES_MAX;
 
