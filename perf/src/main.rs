@@ -44,9 +44,9 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     /// Measure order and cancel acknowledgement latency over FIX or SBE.
-    Latency(latency::LatencyArgs),
+    Latency(Box<latency::LatencyArgs>),
     /// Measure throughput and latency under open-loop or closed-loop load.
-    Load(load::LoadArgs),
+    Load(Box<load::LoadArgs>),
     /// Measure the time from the loss of the leader to the next acknowledged order, on a temporary
     /// cluster of three hosts.
     Failover(failover::FailoverArgs),
