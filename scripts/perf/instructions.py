@@ -16,7 +16,7 @@ CASES = {
     "encode/new/plain/4.4": "Encode an acknowledgement",
     "encode/fill/plain/4.4": "Encode a fill",
     "encode/fill/full/4.4": "Encode a fill with two Parties, OrderCapacity, the venue's tags and a fee",
-    "path/lone-order": "A lone FIX order from receive to send, without clock reads and timers",
+    "path/lone-order": "A lone FIX order from receive to send, without timestamps, timers and the log's clock",
 }
 
 

@@ -48,6 +48,7 @@ macro_rules! rules {
 
 rules! {
     price_first_then_age
+    the_sequence_decides_between_a_cancel_and_an_order
     an_order_that_may_not_rest_ends_at_once
     a_replace_keeps_its_place_only_when_it_asks_for_less
     a_replace_that_crosses_trades

@@ -83,6 +83,8 @@ pub(crate) fn with_address(address: Ipv4Addr) -> io::Result<Vec<Link>> {
 /// # Errors
 /// An error of the kernel.
 pub fn card_with(address: Ipv4Addr) -> io::Result<Option<String>> {
+    // Loopback has every address of its network.
+    let address = if address.is_loopback() { Ipv4Addr::LOCALHOST } else { address };
     Ok(with_address(address)?.into_iter().next().map(|link| link.name))
 }
 

@@ -84,6 +84,27 @@ fn no_other_message_changes_the_race_between_a_cancel_and_an_order() {
     }
 }
 
+/// io_uring reads the rest of a long basket after the other connections.
+#[test]
+fn the_basket_of_a_third_member_helps_no_late_cancel() {
+    let venue = Setup::on(URING).start();
+    let [mut maker, mut taker, mut third] =
+        ["CLIENT1", "CLIENT2", "CLIENT3"].map(|name| venue.log_on(name));
+    for round in 0..8 {
+        maker.send("D", &format!("11=o{round}|{OFFER}40=2|44=10|"));
+        maker.expect_skipping(&format!("35=8 150=0 11=o{round}"));
+        let basket = Vec::from_iter((0..400).flat_map(|_| third.message("0", "")));
+        while_paused(&venue, || {
+            third.send_bytes(&basket);
+            taker.send("D", &format!("11=b{round}|{BUY}"));
+            maker.send("F", &format!("11=c{round}|41=o{round}|{OFFER}"));
+        });
+        taker.expect("35=8 150=0");
+        taker.expect("35=8 150=F");
+        third.expect_silence();
+    }
+}
+
 #[test]
 fn without_timestamps_the_first_unread_byte_decides() {
     use Step::*;
@@ -108,7 +129,7 @@ fn a_burst_keeps_its_order_over_several_turns_of_which_the_first_is_short() {
                 "[[session]]\ncomp_id = '{name}'\n{keys}\npassword_hash = '{hash}'"
             ));
         }
-        let venue = setup.set("fix.connections_max", 64).set("limits.sessions_max", 64).start();
+        let mut venue = setup.set("fix.connections_max", 64).set("limits.sessions_max", 64).start();
         let mut members = Vec::new();
         for name in &names {
             let mut member = venue.connect(name);
@@ -120,7 +141,11 @@ fn a_burst_keeps_its_order_over_several_turns_of_which_the_first_is_short() {
         let reports = Vec::from_iter(members.iter_mut().map(|it| it.expect("35=8 150=0")));
         let commands = reports.iter().map(|it| it.get("17").unwrap().split('-').next().unwrap());
         assert!(commands.map(|it| it.parse::<u64>().unwrap()).is_sorted(), "{reports:?}");
-        let batches = reports.chunk_by(|one, next| one.get("60") == next.get("60"));
+        // The log's times tell batches apart. TransactTime has only milliseconds.
+        venue.kill_9();
+        let (_, mut orders) = venue.journal_json("dump", &[]);
+        orders.retain(|command| command["message"] == "NewOrder");
+        let batches = orders.chunk_by(|one, next| one["time"] == next["time"]);
         assert_eq!(Vec::from_iter(batches.map(<[_]>::len)), [8, 16, 6]);
     }
 }

@@ -75,7 +75,7 @@ pub struct Host {
     #[serde(default)]
     pub waiting: WaitingMode,
     /// Unless it is `off`, the kernel's timestamps decide time priority. `software` and `hardware`
-    /// also record the stage `receive`.
+    /// also add the stage `receive` to `stage_times`.
     ///
     /// Default: the kernel's where they work, without that stage.
     /// See docs/transports.md#stage-times.

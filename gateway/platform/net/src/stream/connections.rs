@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use crate::stream::buffers::{ReceiveBuffer, SendBuffer};
-use crate::stream::reads::{Read, ReadLog};
+use crate::stream::reads::{Read, ReadLog, ReadStart};
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, TransportLimits, TransportStats, WhenFull,
 };
@@ -199,9 +199,15 @@ impl<S: Default> Connections<S> {
     }
 
     /// Announces the bytes that a read has put into the receive buffer.
-    pub(super) fn on_read(&mut self, slot: u16, bytes: usize, timestamp_ns: Option<u64>) {
+    pub(super) fn on_read(
+        &mut self,
+        slot: u16,
+        bytes: usize,
+        timestamp_ns: Option<u64>,
+        start: ReadStart,
+    ) {
         let conn = ConnId { slot, generation: self.generation(slot) };
-        self.reads.record(Read { conn, bytes, timestamp_ns });
+        self.reads.record(Read { conn, bytes, timestamp_ns, start });
         self.stats.bytes_in += bytes as u64;
         self.raise(slot, READABLE);
     }

@@ -18,7 +18,7 @@ use mio::{Events, Interest, Poll, Token};
 
 use crate::stream::busy_poll;
 use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
-use crate::stream::reads::{Read, ReadLog};
+use crate::stream::reads::{Read, ReadLog, ReadStart};
 use crate::stream::timestamps::{TimestampSource, Timestamps};
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -48,6 +48,7 @@ struct Io {
     may_write: bool,
     /// The end of the stream or urgent data was announced. A read stops short before either.
     has_boundary: bool,
+    next_read: ReadStart,
     /// `errno` of a failed write or peek. Reported when reading ends, after all received bytes.
     error: Option<i32>,
     arrival_ns: Option<u64>,
@@ -252,6 +253,7 @@ impl MioTransport {
                 None => stream.read(room).map(|bytes| (bytes, Timestamps::default())),
                 Some(source) => source.receive(&*stream, room),
             };
+            let start = std::mem::take(&mut conn.io.next_read);
             match read {
                 Ok((0, _)) => {
                     let failed = conn.io.error.map(CloseReason::of_errno);
@@ -260,11 +262,14 @@ impl MioTransport {
                 Ok((bytes, timestamps)) => {
                     conn.receive.filled(bytes);
                     conn.io.arrival_ns = timestamps.source_ns;
+                    if bytes == room_bytes {
+                        conn.io.next_read = ReadStart::Continued;
+                    }
                     let is_empty = self.trusts_short_reads && bytes < room_bytes;
                     conn.io.may_read = !is_empty || conn.io.has_boundary;
                     let is_paused = conn.receive.is_full();
                     self.connections.stats.reads_paused += u64::from(is_paused);
-                    self.connections.on_read(slot, bytes, timestamps.kernel_ns);
+                    self.connections.on_read(slot, bytes, timestamps.kernel_ns, start);
                     conn = self.connections.at(slot);
                 }
                 Err(error) => note_read_error(error, &mut conn.io, &mut conn.ended),

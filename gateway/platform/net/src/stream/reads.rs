@@ -15,6 +15,19 @@ pub struct Read {
     pub bytes: usize,
     /// When the kernel received the last of the bytes, UTC. TCP keeps no time for the others.
     pub timestamp_ns: Option<u64>,
+    /// Whether its place among the reads says when its first byte came.
+    pub start: ReadStart,
+}
+
+/// What has caused a read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ReadStart {
+    /// The connection became ready.
+    #[default]
+    Ready,
+    /// The connection's previous read had no room for all waiting bytes. Other connections may have
+    /// been read in between.
+    Continued,
 }
 
 /// The clock of the timestamps, between two readings of a clock that is never stepped.

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
-use crate::stream::reads::{ClockReading, Read, ReadLog};
+use crate::stream::reads::{ClockReading, Read, ReadLog, ReadStart};
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
@@ -309,7 +309,7 @@ impl SimTransport {
                 *to = from;
             }
             conn.receive.filled(bytes);
-            self.connections.on_read(slot, bytes, timestamp_ns);
+            self.connections.on_read(slot, bytes, timestamp_ns, ReadStart::Ready);
         }
     }
 

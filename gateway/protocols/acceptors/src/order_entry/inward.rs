@@ -46,22 +46,21 @@ impl Gateway {
 
     fn queue_reads(&mut self) {
         self.arrivals.rank(&self.reads, self.transport.read_clock(), &mut self.ranked_reads);
-        self.read_queue.keep_cancels_ahead_of(&self.ranked_reads[0]);
+        self.read_queue.keep_cancels_ahead_of(&self.ranked_reads);
         for (read, &arrival) in self.reads.iter().zip(&self.ranked_reads) {
-            let bytes = read.bytes.min(self.unqueued_bytes(read.conn));
-            if bytes > 0 {
-                self.read_queue.add(read.conn.slot, bytes, arrival);
+            if let Some(unqueued) = self.unqueued_bytes(read.conn) {
+                self.read_queue.add(read.conn.slot, read.bytes.min(unqueued), arrival);
             }
         }
     }
 
-    /// The received bytes of a client that the queue does not know.
-    fn unqueued_bytes(&self, conn: ConnId) -> usize {
-        let client = self.clients.get(usize::from(conn.slot)).and_then(Option::as_ref);
-        if client.is_none_or(|client| client.id != conn) {
-            return 0;
+    /// The received bytes that the queue does not know. `None`: the connection is no client's.
+    fn unqueued_bytes(&self, conn: ConnId) -> Option<usize> {
+        let client = self.clients.get(usize::from(conn.slot))?.as_ref()?;
+        if client.id != conn {
+            return None;
         }
-        self.transport.received(conn).len() - self.read_queue.known_bytes(conn.slot)
+        Some(self.transport.received(conn).len() - self.read_queue.known_bytes(conn.slot))
     }
 
     fn on_readable(&mut self, now: u64, conn: ConnId) {
@@ -73,8 +72,7 @@ impl Gateway {
             stages.on_read(|| self.transport.take_arrival_ns(conn));
         }
         // The first bytes of a connection, or those of a read that was not recorded.
-        let bytes = self.unqueued_bytes(conn);
-        if bytes > 0 {
+        if let Some(bytes @ 1..) = self.unqueued_bytes(conn) {
             self.read_queue.add(conn.slot, bytes, self.arrivals.last());
         }
     }

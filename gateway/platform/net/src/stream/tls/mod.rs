@@ -14,7 +14,7 @@ mod handshakes;
 mod session;
 
 use crate::BoxedTransport;
-use crate::stream::reads::{ClockReading, Read, ReadLog};
+use crate::stream::reads::{ClockReading, Read, ReadLog, ReadStart};
 use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -180,10 +180,9 @@ impl TlsTransport {
                 continue; // `advance` takes these bytes later.
             }
             let bytes = session.decrypt(&mut **inner, read.conn, read.bytes);
-            if bytes > 0 {
-                reads.record(Read { bytes, ..read });
-                link.has_new_bytes = true;
-            }
+            // Even without bytes, because the read that completes the record may continue this one.
+            reads.record(Read { bytes, ..read });
+            link.has_new_bytes |= bytes > 0;
         }
     }
 
@@ -211,7 +210,12 @@ impl TlsTransport {
         } else {
             let bytes = session.decrypt(&mut **inner, conn, usize::MAX);
             if bytes > 0 {
-                reads.record(Read { conn, bytes, timestamp_ns: link.timestamp_ns });
+                reads.record(Read {
+                    conn,
+                    bytes,
+                    timestamp_ns: link.timestamp_ns,
+                    start: ReadStart::Continued,
+                });
                 link.has_new_bytes = true;
             }
             if std::mem::take(&mut link.has_new_bytes) {

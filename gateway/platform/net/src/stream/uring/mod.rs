@@ -29,7 +29,7 @@ use io_uring::{IoUring, cqueue, opcode};
 use socket2::Socket;
 
 use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
-use crate::stream::reads::{Read, ReadLog};
+use crate::stream::reads::{Read, ReadLog, ReadStart};
 use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -72,6 +72,7 @@ struct Io {
     /// The cancel of all operations was submitted.
     cancelled: bool,
     backlog: Backlog,
+    next_read: ReadStart,
     /// `errno` of a failed send. Reported when receiving ends, after everything received before.
     send_error: Option<i32>,
     arrival_ns: Option<u64>,
@@ -327,7 +328,7 @@ impl UringTransport {
             let timestamps = timestamped::timestamps(self.timestamps, header);
             self.provided.release_oldest(&mut conn.io.backlog);
             let is_last = conn.ended.is_some() && conn.io.backlog.is_empty();
-            self.connections.on_read(slot, bytes, timestamps.kernel_ns);
+            self.connections.on_read(slot, bytes, timestamps.kernel_ns, ReadStart::Continued);
             if is_last {
                 self.connections.raise(slot, CLOSED);
             }
@@ -359,9 +360,7 @@ impl UringTransport {
                     let is_current = self.connections.generation(slot) == generation;
                     assert!(is_current, "a completion outlived its connection");
                     match of_connection {
-                        Operation::Receive => {
-                            self.on_receive(slot, result, cqueue::buffer_select(flags), more);
-                        }
+                        Operation::Receive => self.on_receive(slot, result, flags),
                         Operation::Send => self.on_send(slot, result),
                         Operation::Pause => self.connections.at(slot).io.pausing = false,
                         _ => self.on_cancelled(slot),
@@ -379,12 +378,16 @@ impl UringTransport {
         completions
     }
 
-    fn on_receive(&mut self, slot: u16, mut result: i32, buffer: Option<u16>, more: bool) {
+    fn on_receive(&mut self, slot: u16, mut result: i32, flags: u32) {
         let conn = self.connections.at(slot);
-        conn.io.receiving = more;
+        conn.io.receiving = cqueue::more(flags);
 
         // Deliver the bytes, or keep their buffer until the connection has room.
-        if let Some(buffer) = buffer {
+        if let Some(buffer) = cqueue::buffer_select(flags) {
+            let start = std::mem::take(&mut conn.io.next_read);
+            if result == provided::BUFFER_BYTES as i32 && cqueue::sock_nonempty(flags) {
+                conn.io.next_read = ReadStart::Continued;
+            }
             if result > 0 {
                 result -= self.provided.header_bytes as i32;
             }
@@ -400,7 +403,7 @@ impl UringTransport {
                     self.provided.add_to_backlog(&mut conn.io.backlog, buffer, bytes);
                     return;
                 }
-                self.connections.on_read(slot, bytes, timestamps.kernel_ns);
+                self.connections.on_read(slot, bytes, timestamps.kernel_ns, start);
             }
             self.provided.offer_buffer(buffer);
         }

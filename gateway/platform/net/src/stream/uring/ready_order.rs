@@ -148,8 +148,12 @@ mod tests {
                 sender.write_all(&[0]).unwrap();
                 receiver.read_exact(&mut [0]).unwrap();
             }
-            let read =
-                |slot| Read { conn: ConnId { slot, generation: 1 }, bytes: 1, timestamp_ns: None };
+            let read = |slot| Read {
+                conn: ConnId { slot, generation: 1 },
+                bytes: 1,
+                timestamp_ns: None,
+                start: Default::default(),
+            };
             let [a, b, c, d, e] = slots.map(read);
             let more_of_b = Read { bytes: 2, ..b };
             let mut reads = [c, b, more_of_b, a, e, d];

@@ -6,6 +6,7 @@ use smoltcp::socket::tcp::{RecvError, Socket};
 use super::flows::{FlowId, Flows, Stage};
 use super::stack::Tcp;
 use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::reads::ReadStart;
 use crate::stream::transport::CloseReason;
 
 pub(super) type Streams = Connections<FlowId>;
@@ -86,7 +87,7 @@ fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
     let is_paused = conn.receive.is_full();
     if received > 0 {
         streams.stats.reads_paused += u64::from(is_paused);
-        streams.on_read(slot, received, None);
+        streams.on_read(slot, received, None, ReadStart::Ready);
     }
     if has_ended {
         streams.raise(slot, CLOSED);

@@ -11,7 +11,7 @@
 //! ```
 
 use super::Priority;
-use net::stream::reads::{ClockReading, Read};
+use net::stream::reads::{ClockReading, Read, ReadStart};
 
 /// A smaller change between UTC and the monotonic clock is rounding.
 const STEP_NS_MIN: i64 = 1000;
@@ -20,7 +20,8 @@ const STEP_NS_MIN: i64 = 1000;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Arrival {
     pub(super) priority: Priority,
-    /// For the cancels with which the read begins. Never after `priority`.
+    /// For the cancels with which the read begins. Never after `priority`. `FIRST`: they wait only
+    /// for the earlier reads of their connection.
     pub(super) cancel_priority: Priority,
     /// The bytes have waited at least since this time of the monotonic clock.
     pub(super) since_ns: u64,
@@ -74,16 +75,22 @@ impl Arrivals {
         self.follow_clock(clock);
         let latest_ns = reads.iter().filter_map(|read| self.usable_timestamp(read)).max();
 
-        // A read's first byte came before the last byte of every read that follows it.
+        // A read's first byte came before the last byte of every connection that became ready later.
         let mut first_byte_ns = latest_ns;
         ranked.clear();
         for (index, read) in reads.iter().enumerate().rev() {
             let number = self.next_read + index as u64;
             let last_byte_ns = self.usable_timestamp(read).or(first_byte_ns);
-            first_byte_ns = first_byte_ns.min(last_byte_ns);
+            let cancel_priority = match read.start {
+                ReadStart::Ready => {
+                    first_byte_ns = first_byte_ns.min(last_byte_ns);
+                    self.priority(first_byte_ns, number)
+                }
+                ReadStart::Continued => Priority::FIRST,
+            };
             ranked.push(Arrival {
                 priority: self.priority(last_byte_ns, number),
-                cancel_priority: self.priority(first_byte_ns, number),
+                cancel_priority,
                 since_ns: self.waiting_since_ns(read),
             });
         }

@@ -119,10 +119,11 @@ impl ReadQueue {
         list.later.push_back(read);
     }
 
-    /// Call it with the first arrival of a poll, before adding any. Reads that ended during the
+    /// Call it with the arrivals of a poll, before adding any. Reads that ended during the
     /// previous poll can have later timestamps, but they began earlier.
-    pub(crate) fn keep_cancels_ahead_of(&mut self, first: &Arrival) {
-        let bound = first.cancel_priority;
+    pub(crate) fn keep_cancels_ahead_of(&mut self, ranked: &[Arrival]) {
+        let mut places = ranked.iter().map(|arrival| arrival.cancel_priority);
+        let Some(bound) = places.find(|place| *place != Priority::FIRST) else { return };
         if self.last_cancel < bound {
             return;
         }
@@ -130,8 +131,10 @@ impl ReadQueue {
         for Reverse(waiting) in &mut entries {
             let list = &mut self.lists[usize::from(waiting.slot)];
             let reads = list.later.iter_mut().rev().chain(&mut list.oldest);
-            for read in reads.take_while(|read| read.arrival.cancel_priority > bound) {
-                read.arrival.cancel_priority.timestamp_ns = bound.timestamp_ns;
+            for read in reads.take_while(|read| read.arrival.priority > bound) {
+                if read.arrival.cancel_priority > bound {
+                    read.arrival.cancel_priority.timestamp_ns = bound.timestamp_ns;
+                }
             }
             waiting.priority = list.priority().expect("a waiting connection has a read");
         }

@@ -5,7 +5,7 @@ use super::queue_watch::QueueWatch;
 use super::read_queue::{Progress, ReadQueue, Scope, Stop, Visit};
 use super::turn_budget::{Load, TurnBudget};
 use net::ConnId;
-use net::stream::reads::{ClockReading, Read};
+use net::stream::reads::{ClockReading, Read, ReadStart};
 use sbe_schemas::internal::NS_PER_MS;
 
 struct Rig {
@@ -28,13 +28,17 @@ impl Rig {
     }
 
     /// `Aa@3 b`: connection a has sent a cancel and an order until 3 ms, and b has no timestamp.
+    /// `+a` continues the previous read of a.
     fn poll(&mut self, now_ms: u64, reads: &str) -> &mut Self {
         let mut parse = |word: &str| {
+            let start = if word.starts_with('+') { ReadStart::Continued } else { ReadStart::Ready };
+            let word = word.trim_start_matches('+');
             let (messages, time_ms) = word.split_once('@').unwrap_or((word, ""));
             let slot = messages.as_bytes()[0].to_ascii_lowercase() - b'a';
             self.received[usize::from(slot)] += messages;
             Read {
                 conn: ConnId { slot: slot.into(), generation: 1 },
+                start,
                 bytes: messages.len(),
                 timestamp_ns: time_ms.parse().ok().map(|ms: u64| ms * NS_PER_MS),
             }
@@ -44,9 +48,7 @@ impl Rig {
         let mut ranked = Vec::new();
         self.arrivals.begin_poll(clock);
         self.arrivals.rank(&reads, clock, &mut ranked);
-        if let Some(first) = ranked.first() {
-            self.queue.keep_cancels_ahead_of(first);
-        }
+        self.queue.keep_cancels_ahead_of(&ranked);
         for (read, arrival) in reads.iter().zip(ranked) {
             self.queue.add(read.conn.slot, read.bytes, arrival);
         }
@@ -90,7 +92,10 @@ fn a_read_counts_with_its_last_byte_and_its_leading_cancels_with_the_first() {
     for (reads, expected) in [
         ("aa@3 B@2", "Baa"),
         ("AAa@3 b@2", "AAba"),
-        ("AA@3 Aa@3 b@2", "AAAba"),
+        ("AA@3 +Aa@3 b@2", "AAAba"),
+        ("AA@3 b@2 +Aa@3", "AAAba"),
+        ("aa@3 b@2 +A@3", "baaA"),
+        ("c@1 b@2 A@3 +c@1", "ccbA"),
         ("aA@3 b@2", "baA"),
         ("c@1 Aa@4 b@3", "cAba"),
         ("a@1 b@2 a@3", "aba"),
