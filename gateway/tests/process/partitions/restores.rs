@@ -109,6 +109,8 @@ fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others()
     ] {
         one.operate_ok(lost);
     }
+    // The command responds while the funds are in transit.
+    wait_until("partition 2 has the transfer", || placed(&two) == 500.0);
 
     two.kill_9();
     replace_data(&mut one, Some(backup));
