@@ -1,4 +1,4 @@
-//! Routes for the feed's groups. Without one, Linux builds a route for each packet, and frees them in
+//! Routes for the feed's groups. Without one, Linux builds a route per packet, and frees them in
 //! batches on the sending core.
 //!
 //! The feed works either way, so a missing route is mentioned, and is no warning.

@@ -3,7 +3,7 @@
 //! ```text
 //! bytes read ── to engine ──► batch ── commit, match ──► report ── write ──► given to the kernel
 //! ```
-//! The first two moments are in every report. `wait` precedes them: the time in the socket and in the
+//! The first two moments are in every report. `wait` precedes them: the time in the socket and the
 //! gateway's buffer. On request, the stage `receive` has the time in the network stack.
 //! The gateway reads the clock twice more in a turn that writes reports, however many they are, so
 //! an order pays for six additions. `portcullis operate timings` prints the result.

@@ -1,6 +1,6 @@
 //! How much a turn decodes before its responses and its market data are sent.
 //!
-//! The first turn of a burst is short, so that its first response does not wait for the last request.
+//! The first turn of a burst is short, so its first response does not wait for the last request.
 //! Each further turn is twice as long, because every turn costs a write of the log and a packet of
 //! the feed. A burst of 100 connections takes turns of 8, 16, 32 and 44.
 //!
@@ -46,7 +46,7 @@ impl TurnBudget {
         *self = Self { doublings, held_turns: self.held_turns, ..Self::default() };
     }
 
-    /// Whether the turn goes on with this connection. It never ends within a basket.
+    /// Whether the turn continues with this connection. It never ends within a basket.
     pub(crate) fn admit(&mut self, slot: u16) -> bool {
         let is_spent = self.connections >= FIRST_CONNECTIONS << self.doublings
             || self.messages >= CONNECTION_MESSAGES_MAX << self.doublings;
