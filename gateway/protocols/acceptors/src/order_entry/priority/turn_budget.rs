@@ -16,7 +16,7 @@ const DOUBLINGS_MAX: u32 = 10;
 
 /// From this turn of a burst on, sends can be held.
 const HOLDING_DOUBLINGS: u32 = 4;
-/// Turns in a row that hold their small sends. Without sends, a turn takes about 0.3 ms.
+/// Turns in a row that hold their small sends.
 pub(crate) const HELD_TURNS_MAX: usize = 7;
 
 /// What the second half of a turn has found.
