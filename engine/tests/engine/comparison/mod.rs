@@ -13,6 +13,7 @@ mod harms;
 mod intended;
 mod record;
 
+use crate::fixtures::RELEASED_RULES;
 use days::script_of_day;
 use engine::log::RULES_VERSION;
 use harms::{Harm, harms_of};
@@ -22,9 +23,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::ops::Range;
 use testkit::tier::cases;
-
-/// The released rules before the newest ones.
-const RELEASED_RULES: u16 = 17;
 
 #[derive(Clone, Copy)]
 struct Versions {
