@@ -6,7 +6,7 @@ import struct
 
 from clients.schema import Schema
 from expect import Json, require, wait_for
-from rig import Rig
+from rig.deployment import Deployment
 
 SCHEMA = Schema("market-data")
 # Version, flags, channel, messages, header length, epoch, partition, sequence, time.
@@ -24,7 +24,7 @@ def join(group: str) -> socket.socket:
 
 
 class Feed:
-    def __init__(self, rig: Rig, partition: int) -> None:
+    def __init__(self, rig: Deployment, partition: int) -> None:
         self.rig, self.partition, self.replay = rig, partition, socket.socket(type=socket.SOCK_DGRAM)
         self.replay.bind(("127.0.0.1", 0))
         self.sockets = [*(join(rig.partitions[partition].feed[line]) for line in ("line_a", "line_b")), self.replay]

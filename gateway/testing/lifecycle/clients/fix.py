@@ -8,10 +8,10 @@ from clients.session import ACCEPTED, NOT_EXECUTED, RESTORED, Session
 from expect import require
 from model.amounts import decimal, units
 from model.trading import Report, Terms
-from rig import Rig
+from rig.deployment import Deployment
 
 Fields = dict[int, object]
-Message = dict[int, str]
+Message = dict[int, str]  # The values of a repeated tag are joined with commas.
 SIDES = {"Buy": 1, "Sell": 2}
 TIMES_IN_FORCE = {"Day": 0, "GoodTillCancel": 1, "ImmediateOrCancel": 3}
 KINDS = {"0": "New", "4": "Canceled", "5": "Replaced", "8": "Rejected", "C": "Expired", "F": "Trade", "H": "TradeBust"}
@@ -26,7 +26,7 @@ class FixSession(Session):
     version = "FIX.4.4"
     sells_short = False  # Such reports need a second record in the message store.
 
-    def __init__(self, rig: Rig, name: str, secret: str, on_report: Callable[[Report], None]) -> None:
+    def __init__(self, rig: Deployment, name: str, secret: str, on_report: Callable[[Report], None]) -> None:
         super().__init__(rig, name, secret, on_report)
         self.last_request: dict[int, tuple[str, Fields]] = {}  # Only the last one can be unanswered.
         self.ahead: dict[int, Message] = {}
@@ -79,7 +79,11 @@ class FixSession(Session):
         while not (trailer := re.search(rb"\x0110=\d{3}\x01", self.buffer)):
             self._read_more()
         text, self.buffer = self.buffer[: trailer.start()].decode(), self.buffer[trailer.end() :]
-        message = {int(tag): value for tag, value in (field.split("=", 1) for field in text.split("\x01"))}
+        message: Message = {}
+        for field in text.split("\x01"):
+            digits, value = field.split("=", 1)
+            tag = int(digits)
+            message[tag] = f"{message[tag]},{value}" if tag in message else value
         self._trace("<", message)
         if message[35] == "5":
             raise ConnectionError(f"Logout: {message.get(58)}")

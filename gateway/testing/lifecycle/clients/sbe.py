@@ -8,7 +8,7 @@ from clients.schema import Schema
 from clients.session import ACCEPTED, DELAYED, PARTITION_DOWN, Session
 from expect import Json, require
 from model.trading import Report, Terms
-from rig import Rig
+from rig.deployment import Deployment
 
 SCHEMA = Schema("order-entry")
 SIGNATURE_BYTES = 64
@@ -20,7 +20,12 @@ class SbeSession(Session):
     secret_field = "hmac_key"
 
     def __init__(
-        self, rig: Rig, name: str, secret: str, on_report: Callable[[Report], None], number_of: Callable[[str], int]
+        self,
+        rig: Deployment,
+        name: str,
+        secret: str,
+        on_report: Callable[[Report], None],
+        number_of: Callable[[str], int],
     ) -> None:
         super().__init__(rig, name, secret, on_report)
         self.number_of, self.version = number_of, 0

@@ -14,7 +14,8 @@ from functools import partial
 
 from expect import TIMEOUT_S, Failure, require, wait_for
 from model.trading import Report, Terms
-from rig import FIRST_SYMBOLS, Rig
+from rig import FIRST_SYMBOLS
+from rig.deployment import Deployment
 
 ACCEPTED, PARTITION_DOWN = "accepted", "a partition that the request needs is down"
 DELAYED = "not executed: the request has waited for a partition that was down"
@@ -27,7 +28,7 @@ class Session(ABC):
     secret_field: str
     direct_at: int | None = None  # The partition at which a direct session logs on.
 
-    def __init__(self, rig: Rig, name: str, secret: str, on_report: Callable[[Report], None]) -> None:
+    def __init__(self, rig: Deployment, name: str, secret: str, on_report: Callable[[Report], None]) -> None:
         self.rig, self.name, self.secret, self.on_report = rig, name, secret, on_report
         self.next_in = self.next_out = 1
         self.is_traced = True
