@@ -12,6 +12,7 @@ IGNORED = TIMES | FRAMING | SEQUENCE_NUMBERS
 
 # One more order or report shifts all later values of these fields.
 COUNTERS = {"17", "37", "527", "880", "1003", "orderId", "execId", "tradeId", "bidOrderId", "offerOrderId", "rptSeq"}
+END_OF_EVENT = 1  # A flag of feed messages.
 
 
 @dataclass
@@ -45,8 +46,14 @@ def without(message: Message, names: set[str]) -> Message:
 
 
 def without_counters(messages: list[Message]) -> list[Message]:
-    """Also drops the checksums, which cover OrderIDs."""
-    return [without(message, COUNTERS) for message in messages if message["type"] != "BookChecksum"]
+    """Also drops the checksums, which cover OrderIDs. The message before one may then end its event."""
+    kept: list[Message] = []
+    for message in messages:
+        if message["type"] != "BookChecksum":
+            kept.append(without(message, COUNTERS))
+        elif kept and int(message["flags"]) & END_OF_EVENT:
+            kept[-1]["flags"] = str(int(kept[-1]["flags"]) | END_OF_EVENT)
+    return kept
 
 
 def by_partition(messages: list[Message], partitions: dict[str, int]) -> list[Message]:

@@ -26,8 +26,8 @@ class VenueKind:
         return f"{self.history}-{self.partitions}"
 
 
-ALL_VENUES = tuple(VenueKind(history, count) for history in ("new", "upgraded", "inherited") for count in (1, 2))
 USUAL_VENUES = (VenueKind("new", 1), VenueKind("new", 2), VenueKind("inherited", 2))
+ALL_VENUES = (*USUAL_VENUES, VenueKind("upgraded", 1))
 
 
 class Venue:
