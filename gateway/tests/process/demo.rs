@@ -130,8 +130,17 @@ fn the_script_keeps_the_records_apart_from_the_venue() {
 
 #[test]
 fn it_opens_the_two_partitions_of_release_0_3_0() {
+    continue_released_demo("demo-84a04c31");
+}
+
+#[test]
+fn it_opens_the_two_partitions_of_release_0_4_0() {
+    continue_released_demo("demo-db69a91f");
+}
+
+fn continue_released_demo(fixture: &str) {
     let mut demo = with_services();
-    unpack_fixture("demo-84a04c31", ".", &demo.directory);
+    unpack_fixture(fixture, ".", &demo.directory);
     demo.start(&[], "\nready\n");
     demo.await_page(8080, "/api/v3/depth?symbol=COIN2USD", r#""bids":[["#);
     wait_until("the recovery has ended", || {

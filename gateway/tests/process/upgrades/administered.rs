@@ -39,6 +39,15 @@ fn a_cluster_of_84a04c31_keeps_the_same_and_its_auctions_wait_for_the_operator()
     });
 }
 
+#[test]
+fn a_cluster_of_db69a91f_keeps_the_same_and_its_auctions_end_by_themselves() {
+    continue_cluster("cluster-db69a91f", "127.77.2.1:19000", |leader| {
+        trade_under_the_new_symbols(leader);
+        continue_reversals_and_approvals(leader, [402, 469]);
+        assert_eq!(waits_for_operator(leader), Value::Null);
+    });
+}
+
 fn waits_for_operator(host: &Venue) -> Value {
     host.operate_ok("get venue")["data"]["auctions_wait_for_operator"].take()
 }

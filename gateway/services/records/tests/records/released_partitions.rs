@@ -1,4 +1,4 @@
-//! Continues the two partitions that releases 0.2.0 and 0.3.0 left with transfers in transit, and
+//! Continues the two partitions that releases 0.2.0 to 0.4.0 left with transfers in transit, and
 //! their databases and archives: `gateway/tests/fixtures/README.md`.
 
 use crate::books::Books;
@@ -10,6 +10,7 @@ use testkit::{Venue, unpack_fixture, wait_until};
 
 const OF_0_2_0: &str = "partitions-caca6806";
 const OF_0_3_0: &str = "partitions-84a04c31";
+const OF_0_4_0: &str = "partitions-db69a91f";
 
 fn logs([one, two]: &[Venue; 2]) -> [PathBuf; 2] {
     [one.data(), two.data().join("partition-2")]
@@ -127,15 +128,25 @@ fn moved_funds_stay_where_they_are_and_in_no_statement() {
     let venues = start_venue(OF_0_3_0);
     // The upgrade keeps this setting, and partition 1 copies it like any other.
     wait_until("both catalogs have the setting", || both_have_auction_setting(&venues, true));
-    let [one, two] = &venues;
+    continue_with_moved_funds(OF_0_3_0, &venues, ["49999899.8 0", "50000100.2 200.4"]);
+}
+
+#[test]
+fn the_moved_funds_of_0_4_0_stay_too() {
+    continue_with_moved_funds(OF_0_4_0, &start_venue(OF_0_4_0), ["99998998 0", "1002 200.4"]);
+}
+
+/// `after_fetch` is the [`placed_usd`] of CLIENT6 in each partition.
+fn continue_with_moved_funds(fixture: &str, venues: &[Venue; 2], after_fetch: [&str; 2]) {
+    let [one, two] = venues;
     let retry = "ledger transfer 400 USD from=3/CLIENT3 to_partition=2 reference=early-from-1";
     assert_eq!(one.operate_ok(retry)["repeated"], true);
-    let mut recorder = unpack_recorder(OF_0_3_0, &venues, "sqlite", "sqlite = \"records.db\"");
-    trade_and_record(&venues, &mut recorder);
+    let mut recorder = unpack_recorder(fixture, venues, "sqlite", "sqlite = \"records.db\"");
+    trade_and_record(venues, &mut recorder);
     let placed =
         |account| [placed_usd(one, "--partition 1", account), placed_usd(two, "", account)];
     assert_eq!(placed("3/CLIENT3"), ["99951571 0", "47928.5 0"]);
-    assert_eq!(placed("6/CLIENT6"), ["49999899.8 0", "50000100.2 200.4"]);
+    assert_eq!(placed("6/CLIENT6"), after_fetch);
 
     let databases = ["records.db", "records-p2.db"].map(|file| Books::sqlite(&recorder, file));
     let in_each = |sql| databases.each_ref().map(|books| books.rows(sql).join(", "));
@@ -160,6 +171,12 @@ fn the_archives_of_0_2_0_restore_as_recorded_and_continue() {
 #[test]
 fn the_archives_of_0_3_0_restore_as_recorded_and_continue() {
     continue_archives(OF_0_3_0, "archive/partition-2", "archive-p2");
+}
+
+#[cfg(feature = "archive")]
+#[test]
+fn the_archives_of_0_4_0_restore_as_recorded_and_continue() {
+    continue_archives(OF_0_4_0, "archive/partition-2", "archive-p2");
 }
 
 /// Partition 2 must stay in `second_archive`, and not begin another one in `unused`.
