@@ -122,8 +122,9 @@ impl Services {
     ) -> anyhow::Result<()> {
         let beside = std::env::current_exe()?.with_file_name(program);
         let mut command = Command::new(if beside.exists() { beside } else { program.into() });
-        let process = spawn(configure(&mut command))
-            .with_context(|| format!("install {program} beside this program or in PATH"))?;
+        let process = spawn(configure(&mut command)).with_context(|| {
+            format!("install {program} beside this program or in PATH (from source: `cargo build`)")
+        })?;
         self.running.push(Supervised::once(program, process));
         Ok(())
     }

@@ -35,8 +35,9 @@ pub fn program() -> &'static Path {
 
 /// The path of a current `binary` of `package`. Cargo builds only those of the package under test,
 /// and a whole tier of `scripts/test` builds all (`PORTCULLIS_BUILT`). Any other is built here, with
-/// the features of the tier if `scripts/test` has given them (`PORTCULLIS_BUILD_OPTIONS`). A file
-/// in `PORTCULLIS_BUILD_MARKS` then spares the run's other tests the call of Cargo.
+/// the features of the tier if `scripts/test` has given them (`PORTCULLIS_BUILD_OPTIONS`), or else
+/// with those of a plain `cargo test`. A file in `PORTCULLIS_BUILD_MARKS` then spares the run's other
+/// tests the call of Cargo.
 pub fn built(package: &str, binary: &str) -> PathBuf {
     let is_under_test = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == package);
     let profile = profile();
@@ -47,14 +48,15 @@ pub fn built(package: &str, binary: &str) -> PathBuf {
         || mark.as_deref().is_some_and(Path::exists);
     if !is_built {
         let mut build = Command::new(env!("CARGO"));
-        let options = std::env::var("PORTCULLIS_BUILD_OPTIONS");
-        let options = options.unwrap_or_else(|_| format!("--package {package}"));
+        let options = std::env::var("PORTCULLIS_BUILD_OPTIONS").unwrap_or_default();
         build.args(["build", "--quiet", "--bin", binary]).args(options.split_whitespace());
         build.arg("--target-dir").arg(profile.parent().expect("target"));
         if profile.ends_with("release") {
             build.arg("--release");
         }
-        let status = build.current_dir(env!("CARGO_MANIFEST_DIR")).status().unwrap();
+        // In the workspace's root, Cargo selects the default members.
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+        let status = build.current_dir(root).status().unwrap();
         assert!(status.success(), "{package} does not build");
         if let Some(mark) = mark {
             File::create(mark).unwrap();
