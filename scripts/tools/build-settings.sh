@@ -18,12 +18,21 @@ export GNUMAKEFLAGS='CFLAGS=-O0\ -g0\ -I$$(DEP_ZSTD_ROOT)/include\ -I$$(DEP_Z_RO
 
 full_tier_only=(perf microbench c-client fix-oracle quickfix-clients loom-tests)
 # Kafka's client and the archive take minutes to build.
-default_tier=(--workspace "${full_tier_only[@]/#/--exclude=}" --no-default-features --features records/databases)
+standard_tier=(--workspace "${full_tier_only[@]/#/--exclude=}" --no-default-features --features records/databases)
 full_tier=(--workspace --features records/kafka-tls)
 
 # With these beside `-p NAME`, Cargo resolves the same features as for the whole tier.
-default_tier_features=(-p test-features --no-default-features)
+standard_tier_features=(-p test-features --no-default-features)
 full_tier_features=(-p test-features "${full_tier_only[@]/#/--package=}" --features test-features/full)
 
-# The full tier builds only these. It takes all other packages from the default tier's build.
+# The full tier builds only these. It takes all other packages from the standard tier's build.
 full_tier_builds=(records "${full_tier_only[@]}")
+
+# The core tier is a part of the standard tier's build.
+core_tier_targets=(
+    --package=engine --test=engine
+    --package=marketdata --test=feed
+    --package=sbe-schemas --test=schemas
+    --package=gateway --test=restart --bin=portcullis --example=first_trade --example=certify_sbe
+    --package=sbe-client --example=first_trade_sbe
+)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # Shares its variables with scripts/test.
 # The parts of scripts/test that are not test binaries.
 
-default_checks=(examples features)
+standard_checks=(examples features)
 static_checks=(rustfmt clippy public-api)
 # These share the lock of target/debug.
 compiler_checks=("${static_checks[@]}" doc-tests subscriber public-api-checker fuzz-targets)
@@ -9,7 +9,8 @@ computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
 program_checks+=(perf-hosts lifecycle-partitions upgrade-users tutorial manual guests guests-oldest-kernel)
-full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}")
+program_checks+=(compare-release)
+full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}" first-run)
 
 # The job installs QEMU, so that a run without these checks never does. Two such jobs start together,
 # and apt fails if it is already running, so they install in turn.
@@ -29,7 +30,7 @@ run_check() { # NAME
     manual) job "$1" scripts/manual --programs "$target/debug" ;;
     python-client) job "$1" scripts/tools/test-python-client "$target/debug" ;;
     features) if $full; then job "$1" scripts/tools/same-features --full; else job "$1" scripts/tools/same-features; fi ;;
-    doc-tests) job "$1" cargo test --quiet --locked --doc "${default_tier[@]}" ;;
+    doc-tests) job "$1" cargo test --quiet --locked --doc "${standard_tier[@]}" ;;
     rustfmt) job "$1" cargo fmt --all --check ;;
     clippy) job "$1" cargo clippy --quiet --locked "${full_tier[@]}" --all-targets -- -D warnings ;;
     # A whole tier turns on marketdata's publisher, which the C library must do without.
@@ -59,6 +60,8 @@ run_check() { # NAME
         ;;
     lifecycle) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 ;;
     lifecycle-partitions) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 --partitions 2 ;;
+    compare-release) job "$1" gateway/testing/lifecycle/compare-release --bin "$target/debug" ;;
+    first-run) job "$1" scripts/tools/test-first-run ;;
     upgrade-users) job "$1" gateway/testing/lifecycle/upgrade-users --bin "$target/debug" ;;
     guests) run_guests "$1" 6.12 ;;
     guests-oldest-kernel) run_guests "$1" 6.1 ;;

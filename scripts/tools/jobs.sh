@@ -5,11 +5,17 @@ logs=
 groups=()
 job_timeout_s=
 
-# With KEEP=true, the logs of the previous run move to DIRECTORY.before.
+# With KEEP=true, the logs of the previous run are added to those in DIRECTORY.before.
 open_logs() { # DIRECTORY KEEP
     logs=$1
-    rm -rf "$logs.before"
-    if $2 && [ -d "$logs" ]; then mv "$logs" "$logs.before"; else rm -rf "$logs"; fi
+    local file
+    if $2 && [ -d "$logs" ]; then
+        mkdir -p "$logs.before"
+        for file in "$logs"/*; do cat "$file" >>"$logs.before/${file##*/}"; done
+    else
+        rm -rf "$logs.before"
+    fi
+    rm -rf "$logs"
     mkdir -p "$logs"
     export PORTCULLIS_SKIPS=$logs/skipped # Tests append to it: gateway/testing/testkit/src/tier.rs.
     touch "$PORTCULLIS_SKIPS" "$logs/failed" "$logs/passed"
@@ -18,7 +24,7 @@ open_logs() { # DIRECTORY KEEP
 
 has_passed() { grep -qsx "$1" "$logs.before/passed"; } # JOB
 
-# The tests of a job that passed in the previous run, and were not skipped at run time.
+# The tests of a job that passed in the earlier runs, and were not skipped at run time.
 passed_before() { # JOB
     [ -f "$logs.before/$1.log" ] || return 0
     sed -nE 's/^test (\S+)( - should panic)? \.\.\. ok$/\1/p' "$logs.before/$1.log" |

@@ -10,8 +10,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 REAL_PROGRAMS = """
-    awk bash cat chmod chrt cp cut df dirname env grep head mkdir mktemp mv realpath rm sed sleep sort tail timeout
-    touch tr
+    awk bash cat chmod chrt cp cut df dirname env fold grep head mkdir mktemp mv realpath rm sed sleep sort tail
+    timeout touch tr
 """.split()
 SILENT_STUBS = """
     apt-get c++ cc cmake curl dpkg-deb ethtool faketime git gzip haproxy ip jq kcat kill make micromamba
@@ -27,7 +27,7 @@ STUBS = {
     "go": "echo go version go1.19.8 linux/amd64",
     "rustdoc": """echo '{"format_version":57}'""",
     "python3": f'[ "$1" = -c ] || exec "{sys.executable}" -S "$@"',
-    "cargo": "case $1 in metadata | test) cat $1.json ;; esac",
+    "cargo": "case $1 in metadata) cat metadata.json ;; build | test) cat test.json ;; esac",
 }
 RUN_CHECK = """compiler_checks=("${static_checks[@]}" loom)
 run_check() { if [[ $1 =~ rustfmt|clippy|loom ]]; then job "$1" "$1"; fi; }"""
@@ -114,10 +114,10 @@ class Requirements(Checkout):
         self.stub("rustdoc", """echo '{"format_version":570}'""")
         self.assertIn("RUSTUP_TOOLCHAIN", self.output_of(".ci/run", status=1))
 
-    def test_the_default_tier_waits_for_its_own_tools(self) -> None:
+    def test_the_standard_tier_waits_for_its_own_tools(self) -> None:
         self.uninstall("cc")
         self.stub("apt-get", "if [[ $* = *gcc* && $* != *--simulate* ]]; then sleep 0.3; cp bin/make bin/cc; fi")
-        self.assertIn("both tiers passed", self.output_of(".ci/run"))
+        self.assertIn("all tiers passed", self.output_of(".ci/run"))
 
     def test_a_failed_background_installation_fails_the_run(self) -> None:
         self.uninstall("kcat")
@@ -195,20 +195,73 @@ class Gate(Checkout):
         self.stub_tests("exit 0")
         self.assertIn("0 passed, 1 failed", self.output_of("scripts/test", status=1))
 
-    def test_committed_and_new_files_make_their_checks_due(self) -> None:
+    def test_the_core_tier_names_what_it_has_left_out(self) -> None:
+        metadata = json.loads((self.root / "metadata.json").read_text())
+        metadata["packages"].append(metadata["packages"][0] | {"id": "web", "name": "web"})
+        self.write("metadata.json", json.dumps(metadata))
+        self.assertIn("--all adds:\n  web-lib\n", self.output_of("scripts/test"))
+        self.assertNotIn("left out", self.output_of("scripts/test", "--all"))
+
+
+class SlowChecks(Checkout):
+    def setUp(self) -> None:
+        super().setUp()
         self.uninstall("git")
         (self.root / "bin/git").symlink_to(shutil.which("git") or self.fail("git is missing"))
-        commit = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-am", "change"]
+        self.stub_tests("", names="kafka::one")
+        self.write("scripts/tools/checks.sh", "static_checks=(rustfmt) full_checks=(loom)\n" + RUN_CHECK)
+        self.write("scripts/tools/nightly-checks.txt", "loom | rings scripts\nengine-lib kafka:: | stores")
         self.write("rings/ring.rs", "")
         self.write("stores/sql.rs", "")
-        for command in [["git", "init"], ["git", "add", "."], commit, ["git", "branch", "origin/main"]]:
-            self.output_of(*command)
-        self.assertIn("no nightly check", self.output_of("scripts/tools/due-checks"))
+        self.output_of("git", "init")
+        self.commit()
+
+    def commit(self) -> None:
+        self.output_of("git", "add", ".")
+        self.output_of("git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-m", "change")
+
+    def due(self, *commit: str) -> list[str]:
+        lines = self.output_of("scripts/tools/due-checks", *commit).splitlines()
+        return [line.removeprefix("  scripts/test --slow ") for line in lines[1:]]
+
+    def test_a_change_stays_due_until_its_check_has_passed(self) -> None:
+        self.output_of("scripts/test", "--slow")
+        self.commit()
+        self.assertEqual(self.due(), [])
         self.write("rings/ring.rs", "changed")
-        self.output_of(*commit)
-        self.assertRegex(self.output_of("scripts/tools/due-checks"), ":\n  scripts/test --full loom$")
+        self.commit()
         self.write("stores/kafka.rs", "")
-        self.assertRegex(self.output_of("scripts/tools/due-checks", "HEAD"), ":\n.* --full engine-lib kafka::$")
+        self.assertEqual(self.due(), ["loom", "engine-lib kafka::"])
+        self.assertEqual(self.due("HEAD"), ["engine-lib kafka::"])
+        self.output_of(".ci/run")
+        self.output_of("scripts/test", "--slow", "loom")
+        self.assertEqual(self.due(), ["engine-lib kafka::"])
+
+    def test_a_check_without_a_usable_record_is_due(self) -> None:
+        for record in ["", "HEAD loom", f"{'1' * 40} loom", "<<<<<<<"]:
+            self.write("scripts/tools/last-passed.txt", record)
+            self.assertIn("loom", self.due())
+        (self.root / "scripts/tools/last-passed.txt").unlink()
+        self.assertIn("loom", self.due())
+        self.output_of("scripts/test", "--slow")
+        shutil.rmtree(self.root / ".git")
+        self.assertIn("loom", self.due())
+
+    def test_a_failed_check_is_due_and_the_others_still_run(self) -> None:
+        self.output_of("scripts/test", "--slow", "loom")
+        self.stub("loom", "exit 1")
+        self.output_of("scripts/test", "--slow", status=1)
+        self.assertEqual(self.due(), ["loom"])
+
+    def test_neither_a_skip_nor_a_pass_on_uncommitted_files_is_recorded(self) -> None:
+        self.stub("loom", "exit 75")
+        self.write("stores/sql.rs", "changed")
+        self.output_of("scripts/test", "--slow")
+        self.write("stores/sql.rs", "")
+        self.assertEqual(self.due(), ["loom", "engine-lib kafka::"])
+
+    def test_an_unknown_name_or_path_is_an_error(self) -> None:
+        self.assertIn("unknown slow check", self.output_of("scripts/test", "--slow", "loo", status=2))
         shutil.rmtree(self.root / "rings")
         self.assertIn("rings, which does not exist", self.output_of("scripts/tools/due-checks", status=1))
 
@@ -216,11 +269,11 @@ class Gate(Checkout):
 class CpuTimes(Checkout):
     def test_ci_ends_with_the_times_of_builds_and_tests(self) -> None:
         self.stub_tests(f"'{sys.executable}' -c 'import time\nwhile time.process_time() < 0.2: pass'")
-        table = self.output_of(".ci/run").partition("== CPU time of both tiers\n")[2]
+        table = self.output_of(".ci/run").partition("== CPU time of all tiers\n")[2]
         slowest, jobs = table.split("\n\n")
         rows = [line.split() for line in jobs.splitlines()[1:-1]]
         cpu_s = {row[0]: float(row[1]) for row in rows}
-        builds = {"build-default", "build-full", "build-programs"}
+        builds = {"build-core", "build-standard", "build-full", "build-programs"}
         self.assertEqual(set(cpu_s), {"engine-lib", "rustfmt", "clippy", "loom", "total", *builds})
         test_cpu_s, _, name = slowest.splitlines()[1].split()
         self.assertEqual(name, "engine-lib/book")
@@ -228,12 +281,12 @@ class CpuTimes(Checkout):
 
     def test_times_are_summed_sorted_and_compared_with_the_record(self) -> None:
         self.write("target/test-logs/cpu-times.txt", "build-full 4 2\nengine-lib 3 1")
-        self.assertIn("both tiers", self.output_of("scripts/tools/cpu-times", "--record", status=1))
-        self.write("target/test-logs.before/cpu-times.txt", "build-default 1 1\nengine-lib 2 1")
+        self.assertIn("all tiers", self.output_of("scripts/tools/cpu-times", "--record", status=1))
+        self.write("target/test-logs.before/cpu-times.txt", "build-standard 1 1\nengine-lib 2 1")
         self.output_of("scripts/tools/cpu-times", "--record")
         self.write("target/test-logs/cpu-times.txt", "lint 4 2\nengine-lib 30 1")
         rows = [" ".join(line.split()) for line in self.output_of("scripts/tools/cpu-times").splitlines()]
-        expected = ["engine-lib 32.0 5.0 2.0", "lint 4.0 - 2.0", "build-default 1.0 1.0 1.0", "total 37.0 10.0"]
+        expected = ["engine-lib 32.0 5.0 2.0", "lint 4.0 - 2.0", "build-standard 1.0 1.0 1.0", "total 37.0 10.0"]
         self.assertEqual(rows[1:], expected)
 
     def test_the_cause_of_a_failure_follows_the_table(self) -> None:

@@ -1,7 +1,7 @@
-//! The two test tiers, and tests that cannot run on this host.
+//! The test tiers, and tests that cannot run on this host.
 //!
-//! `scripts/test` runs the default tier. `scripts/test --full` adds the tests marked
-//! `#[ignore = "full tier: …"]`. Both play a fixed share of the seeds of a random test;
+//! `scripts/test --all` runs the standard tier. `scripts/test --full` adds the tests marked
+//! `#[ignore = "full tier: …"]`. All tiers play a fixed share of the seeds of a random test;
 //! `scripts/soak` sets `PORTCULLIS_FULL=1` and plays all.
 //!
 //! The test harness has no result "skipped" and hides the output of a test that returns early, so

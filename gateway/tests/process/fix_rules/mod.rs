@@ -36,7 +36,7 @@ fn every_rule_holds(on: Transport) {
     fail_if_any(&wrong, &format!("{on:?}"));
 }
 
-/// In the default tier, the simulator plays the rules of sessions and orders with a manual clock.
+/// In the standard tier, the simulator plays the rules of sessions and orders with a manual clock.
 #[test]
 #[ignore = "full tier: real timers"]
 fn timed_rules_and_limits_hold_on_every_transport() {

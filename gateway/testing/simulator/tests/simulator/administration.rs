@@ -48,7 +48,7 @@ fn a_cluster_keeps_what_it_has_confirmed_to_the_operator() {
 
 #[test]
 fn a_single_host_keeps_what_it_has_confirmed_to_the_operator() {
-    // Few seeds complete a lifecycle round, so the default tier plays a larger share.
+    // Few seeds complete a lifecycle round, so the standard tier plays a larger share.
     play(alone, if crate::tier::is_full() { 150 } else { 400 });
 }
 

@@ -33,7 +33,7 @@ pub const AUTO: Transport = Transport { name: "auto", placement: "auto", gateway
 pub const TRANSPORTS: [Transport; 4] = [URING, URING_GATEWAYS, MIO, MIO_SPLIT];
 
 /// `transport_tests!(function, MIO)` makes a test of `function(Transport)` for each of
-/// [`TRANSPORTS`]. The named one is in the default tier, and the others are in the full tier.
+/// [`TRANSPORTS`]. The named one is in the standard tier, and the others are in the full tier.
 #[macro_export]
 macro_rules! transport_tests {
     ($test:ident, URING) => {
