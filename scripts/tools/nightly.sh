@@ -17,7 +17,7 @@ nightly_filters() { # NAME
 # The recorded commit of a check. Fails if there is none, or if this checkout lacks it.
 last_pass_of() { # CHECK
     local commit
-    commit=$(grep -s '^[0-9a-f]\{40\} ' "$passes_file" | awk -v check="$1" 'substr($0, 42) == check { print $1 }')
+    commit=$(grep -as '^[0-9a-f]\{40\} ' "$passes_file" | awk -v check="$1" 'substr($0, 42) == check { print $1 }')
     git rev-parse --quiet --verify "$commit^{commit}" 2>/dev/null
 }
 
