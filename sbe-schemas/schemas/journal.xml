@@ -1418,6 +1418,14 @@
     <field name="opening" id="8" type="AuctionRecap"/>
     <field name="closing" id="9" type="AuctionRecap"/>
   </sbe:message>
+  <sbe:message name="LinkStall" id="179" description="Since rules 19: whether the link to partition 1 is down only because a log does not commit">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="isStalled" id="2" type="Boolean"/>
+    <field name="isOwn" id="3" type="Boolean" description="This log has stalled, and not that of partition 1"/>
+  </sbe:message>
+  <sbe:message name="DeadManTerms" id="180" description="Since rules 19: extends a LinkSession">
+    <field name="deadManMs" id="1" type="uint32" description="0: the session has no dead-man timer"/>
+  </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>
   </sbe:message>

@@ -315,4 +315,16 @@ conditions! {
     moves_history: 18,
     /// An SBE client can ask who leads, and replace its own connection, without a disconnect.
     allows_leader_search: 18,
+    /// The response to a probe restarts a dead-man timer only if heartbeats would do so too.
+    separates_probe_responses: 19,
+    /// A partition whose log stalls tells its peer, which does not take that for a disconnect.
+    announces_stalls: 19,
+    /// The ClOrdID of a replace that gets a business reject still names its order.
+    names_refused_replaces: 19,
+    /// A reduction follows the rejects of the replaces that it supersedes.
+    rejects_superseded_first: 19,
+    /// A quote that waits for funds reduces a side at the same price in its place.
+    reduces_quotes_in_place: 19,
+    /// In a call, market orders trade by age, within a collar that follows the limit orders.
+    has_auction_collars: 19,
 }

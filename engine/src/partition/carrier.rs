@@ -3,18 +3,20 @@
 //! Each side greets with what it has applied, and the other resumes after that. A side confirms
 //! only what it has applied, and greets only once it has applied everything from the previous
 //! connection. So an entry stays queued until its effect is committed. A log that was set back fails
-//! the greeting. Next: `frame.rs`, `state/partitions/link.rs`, `rules/partitions/`.
+//! the greeting. Next: `frame.rs`, `stalls.rs`, `state/partitions/link.rs`, `rules/partitions/`.
 
 use super::frame::{
     Definitions, ENTRY_BYTES_MAX, Frame, FrameHead, Introduction, VERSION, VERSION_MIN,
 };
+use super::stalls::{Signal, Stall};
 use super::turn::Inputs;
+use crate::log::Rules;
 use crate::log::command::{CommandBuffer, Commands, append_slot, head};
 use crate::log::packed_reports::append_packed;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::incarnation::{Incarnation, rules_of_peer};
-use crate::state::partitions::link::{Link, Position, first_entries};
+use crate::state::partitions::link::{Link, Position, StalledLog, first_entries};
 use crate::state::recovery::Causes;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -133,6 +135,7 @@ struct Connection {
     delayed: u64,
     /// The peer's definitions that were compared last.
     compared: Option<Definitions>,
+    stall: Option<Stall>,
 }
 
 impl Carrier {
@@ -157,25 +160,7 @@ impl Carrier {
     /// Ends the previous connection, and begins a new one in this version of the protocol.
     pub fn connect(&mut self, now: u64, version: u8) {
         self.close();
-        self.connection = Some(Connection {
-            version,
-            sender: j::LinkPeer::ZERO,
-            is_sender_logged: false,
-            catalog: 0,
-            ended: Causes::NONE,
-            is_peer_recovering: false,
-            is_recovering: false,
-            received_ns: now,
-            sent_ns: now,
-            own: None,
-            peer_head: None,
-            is_up: false,
-            sent_entries: 0,
-            sent_offset: 0,
-            arrived: 0,
-            delayed: 0,
-            compared: None,
-        });
+        self.connection = Some(Connection::new(version, now));
     }
 
     /// Checks whether the sender of a greeting on a second connection may replace the current peer.
@@ -208,7 +193,83 @@ impl Carrier {
 
     /// Drops the connection, and logs that the link is down.
     pub fn close(&mut self) {
+        if self.is_stalled() {
+            self.log_stall(None);
+        }
         self.connection = None;
+        self.log_down();
+    }
+
+    /// Takes the link down, because this partition's log has not committed for the link's timeout.
+    /// Called in each turn while that lasts.
+    ///
+    /// # Errors
+    /// The caller must close the connection: the stall is an outage, or the peer cannot be told.
+    #[doc(hidden)]
+    pub fn on_stall(&mut self, engine: &Engine, now: u64) -> Result<(), LinkError> {
+        self.check_timeout(now)?;
+        let Some(connection) = &self.connection else { return Ok(()) };
+        let rules = engine.rules.min(Rules::new(connection.sender.rules.get()));
+        if connection.is_up && rules.announces_stalls() {
+            self.begin_stall(StalledLog::Own, now + engine.recovery.outage_ns());
+        }
+        // The stall began one timeout before it was noticed. The same time remains for the greetings.
+        match self.connection.as_ref().and_then(|connection| connection.stall) {
+            Some(stall) if now + LINK_TIMEOUT_NS < stall.deadline => Ok(()),
+            _ => Err(LinkError::Timeout),
+        }
+    }
+
+    /// Whether the link is down because the log of either side has stalled.
+    #[doc(hidden)]
+    pub fn is_stalled(&self) -> bool {
+        self.connection.as_ref().is_some_and(|connection| connection.stall.is_some())
+    }
+
+    /// Returns the connection to its state before the greetings.
+    fn begin_stall(&mut self, log: StalledLog, deadline: u64) {
+        let Some(before) = self.connection.take() else { return };
+        self.connection = Some(Connection {
+            sender: before.sender,
+            stall: Some(Stall::new(log, deadline)),
+            ..Connection::new(before.version, before.received_ns)
+        });
+        if before.is_up {
+            self.log_stall(Some(log));
+        }
+        self.log_down();
+    }
+
+    /// Takes a signal, or drops a frame from before a stall. `false`: the frame is neither.
+    fn take_frame_of_stall(&mut self, engine: &Engine, now: u64, frame: &[u8]) -> bool {
+        let Some(connection) = &mut self.connection else { return false };
+        let signal = if engine.rules.announces_stalls() { Signal::parse(frame) } else { None };
+        match (&mut connection.stall, signal) {
+            (Some(stall), _) if stall.awaits_restart => {
+                stall.awaits_restart = signal != Some(Signal::Restart);
+            }
+            (_, Some(Signal::Restart)) => {
+                self.begin_stall(StalledLog::OfPeer, now + engine.recovery.outage_ns());
+            }
+            (_, Some(Signal::KeepAlive)) => {}
+            (_, None) => return false,
+        }
+        true
+    }
+
+    /// Only a further partition cancels orders when its link is lost.
+    fn log_stall(&mut self, log: Option<StalledLog>) {
+        if self.peer == FIRST {
+            let stall = j::LinkStall {
+                is_stalled: BooleanCode(log.is_some().into()),
+                is_own: BooleanCode((log == Some(StalledLog::Own)).into()),
+                ..Message::ZERO
+            };
+            append_slot(&stall, &mut self.inbound);
+        }
+    }
+
+    fn log_down(&mut self) {
         if let Some(last) = self.logged.filter(|last| last.is_up == Boolean::True.into()) {
             let number = (last.number.get() + 1).into();
             self.log_state(j::LinkState { number, is_up: Boolean::False.into(), ..last });
@@ -237,6 +298,12 @@ impl Carrier {
     pub fn on_frame(&mut self, engine: &Engine, now: u64, frame: &[u8]) -> Result<(), LinkError> {
         // After a pause of this process, the frame may be as old as the pause.
         self.check_timeout(now)?;
+        if let Some(connection) = &mut self.connection {
+            connection.received_ns = now;
+        }
+        if self.take_frame_of_stall(engine, now, frame) {
+            return Ok(());
+        }
         let Some(connection) = &mut self.connection else { return Ok(()) };
 
         // 1. Check the peer and its definitions.
@@ -251,7 +318,6 @@ impl Carrier {
                 counts.iter().zip(own).all(|(peer_count, own)| peer_count.get() as usize <= own);
             connection.compared = has_all.then_some(peer_head.definitions);
         }
-        connection.received_ns = now;
         connection.is_peer_recovering = frame.introduction.is_recovering != 0;
         if connection.sender != frame.sender() {
             connection.sender = frame.sender();
@@ -299,6 +365,7 @@ impl Carrier {
             append_slot(&connection.sender, &mut self.inbound);
         }
         if !std::mem::replace(&mut connection.is_up, true) {
+            connection.stall = None;
             self.log_confirmation(link, now, peer_head);
         }
 
@@ -325,6 +392,9 @@ impl Carrier {
     pub fn check_timeout(&self, now: u64) -> Result<(), LinkError> {
         match &self.connection {
             Some(connection) if now > connection.received_ns + self.timeout_ns => {
+                Err(LinkError::Timeout)
+            }
+            Some(Connection { stall: Some(stall), .. }) if now > stall.deadline => {
                 Err(LinkError::Timeout)
             }
             _ => Ok(()),
@@ -362,6 +432,13 @@ impl Carrier {
         self.check_timeout(now)?;
         self.end_recovery_if_caught_up(engine);
         let Some(connection) = &mut self.connection else { return Ok(false) };
+        if let Some(stall) = &mut connection.stall
+            && let Some(signal) = stall.take_signal(now, HEARTBEAT_NS)
+        {
+            frame.clear();
+            frame.push(signal as u8);
+            return Ok(true);
+        }
         let link = engine.partitions.link(self.peer).ok_or(LinkError::UnknownPartition)?;
         let awaits_catalog =
             engine.recovery.causes.has(ENDED_BY_LINK) && self.copied_catalog < connection.catalog;
@@ -372,6 +449,8 @@ impl Carrier {
                 return Ok(false);
             }
             (None, _) if engine.recovery.holds_timers => return Ok(false),
+            // Partition 1 greets last, so that all cancels of the stall count as delayed.
+            (None, None) if connection.stall.is_some() && self.peer != FIRST => return Ok(false),
             (None, _) => connection.arrived = link.received.count,
             (Some(_), None) => return Ok(false),
             // Partition 1 passes on no new order until its greeting is accepted.
@@ -398,6 +477,7 @@ impl Carrier {
                 }
             }
         }
+        let ends_own_stall = connection.own.is_none() && connection.stall.is_some();
         // The frame after the greeting accepts that of the peer, and is due at once.
         connection.sent_ns = if connection.own.is_some() { now } else { 0 };
         connection.is_recovering = engine.recovery.is_active();
@@ -413,6 +493,10 @@ impl Carrier {
             frame.extend_from_slice(Introduction::new(self.own, engine).as_bytes());
         }
         frame.extend_from_slice(entries);
+        if ends_own_stall && link.stall == Some(StalledLog::Own) {
+            // If the link stays down now, partition 1 has stalled too.
+            self.log_stall(Some(StalledLog::OfPeer));
+        }
         Ok(true)
     }
 
@@ -472,6 +556,29 @@ impl Inputs for Carrier {
 }
 
 impl Connection {
+    fn new(version: u8, now: u64) -> Self {
+        Self {
+            version,
+            sender: j::LinkPeer::ZERO,
+            is_sender_logged: false,
+            catalog: 0,
+            ended: Causes::NONE,
+            is_peer_recovering: false,
+            is_recovering: false,
+            received_ns: now,
+            sent_ns: now,
+            own: None,
+            peer_head: None,
+            is_up: false,
+            sent_entries: 0,
+            sent_offset: 0,
+            arrived: 0,
+            delayed: 0,
+            compared: None,
+            stall: None,
+        }
+    }
+
     /// The next entries that fit the window and a frame.
     fn take_entries<'a>(&mut self, link: &'a Link, confirmed: u64) -> &'a [u8] {
         let waiting = link.entries_from(self.sent_offset);

@@ -13,7 +13,7 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::by_instrument::OrdersByInstrument;
 use crate::state::orders::table::Owner;
 use crate::state::tasks::Scope;
-use sbe_schemas::types::TimeInForce;
+use sbe_schemas::types::{Side, TimeInForce};
 
 /// Sessions by user number or firm number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,9 +44,12 @@ pub(crate) struct Lookups {
     pub(crate) auction_orders: Groups<(InstrumentIndex, EndsWith)>,
     /// By session: bid and offer of each instrument, where it may have a quote.
     pub(crate) quoted_sides: BitGrid,
+    /// Room to rank the orders of a call. The content does not outlive a command.
+    call_buyers: Vec<Slot>,
+    call_sellers: Vec<Slot>,
 }
 
-tables!(Lookups: sessions, owners, auction_orders, quoted_sides, orders);
+tables!(Lookups: sessions, owners, auction_orders, quoted_sides, orders, call_buyers, call_sellers);
 
 impl Lookups {
     pub(crate) fn new(seed: u64) -> Self {
@@ -58,6 +61,8 @@ impl Lookups {
             orders: OrdersByInstrument::new(seed),
             auction_orders: Groups::default(),
             quoted_sides: BitGrid::default(),
+            call_buyers: Vec::new(),
+            call_sellers: Vec::new(),
         }
     }
 
@@ -69,6 +74,17 @@ impl Lookups {
         self.orders.resize(limits);
         self.auction_orders.reserve(limits.orders_max);
         self.quoted_sides.grow(limits.sessions_max, limits.orders_max);
+        for stack in [&mut self.call_buyers, &mut self.call_sellers] {
+            stack.clear();
+            stack.reserve_exact(limits.orders_max);
+        }
+    }
+
+    pub(crate) const fn call_stack_mut(&mut self, side: Side) -> &mut Vec<Slot> {
+        match side {
+            Side::Buy => &mut self.call_buyers,
+            Side::Sell => &mut self.call_sellers,
+        }
     }
 }
 

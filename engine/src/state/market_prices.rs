@@ -5,7 +5,7 @@ use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::lookups::EndsWith;
-use crate::state::market::auction_bounds::{Extension, Widening};
+use crate::state::market::auction_bounds::{Extension, MarketOrders, Widening};
 use crate::state::orders::table::ProtectedLimit;
 use sbe_schemas::types::PhaseCode;
 
@@ -51,6 +51,29 @@ impl Engine {
                 order.counted_ticks <= self.instruments[order.instrument].ticks_max,
                 "a price out of range",
             )?;
+        }
+        Ok(())
+    }
+
+    /// What rules 19 add for auctions.
+    pub(crate) fn save_collars(&self, w: &mut Writer<'_>) {
+        for instrument in &self.instruments {
+            let MarketOrders { entered, moved_centre, collar_due } = instrument.market_orders;
+            w.u64(entered);
+            w.ticks(moved_centre.unwrap_or(0));
+            w.u64(collar_due);
+        }
+    }
+
+    pub(crate) fn load_collars(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
+        for instrument in (0..self.instruments.len() as u32).map(InstrumentIndex) {
+            let definition = &mut self.instruments[instrument];
+            let entered = r.u64()?;
+            let centre = r.ticks()?;
+            r.check(centre <= definition.ticks_max, "a price out of range")?;
+            let moved_centre = (centre != 0).then_some(centre);
+            definition.market_orders = MarketOrders { entered, moved_centre, collar_due: r.u64()? };
+            self.schedule_instrument_timers(instrument);
         }
         Ok(())
     }

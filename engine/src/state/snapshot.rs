@@ -145,6 +145,12 @@ impl Engine {
         if self.rules.shares_recovery() {
             self.save_partition_additions(w);
         }
+        if self.rules.separates_probe_responses() {
+            self.save_protection_additions(w);
+        }
+        if self.rules.has_auction_collars() {
+            self.save_collars(w);
+        }
     }
 
     /// Restores the engine that [`Engine::save`] was called on. Memory is allocated for `limits`,
@@ -377,6 +383,12 @@ impl Engine {
         }
         if self.rules.shares_recovery() {
             self.load_partition_additions(r)?;
+        }
+        if self.rules.separates_probe_responses() {
+            self.load_protection_additions(r)?;
+        }
+        if self.rules.has_auction_collars() {
+            self.load_collars(r)?;
         }
         Ok(())
     }

@@ -14,6 +14,7 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 pub(crate) enum Timer {
     VolatilityEnd(InstrumentIndex),
     Indicative(InstrumentIndex),
+    Collar(InstrumentIndex),
     Grace(SessionIndex),
     DeadMan(SessionIndex),
     Response(SessionIndex),
@@ -49,7 +50,7 @@ impl Timers {
     /// Replaces the entry of this timer's instrument or session.
     pub(crate) fn set(&mut self, entry: Entry) {
         let queued = match entry.1 {
-            Timer::VolatilityEnd(at) | Timer::Indicative(at) => {
+            Timer::VolatilityEnd(at) | Timer::Indicative(at) | Timer::Collar(at) => {
                 &mut self.of_instruments[at.place()]
             }
             Timer::Grace(at) | Timer::DeadMan(at) | Timer::Response(at) => {

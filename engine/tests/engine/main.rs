@@ -9,6 +9,7 @@ mod admin;
 mod agree;
 mod bounded;
 mod calendar;
+mod calls;
 mod common;
 mod comparison;
 mod earlier_names;
@@ -25,6 +26,7 @@ mod oracle;
 mod partitions;
 mod paths;
 mod play;
+mod probes;
 mod reference_data;
 mod replay;
 mod rules;
@@ -32,6 +34,7 @@ mod session;
 mod slices;
 mod snapshot;
 mod spec;
+mod worked_books;
 
 /// Counts per thread, so tests that run in parallel do not disturb each other.
 #[global_allocator]

@@ -125,7 +125,8 @@ rules! {
     who_is_one_and_the_same
     a_recovery_takes_only_cancels
     an_auction_trades_within_its_range
-    a_market_order_has_an_edge_in_a_call
+    a_market_order_has_a_collar_in_a_call
+    under_rules_18_a_market_order_has_an_edge
     an_extension_widens_the_range
     a_close_has_two_extensions_at_most
     a_venue_may_wait_for_its_operator
@@ -205,8 +206,9 @@ fn names<T: Debug>(kind: &str, values: &[T]) -> Vec<String> {
 
 /// The paragraphs of the rulebook that hold rules: its headings without the introduction.
 fn paragraphs() -> Vec<&'static str> {
-    let headings =
-        include_str!("../../../docs/rulebook.md").lines().filter(|l| l.starts_with("##"));
+    let headings = include_str!("../../../docs/rulebook.md")
+        .lines()
+        .filter(|l| l.starts_with("## ") || l.starts_with("### "));
     let number = |line: &'static str| line.split(' ').nth(1).unwrap().trim_end_matches('.');
     headings.map(number).collect()
 }

@@ -1746,6 +1746,21 @@ sbe_messages! {
         closing: AuctionRecap as block,
     }
 
+    /// Since rules 19: whether the link to partition 1 is down only because a log does not commit.
+    pub struct LinkStall = 179, 42 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        is_stalled: BooleanCode => isStalled,
+        /// This log has stalled, and not that of partition 1.
+        is_own: BooleanCode => isOwn,
+    }
+
+    /// Since rules 19: extends a LinkSession.
+    pub struct DeadManTerms = 180, 4 bytes {
+        /// 0: the session has no dead-man timer.
+        dead_man_ms: U32 => deadManMs,
+    }
+
     /// Since rules 17: the regulatory fields of an order, which its reports return.
     pub struct Annotation = 106, 117 bytes {
         /// FIX fields, each a code from 128 on and its text; zero padded.

@@ -88,7 +88,7 @@ fn every_block() -> Vec<Known> {
             AccountDefine AdminAnswer FeesDefine FirmDefine MassAction OrderMassStatusRequest
             PhaseSet ReferencePriceSet AuctionRelease AuctionRulesDefine
             RecoverySet RecoveryDefine TimersHold LinkPeer IdsSkip IsolationDefine
-            LinkCensus LinkFetch LinkRefund LinkHalt LinkRecap
+            LinkCensus LinkFetch LinkRefund LinkHalt LinkRecap LinkStall DeadManTerms
             Annotation AnnotatedDetails FundsRecall LinkAsk LinkFunds LinkDebt ReferenceClaim
             LinkVolume FundsMove LinkReports LinkEpoch InstrumentMove LinkPosition LinkHandover
             ScheduleDefine Transfer PermissionsDefine SessionWindow

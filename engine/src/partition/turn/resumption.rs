@@ -124,8 +124,8 @@ impl<L: Log> Partition<L> {
         }
     }
 
-    /// Whether the links must be closed, because the log has not committed for their timeout. The
-    /// peers then treat this partition as down.
+    /// Whether the links must go down, because the log has not committed for their timeout: see
+    /// `Carrier::on_stall`.
     #[doc(hidden)]
     #[inline]
     pub fn take_link_stall(&mut self) -> bool {

@@ -1,11 +1,10 @@
-//! One side of a book as an uncross sees it: with its market orders in front (docs/rulebook.md
-//! §4.3).
+//! One side of a book as an uncross sees it (docs/rulebook.md §4.3).
 //!
-//! Market orders rest among the limit orders, at their edge. This view tells
-//! them apart, because they trade first and name no price. Used by `auction_price.rs` and
-//! `auction.rs`.
+//! Market orders rest among the limit orders, at their own limits. This view tells them apart,
+//! because they name no price. Used by `call_book.rs`; the curve and the queues serve `earlier_calls/`.
 
-use crate::rules::market::auction_curves::{Curve, Level};
+use crate::rules::market::call::Level;
+use crate::rules::market::earlier_calls::curves::Curve;
 use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
@@ -87,6 +86,25 @@ impl<'a> AuctionSide<'a> {
                 lots => return Some((ticks, lots)),
             }
         }
+    }
+
+    /// The levels of limit orders, best first.
+    pub(super) fn limit_levels(&self) -> impl Iterator<Item = Level> {
+        std::iter::successors(self.limit_after(None), |(ticks, _)| self.limit_after(Some(*ticks)))
+    }
+
+    /// The levels of market orders, best first.
+    pub(super) fn market_levels(&self) -> impl Iterator<Item = Level> {
+        let prices = std::iter::successors(self.market.map(|market| market.best), |ticks| {
+            let (next, _) =
+                self.engine.books.next_price(self.instrument.0, self.side, Some(*ticks))?;
+            reaches(self.side, next, self.market?.worst).then_some(next)
+        });
+        prices.map(|ticks| (ticks, self.market_lots_at(ticks))).filter(|(_, lots)| *lots != 0)
+    }
+
+    pub(super) fn market_lots(&self) -> i64 {
+        self.market.map_or(0, |market| market.lots)
     }
 
     pub(super) fn market_orders(&self) -> impl Iterator<Item = &'a Order> {

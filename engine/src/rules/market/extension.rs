@@ -1,5 +1,4 @@
-//! Extends a call whose price is outside its range, or whose market orders would trade beyond
-//! their edge, and ends it again (docs/rulebook.md §4.4).
+//! Extends a call when `call.rs` asks for that, and ends it again (docs/rulebook.md §4.4).
 //!
 //! Called by `phases.rs` before each uncross. Next: `state/market/auction_bounds.rs`, for the prices
 //! that an extension moves.
@@ -9,9 +8,8 @@ use crate::log::output::Output;
 use crate::state::book::opposite;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
-use crate::state::market::auction_bounds::{Extension, SHORT_EXTENSIONS_MAX, Widening};
+use crate::state::market::auction_bounds::{Extension, SHORT_EXTENSIONS_MAX, Span, Widening};
 use crate::state::market::instrument::{Indicative, Instrument, is_auction};
-use crate::state::tasks::UncrossPrices;
 use crate::state::units::Ticks;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
@@ -30,12 +28,17 @@ pub fn waits_for_operator(engine: &Engine) -> bool {
 }
 
 /// Whether the instrument (number minus 1) has an extended auction whose price is outside its range.
-/// Any other extension is for market orders, and never waits for the operator.
+/// No other extension waits for the operator.
 pub fn is_extended_by_range(engine: &Engine, instrument: usize) -> bool {
     let definition = &engine.instruments[instrument];
-    definition.is_extended()
-        && (!engine.rules.ends_extensions()
-            || engine.would_trade_outside(InstrumentIndex(instrument as u32), definition))
+    let instrument = InstrumentIndex(instrument as u32);
+    if !definition.is_extended() {
+        return false;
+    }
+    if engine.rules.has_auction_collars() {
+        return definition.auction_range().is_some() && engine.expected_outcome(instrument).extends;
+    }
+    !engine.rules.ends_extensions() || engine.would_trade_outside(instrument, definition)
 }
 
 /// The price in ticks at which an extended auction would trade after its release. `None`: the
@@ -46,10 +49,11 @@ pub fn extended_price(engine: &Engine, instrument: usize) -> Option<Ticks> {
         return None;
     }
     let instrument = InstrumentIndex(instrument as u32);
-    match engine.indicative(instrument, UncrossPrices::All) {
-        Indicative { ticks, lots: 1.., .. } => Some(ticks),
-        _ => engine.price_beyond_edge(instrument),
+    if !engine.rules.has_auction_collars() {
+        return engine.earlier_extended_price(instrument);
     }
+    let Indicative { ticks, lots, .. } = engine.expected_outcome(instrument).result;
+    (lots > 0).then_some(ticks)
 }
 
 pub(super) const fn extension_ns(definition: &Instrument) -> u64 {
@@ -81,21 +85,21 @@ impl Engine {
 
         // 1. Find a reason. A request during an extension neither shortens nor counts it.
         let definition = &self.instruments[instrument];
-        let is_running = definition.is_extended() && definition.volatility_ends != u64::MAX;
-        let is_released = definition.extension.is_some_and(|extension| extension.released != 0);
-        let is_short = is_running || definition.widening.extensions < SHORT_EXTENSIONS_MAX;
-        let may_last = next_phase != Phase::Closed || self.auctions_wait_for_operator;
-        let is_needed = (is_short || may_last) && self.would_trade_outside(instrument, definition)
-            || is_short && !is_released && self.is_held_by_edge(instrument);
+        let is_needed = if self.rules.has_auction_collars() {
+            self.price_call(instrument, next_phase).extends
+        } else {
+            self.needs_earlier_extension(instrument, next_phase)
+        };
         if !is_needed {
             return false;
         }
-        if is_running {
+        if definition.is_extension_running() {
             self.begin_extension(instrument, next_phase, definition.volatility_ends, sink);
             return true;
         }
 
         // 2. A close must come before the end of the day expires its orders.
+        let is_short = definition.widening.extensions < SHORT_EXTENSIONS_MAX;
         let mut ends = self.now + extension_ns(definition);
         if next_phase == Phase::Closed && is_short {
             ends = ends.min(self.day_ends - 1);
@@ -131,7 +135,7 @@ impl Engine {
         definition.extension = Some(Extension { next_phase, released: 0 });
         if !is_in_auction {
             if self.rules.ends_extensions() {
-                // The first indicative price counts the market orders at their new edge.
+                // The first indicative price counts the market orders at their new limits.
                 self.renew_auction_limits(instrument);
             }
             let phase = Phase::VolatilityAuction;
@@ -146,35 +150,9 @@ impl Engine {
         }
     }
 
-    /// Whether no extension moves the instrument's range, and with it the edges.
-    fn keeps_range(&self, definition: &Instrument) -> bool {
+    /// Whether no extension moves the instrument's range.
+    pub(super) fn keeps_range(&self, definition: &Instrument) -> bool {
         self.auctions_wait_for_operator && definition.auction_range().is_some()
-    }
-
-    /// The steps after the last move of the edges. Where only the operator can move them, they show
-    /// what a release could achieve.
-    pub(super) fn last_widening(&self, definition: &Instrument) -> Widening {
-        let Widening { extensions, range_steps, edge_steps } = definition.widening;
-        let steps_made = if self.keeps_range(definition) { edge_steps } else { extensions };
-        let steps_left = SHORT_EXTENSIONS_MAX.saturating_sub(steps_made);
-        Widening {
-            extensions,
-            range_steps: range_steps.saturating_add(steps_left),
-            edge_steps: edge_steps.saturating_add(steps_left),
-        }
-    }
-
-    /// The prices among which the uncross before this phase chooses.
-    pub(super) fn uncross_prices(&self, instrument: InstrumentIndex, to: Phase) -> UncrossPrices {
-        let definition = &self.instruments[instrument];
-        let is_last_of_close = to == Phase::Closed
-            && definition.widening.extensions >= SHORT_EXTENSIONS_MAX
-            && !self.auctions_wait_for_operator;
-        if is_last_of_close && definition.auction_range().is_some() {
-            UncrossPrices::WithinRange
-        } else {
-            UncrossPrices::All
-        }
     }
 
     /// Lets the auction that an order of `side` begins start one step wider, if the price that the
@@ -204,10 +182,12 @@ impl Engine {
         }
     }
 
-    /// Returns range and edges to their first distance.
+    /// Returns the range to its first distance.
     pub(super) fn end_extension(&mut self, instrument: InstrumentIndex) {
         let definition = &mut self.instruments[instrument];
-        definition.extension = None;
+        if definition.extension.take().is_some() && self.rules.has_auction_collars() {
+            self.books.book_mut(instrument.0).indicated_at = None;
+        }
         if std::mem::replace(&mut definition.widening, Widening::NONE) != Widening::NONE {
             self.renew_auction_limits(instrument);
             self.books.book_mut(instrument.0).indicated_at = None;
@@ -257,6 +237,9 @@ impl Engine {
         command: &j::AuctionRelease,
         sink: &mut Output<'_>,
     ) {
+        if let Ok(instrument) = self.known_instrument(command.instrument.get()) {
+            self.renew_limits_for_price(instrument);
+        }
         let (instrument, extension) = match self.released_extension(command) {
             Ok(released) => released,
             Err(result) => return self.send_admin_result(result, 0, sink),
@@ -280,21 +263,25 @@ impl Engine {
         let ticks = widened.ticks(command.price.get()).filter(|ticks| *ticks <= widened.ticks_max);
         extension.released = ticks.ok_or(AdminResult::OutOfRange)?;
         widened.extension = Some(extension);
-        if self.would_trade_outside(instrument, &widened) {
+        if self.is_beyond_release(instrument, &widened, extension) {
             return Err(AdminResult::OutOfRange);
         }
         Ok((instrument, extension))
     }
 
-    /// Whether the current auction price is outside the range of `definition`.
-    pub(super) fn would_trade_outside(
+    /// Without a range, the release widens the prices that would have needed no extension.
+    fn is_beyond_release(
         &self,
         instrument: InstrumentIndex,
-        definition: &Instrument,
+        widened: &Instrument,
+        extension: Extension,
     ) -> bool {
-        let Some((low, high)) = definition.auction_range() else { return false };
-        let Indicative { ticks, lots, .. } =
-            self.auction_equilibrium(instrument, UncrossPrices::All);
-        lots > 0 && !(low..=high).contains(&ticks)
+        if !self.rules.has_auction_collars() {
+            return self.would_trade_outside(instrument, widened);
+        }
+        let result = self.price_call_as(widened, instrument, extension.next_phase).result;
+        let range = widened.auction_range().map(Span::from);
+        let Some(usual) = range.or(widened.collar_around(widened.market)) else { return false };
+        result.lots > 0 && !usual.union(Span::at(extension.released)).contains(result.ticks)
     }
 }

@@ -71,6 +71,10 @@ impl Engine {
         if !(is_recovering || is_reopening || is_owed) || self.forced_phase(instrument).is_some() {
             return;
         }
+        if self.rules.has_auction_collars() {
+            // A missed close changes the prices that count.
+            self.books.book_mut(instrument.0).indicated_at = None;
+        }
         let definition = &self.instruments[instrument];
         let current = definition.phase;
         if is_recovering && is_call(current) {
@@ -103,7 +107,7 @@ impl Engine {
             None if is_reopening
                 && !is_owed
                 && scheduled == Some(Phase::Continuous)
-                && self.auction_equilibrium(instrument, UncrossPrices::All).lots > 0 =>
+                && self.would_uncross(instrument) =>
             {
                 self.owe_call(instrument, Phase::VolatilityAuction);
             }
@@ -112,6 +116,14 @@ impl Engine {
         if let Some(call) = self.recovery.calls.get_mut(&instrument) {
             call.is_halted = is_halted || self.admin.trading.market.is_halted;
         }
+    }
+
+    fn would_uncross(&mut self, instrument: InstrumentIndex) -> bool {
+        if !self.rules.has_auction_collars() {
+            return self.auction_equilibrium(instrument, UncrossPrices::All).lots > 0;
+        }
+        self.renew_auction_limits(instrument);
+        self.price_call(instrument, Phase::Continuous).result.lots > 0
     }
 
     fn owe_call(&mut self, instrument: InstrumentIndex, phase: Phase) {
@@ -138,6 +150,9 @@ impl Engine {
     /// Ends a reopening call, and returns the phase that follows. `None`: the instrument has none.
     pub(super) fn end_reopening_call(&mut self, instrument: InstrumentIndex) -> Option<Phase> {
         self.recovery.calls.remove(&instrument)?;
+        if self.rules.has_auction_collars() {
+            self.books.book_mut(instrument.0).indicated_at = None;
+        }
         match self.admin.trading.instruments[instrument.place()].scheduled {
             Some(Phase::VolatilityAuction) => Some(Phase::Continuous),
             scheduled => scheduled,

@@ -9,6 +9,7 @@ use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, Resting};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
+use crate::state::market::instrument::Instrument;
 use crate::state::orders::table::{Order, ProtectedLimit};
 use crate::state::risk::exposure::Exposure;
 use crate::state::units::Ticks;
@@ -61,7 +62,23 @@ impl Engine {
         }
     }
 
-    /// Moves the market orders in a book to their current edges, in their order. They are hidden, so
+    /// The end of the collar at its last calculation, or under rules 18 the edge.
+    pub(crate) fn market_order_bound(&self, definition: &Instrument, side: Side) -> Option<Ticks> {
+        if !self.rules.has_auction_collars() {
+            return definition.edge(side);
+        }
+        let centre = definition.market_orders.moved_centre.unwrap_or(definition.market);
+        Some(definition.collar_around(centre)?.end_for(side))
+    }
+
+    /// Precedes each calculation of a call's price.
+    pub(crate) fn renew_limits_for_price(&mut self, instrument: InstrumentIndex) {
+        if self.rules.has_auction_collars() {
+            self.renew_auction_limits(instrument);
+        }
+    }
+
+    /// Moves the market orders in a book to their current limits, in their order. They are hidden, so
     /// there are no events.
     pub(crate) fn renew_auction_limits(&mut self, instrument: InstrumentIndex) {
         self.move_market_orders(instrument, |engine, order| {
@@ -69,10 +86,10 @@ impl Engine {
         });
     }
 
-    /// The same before an uncross. A buyer without an edge may now take all that it can cover, because
+    /// The same before an uncross. A buyer without a collar may now take all that it can cover, because
     /// it holds that for no time.
     pub(crate) fn renew_limits_for_uncross(&mut self, instrument: InstrumentIndex) {
-        if self.instruments[instrument].edge(Side::Buy).is_some() {
+        if self.market_order_bound(&self.instruments[instrument], Side::Buy).is_some() {
             return self.renew_auction_limits(instrument);
         }
         self.move_market_orders(instrument, |engine, order| {
@@ -86,6 +103,9 @@ impl Engine {
         instrument: InstrumentIndex,
         limit_of: fn(&Self, &Order) -> Ticks,
     ) {
+        if self.rules.has_auction_collars() {
+            return self.follow_collar(instrument, limit_of);
+        }
         if !self.rules.has_auction_ranges() {
             return;
         }
@@ -120,10 +140,10 @@ impl Engine {
         self.books.book_mut(order.instrument.0).indicated_at = None;
     }
 
-    /// The limit of a market order in a call: the edge, as far as [`Self::covered_limit`] allows.
+    /// The limit of a market order in a call: the collar, as far as [`Self::covered_limit`] allows.
     pub(crate) fn auction_limit(&self, order: &Order, covered: Ticks) -> Ticks {
         let definition = &self.instruments[order.instrument];
-        let edge = match definition.edge(order.side) {
+        let edge = match self.market_order_bound(definition, order.side) {
             _ if !self.rules.has_market_edges() => definition.end_of_range(order.side),
             Some(edge) => edge,
             None if order.side == Side::Buy => order.ticks,
@@ -155,8 +175,8 @@ impl Engine {
         }
     }
 
-    /// The limit of a new market order for an auction. A buyer must cover the range before any
-    /// extension, or without a range the market price. It reserves up to the edge, as far as it can.
+    /// The limit of a new market order for an auction. A buyer must cover the market price, or under
+    /// rules 18 the first range. It reserves up to the collar, as far as it can.
     #[cold]
     pub(super) fn first_auction_limit(&self, order: &Exposure) -> Ticks {
         if !self.rules.has_market_edges() {
@@ -164,13 +184,16 @@ impl Engine {
         }
         let definition = &self.instruments[InstrumentIndex(order.instrument)];
         let end = definition.end_of_range(order.side);
-        let edge = definition.edge(order.side);
+        let edge = self.market_order_bound(definition, order.side);
         if order.side == Side::Sell || definition.ticks_below != 0 {
             return edge.unwrap_or(end);
         }
         let passes = |ticks| self.risk.check_new(&Exposure { ticks, ..*order }).is_ok();
         if let Some(edge) = edge {
-            let least = definition.top_of_first_range().unwrap_or(definition.market);
+            let least = match definition.top_of_first_range() {
+                Some(top) if !self.rules.has_auction_collars() => top,
+                _ => definition.market,
+            };
             return highest_passing(least, edge, passes);
         }
 

@@ -17,6 +17,7 @@ mod minimum;
 mod needs;
 mod quote_protection;
 pub mod quotes;
+mod refused_replaces;
 pub(crate) mod rejections;
 pub(crate) mod replace;
 pub(crate) mod reports;

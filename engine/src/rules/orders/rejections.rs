@@ -4,6 +4,7 @@ use crate::log::annotation::pack;
 use crate::log::output::Output;
 use crate::rules::orders::entry::Target;
 use crate::rules::orders::forgotten::{ORDER_FORGOTTEN, RESEND_FORGOTTEN};
+use crate::rules::partitions::routing::SUPERSEDED;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
@@ -36,7 +37,7 @@ pub(crate) fn objection(tag: u16, fault: FieldFault) -> Objection {
 }
 
 /// The objection of the gateway, if it has one.
-pub(super) fn objection_in(given: Option<&j::OrderDetails>) -> Option<Objection> {
+pub(crate) fn objection_in(given: Option<&j::OrderDetails>) -> Option<Objection> {
     given.map(|details| details.objection).filter(|objection| objection.tag.get() != 0)
 }
 
@@ -203,20 +204,28 @@ impl Engine {
             (None, None) => EventFlags::EMPTY,
         };
         self.reply_to_request(session, &reject, flags, sink);
-        if is_replace && let Some(Entry::Open(slot)) = entry {
+        // A possible repeat may have been executed, so its ClOrdID must not count as unused.
+        let is_duplicate = matches!(rejection, Rejection::Reason(CxlRejReason::DuplicateClOrdId));
+        if is_replace
+            && !is_duplicate
+            && let Some(Entry::Open(slot)) = entry
+        {
             // A client that does not wait for this reject names the order by the rejected ClOrdID.
-            let key = self.cl_ord_id_key(session, cl_ord_id);
-            let known = self.find_cl_ord_id(key);
-            // A possible repeat may have been executed, so its ClOrdID must not count as unused.
-            if cl_ord_id[0] != 0
-                && !matches!(rejection, Rejection::Reason(CxlRejReason::DuplicateClOrdId))
-                && known.is_none_or(|id| self.ids.is_free_again(id))
-                && self.ids.has_room(1)
-            {
-                self.ids.release(known);
-                self.ids.add_rejected(key, slot, &mut self.sessions[session].finished);
-            }
+            self.add_rejected_name(session, cl_ord_id, slot);
         }
+    }
+
+    /// Sends the OrderCancelReject of a waiting replace that a reduction has superseded.
+    pub(crate) fn reject_superseded(
+        &mut self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        let j::ReplaceOrder { cl_ord_id, orig_cl_ord_id, order_id, .. } = command.get();
+        let target = self.find_target_order(session, order_id.get(), orig_cl_ord_id);
+        let ids = CancelIds { cl_ord_id, orig_cl_ord_id };
+        self.reject_cancel(session, command, ids, target, Rejection::Field(SUPERSEDED), sink);
     }
 }
 

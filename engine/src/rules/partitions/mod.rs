@@ -207,6 +207,10 @@ impl Engine {
             self.on_link_state(command.get());
             return true;
         }
+        if command.template == j::LinkStall::TEMPLATE_ID && self.rules.announces_stalls() {
+            self.on_link_stall(command.get());
+            return true;
+        }
         if command.template == j::LinkPeer::TEMPLATE_ID && self.rules.fences_links() {
             self.on_link_peer(command.get(), sink);
             return true;
@@ -262,7 +266,7 @@ impl Engine {
         let Some(session) = self.session_by_number(command.head.session.get()) else { return };
         match command.template {
             j::LinkReport::TEMPLATE_ID => self.on_link_report(command, sink),
-            j::LinkSession::TEMPLATE_ID => self.on_link_session(session, command.get(), sink),
+            j::LinkSession::TEMPLATE_ID => self.on_link_session(session, &command, sink),
             _ => self.on_link_request(session, command, sink),
         }
     }
@@ -346,6 +350,7 @@ impl Engine {
 
     /// Marks all links as down, because a new term or epoch begins without connections.
     pub(crate) fn disconnect_links(&mut self) {
+        self.set_link_stall(None);
         (0..self.partitions.links.len()).for_each(|link_index| self.set_link_up(link_index, false));
     }
 }

@@ -1,4 +1,4 @@
-//! Fetches what a market buy needs at its edge in an auction. Since rules 18.
+//! Fetches what a market buy needs at its *edge* in an auction: the top of the collar. Since rules 18.
 //!
 //! Its limit is as high as the funds and shares here allow (`rules/orders/market_limits.rs`). A new
 //! order waits for the rest. An open one stays in the book, and its limit rises when they arrive.
@@ -88,7 +88,9 @@ impl Engine {
             return None;
         }
         let definition = &self.instruments[order.instrument];
-        let edge = definition.edge(Side::Buy).unwrap_or(definition.end_of_range(Side::Buy));
+        let edge = self
+            .market_order_bound(definition, Side::Buy)
+            .unwrap_or(definition.end_of_range(Side::Buy));
         let edge = edge.min(order.protected_limit.get().unwrap_or(edge));
         let at = |ticks| Exposure { ticks, ..current };
         let fits_order_limit = |ticks| self.risk.check_order_notional(&at(ticks)).is_ok();

@@ -17,9 +17,10 @@ use crate::state::request_kind::{Class, Numbering, RequestKind, only_removes};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    AccountPart, CloseWhy, CommandFlags, EventFlags, LogoutReasonCode, RequestKind as FixForm,
-    Verdict,
+    AccountPart, CloseWhy, CommandFlags, EventFlags, FieldFaultCode, LogoutReasonCode, Objection,
+    RequestKind as FixForm, Verdict,
 };
+use zerocopy::little_endian::U16;
 
 /// Logout reason: a routed session has tried to log on at another partition than the first.
 pub const LOG_ON_AT_FIRST: LogoutReasonCode = LogoutReasonCode(18);
@@ -44,6 +45,9 @@ pub const PARTLY_EXECUTED: u8 = 107;
 pub const RESEND_UNCHECKED: u8 = 108;
 /// A cancel has hit the order while it waited for funds, or behind one that did.
 pub const CANCELLED_WHILE_WAITING: u8 = 110;
+/// The same for a replace that a reduction has superseded. Only FIX reports have this fault, so the
+/// schema has no such value.
+pub const SUPERSEDED: Objection = Objection { tag: U16::new(11), fault: FieldFaultCode(129) };
 
 /// Where a request of a routed session is executed.
 pub(super) enum Destination {
@@ -96,8 +100,46 @@ impl Engine {
         };
         if let Some(obstacle) = obstacle {
             self.reject_for_obstacle(session, command, obstacle, sink);
+            self.forward_refused_replace(session, command);
         }
         true
+    }
+
+    /// Queues a replace that has had its reject, also for a link that is down. `false`: the request is
+    /// no replace for another partition.
+    #[cold]
+    pub(crate) fn forward_refused_replace(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+    ) -> bool {
+        if command.kind != RequestKind::Replace || !self.is_routed_here(session) {
+            return false;
+        }
+        let Destination::One(peer @ 2..) = self.destination_of(session, command) else {
+            return false;
+        };
+        let link_index = usize::from(peer - FIRST - 1);
+        let link = &self.partitions.links[link_index];
+        // Half of the room for orders and resends stays free. Earlier rules would execute it.
+        if link.queued_bytes() < self.partitions.queue_bytes_max() / 4
+            && self.is_defined_behind(link, session, command)
+            && rules_of_link(self, peer).names_refused_replaces()
+        {
+            self.partitions.links[link_index].push(FIRST, command.bytes.len(), |slot| {
+                slot.copy_from_slice(command.bytes);
+                let head = head_mut(slot);
+                head.set_gather_number(0);
+                head.verdict = Verdict::BusinessReject.into();
+            });
+        }
+        true
+    }
+
+    /// Whether a link's peer knows the session and the instruments of a request.
+    fn is_defined_behind(&self, link: &Link, session: SessionIndex, command: Inbound<'_>) -> bool {
+        session.0 < link.defined.sessions
+            && self.named_instruments(command).all(|named| named.0 < link.defined.instruments)
     }
 
     /// [`Self::route_if_needed`] for a repeated SBE request, which asks for the state of its
@@ -254,10 +296,7 @@ impl Engine {
         command: Inbound<'_>,
         is_resend: bool,
     ) -> Result<(), Obstacle> {
-        let is_defined = session.0 < link.defined.sessions
-            && self
-                .named_instruments(command)
-                .all(|instrument| instrument.0 < link.defined.instruments);
+        let is_defined = self.is_defined_behind(link, session, command);
         let bytes_max =
             self.partitions.queue_bytes_max() / if command.kind.cancels() { 1 } else { 2 };
         let has_room = link.queued_bytes() < bytes_max || command.kind.is(Class::SessionMessage);
@@ -304,6 +343,8 @@ impl Engine {
         } else if command.head.flags.has(CommandFlags::COUNTS) {
             let rows = self.count_positions(session, command);
             self.signal_gather(session, Signal::Count(rows), sink);
+        } else if command.is_refused_replace() {
+            self.pass_on_refused_replace(session, command, sink);
         } else if is_delayed && command.kind.enters_orders() {
             self.reject_unexecuted(session, command, DELAYED, sink);
         } else if command.head.flags.has(CommandFlags::IN_RECOVERY)

@@ -32,7 +32,7 @@ impl Engine {
             return self.reject_route(sender, command, sink);
         }
         if command.verdict() != Verdict::Fine {
-            return self.reject_inbound(sender, command, sink);
+            return self.refuse_message(sender, command, sink);
         }
 
         let is_about_orders = command.kind.traits().effect != Effect::Nothing;
@@ -48,6 +48,23 @@ impl Engine {
             && !self.postpone_if_needed(session, command, Numbering::New, sink)
         {
             self.execute_message(session, command, sink);
+        }
+    }
+
+    /// Rejects a message as its verdict says.
+    #[cold]
+    fn refuse_message(
+        &mut self,
+        sender: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        self.reject_inbound(sender, command, sink);
+        if command.is_refused_replace()
+            && self.rules.names_refused_replaces()
+            && !self.sessions[sender].is_drop_copy
+        {
+            self.pass_on_refused_replace(sender, command, sink);
         }
     }
 
@@ -117,6 +134,9 @@ impl Engine {
             Kind::OrderList => self.on_new_order_list(session, command, sink),
             Kind::OrderBatch => self.on_order_batch(session, command),
             Kind::Quote => self.on_mass_quote(session, command, sink),
+            Kind::Replace if command.is_refused_replace() => {
+                self.name_order_after_replace(session, &command)
+            }
             Kind::Replace => self.on_replace_order(session, command, sink),
             Kind::Cancel => self.on_cancel_order(session, command, sink),
             Kind::ListCancel | Kind::ListStatus => self.on_list_request(session, command, sink),

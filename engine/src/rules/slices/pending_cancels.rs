@@ -5,8 +5,8 @@
 //! cancels in its *path* are completed out of turn, one per step. So matching never meets one.
 
 use crate::log::output::Output;
-use crate::rules::market::auction_curves::Curve;
 use crate::rules::market::auction_side::{AuctionSide, better_limit};
+use crate::rules::market::earlier_calls::curves::Curve;
 use crate::rules::orders::reports::outcome_of;
 use crate::state::backlog::{CancelFilter, Job, Work};
 use crate::state::book::slot::{OrderId, Slot};
@@ -116,6 +116,22 @@ impl Engine {
                 let pending = best.and_then(|best| {
                     self.pending_cancel_in(Path::up_to(instrument, side, Some(best)))
                 });
+                self.cancel_any_pending(pending, sink)
+            })
+    }
+
+    /// Removes a pending cancel anywhere in a call with market orders: any limit can move their collar.
+    pub(crate) fn cancel_pending_before_collar(
+        &mut self,
+        instrument: InstrumentIndex,
+        sink: &mut Output<'_>,
+    ) -> bool {
+        self.backlog.is_active
+            && self.rules.has_auction_collars()
+            && self.has_market_orders(instrument)
+            && Side::ALL.into_iter().any(|side| {
+                let end = self.instruments[instrument].all_prices().end_for(side);
+                let pending = self.pending_cancel_in(Path::up_to(instrument, side, Some(end)));
                 self.cancel_any_pending(pending, sink)
             })
     }

@@ -82,6 +82,7 @@ impl Engine {
             return true;
         }
         let may_reduce = command.kind == RequestKind::Replace
+            && !command.is_refused_replace()
             && numbering == Numbering::New
             && self.rules.reduces_on_arrival();
         if may_reduce && self.reduce_ahead(session, command, sink) {
@@ -92,8 +93,7 @@ impl Engine {
             return false;
         }
         if self.partitions.waiting.has_room(waiter) {
-            let request = self.waiting_request(session, command, numbering);
-            self.add_to_waiting_room(session, request, sink);
+            self.append_to_waiting(session, command, numbering, sink);
             if is_cancel {
                 self.cancel_waiting_order(session, command.get());
             } else if may_reduce {
@@ -141,6 +141,18 @@ impl Engine {
         };
         self.reject_for_obstacle(session, command, obstacle, sink);
         false
+    }
+
+    /// Adds the current request behind its client's others.
+    pub(super) fn append_to_waiting(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        numbering: Numbering,
+        sink: &mut Output<'_>,
+    ) {
+        let request = self.waiting_request(session, command, numbering);
+        self.add_to_waiting_room(session, request, sink);
     }
 
     fn account_of_entry(&self, session: SessionIndex, command: &Inbound<'_>) -> Option<u32> {
@@ -233,6 +245,27 @@ impl Engine {
         }
     }
 
+    /// Rejects a request that a cancel has hit, or a replace that a reduction has superseded.
+    fn reject_cancelled(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        self.retire_superseded(session, &command);
+        let gets_cancel_reject = command.kind == RequestKind::Replace
+            && !command.is_refused_replace()
+            && !command.poss_resend()
+            && !self.is_binary(session)
+            && self.rules.rejects_superseded_first();
+        if gets_cancel_reject {
+            self.reject_superseded(session, &command, sink);
+        } else {
+            let obstacle = Obstacle::Rejected(CANCELLED_WHILE_WAITING);
+            self.reject_for_obstacle(session, command, obstacle, sink);
+        }
+    }
+
     fn run_first_waiting(
         &mut self,
         session: SessionIndex,
@@ -276,12 +309,10 @@ impl Engine {
 
         // 3. Execute it. It may begin to wait again.
         self.resume_request(origin, &command, sink);
-        if is_rejected {
-            if is_cancelled {
-                self.retire_superseded(session, &command);
-            }
-            let reason = if is_cancelled { CANCELLED_WHILE_WAITING } else { DELAYED };
-            self.reject_for_obstacle(session, command, Obstacle::Rejected(reason), sink);
+        if is_rejected && is_cancelled {
+            self.reject_cancelled(session, command, sink);
+        } else if is_rejected {
+            self.reject_for_obstacle(session, command, Obstacle::Rejected(DELAYED), sink);
         } else {
             self.partitions.waiting.running = Some(waiter);
             self.execute_resumed(session, command, numbering, sink);

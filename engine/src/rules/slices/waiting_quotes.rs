@@ -1,15 +1,17 @@
 //! Keeps a quote that waits for funds from leaving stale sides in the book. Since rules 18.
 //!
-//! A quote that only reduces does not wait. Any other first withdraws the sides that it changes, and
-//! supersedes those that wait before it. Next: `rules/orders/quotes.rs` acts on the marks.
+//! A quote that only reduces does not wait. Any other first withdraws the sides that it changes, or
+//! reduces them in their place, and supersedes those that wait before it.
+//! Next: `rules/orders/quotes.rs` acts on the marks.
 
 use crate::log::output::Output;
 use crate::rules::orders::quotes::RequestedSide;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::CancelFilter;
+use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use crate::state::orders::quotes::{QuoteMarks, SideSet};
+use crate::state::orders::quotes::{OutdatedSide, QuoteMarks, SideSet};
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
 use crate::state::request_kind::{Numbering, RequestKind};
 use crate::state::tasks::{Quoting, Terms};
@@ -147,7 +149,7 @@ impl Engine {
             let is_unchanged = wanted.price.get() == Some(definition.price(order.ticks))
                 && wanted.qty == definition.qty(order.open_lots());
             if !is_unchanged {
-                self.quotes.outdated.push(order.id);
+                self.quotes.outdated.push(self.outdated_side(session, slot, command, &wanted));
                 let marks = &mut self.partitions.waiting.queue_mut(waiter)[position].quote;
                 marks.withdrawn.add(wanted.entry, wanted.side);
             }
@@ -159,9 +161,54 @@ impl Engine {
         has_outdated
     }
 
+    fn outdated_side(
+        &self,
+        session: SessionIndex,
+        slot: Slot,
+        command: &Inbound<'_>,
+        wanted: &RequestedSide,
+    ) -> OutdatedSide {
+        let order = self.books.id(slot);
+        if self.rules.reduces_quotes_in_place()
+            && let Ok(quote) = j::MassQuote::view(command.bytes)
+            && let Some(new) = self.check_requote(session, slot, &Terms::of(quote.block), wanted)
+            && new.keeps_priority
+        {
+            return OutdatedSide::Reduced { order, lots: new.lots };
+        }
+        OutdatedSide::Withdrawn(order)
+    }
+
+    /// A request may name a side twice, so it can have ended, or be smaller already.
+    fn reduce_quote(&mut self, slot: Option<Slot>, lots: i64, sink: &mut Output<'_>) {
+        let Some(slot) = slot else { return };
+        let before = *self.orders.get(slot);
+        if lots < before.lots {
+            self.orders.get_mut(slot).lots = lots;
+            self.risk.change(&self.exposure_of(&before), &self.exposure_of(self.orders.get(slot)));
+            self.reduce_in_book(slot, before.lots - lots, sink);
+        }
+    }
+
+    /// A superseded side, without what the later quote has already taken from it in the book.
+    #[cold]
+    pub(crate) fn as_reduced(&self, slot: Slot, wanted: RequestedSide) -> RequestedSide {
+        let order = self.orders.get(slot);
+        let open_qty = self.instruments[order.instrument].qty(order.open_lots());
+        if self.rules.reduces_quotes_in_place() && open_qty < wanted.qty {
+            return RequestedSide { qty: open_qty, ..wanted };
+        }
+        wanted
+    }
+
     pub(crate) fn withdraw_next_outdated(&mut self, sink: &mut Output<'_>) {
         match self.quotes.outdated.pop() {
-            Some(order) => self.withdraw_quote(self.books.find(order), sink),
+            Some(OutdatedSide::Withdrawn(order)) => {
+                self.withdraw_quote(self.books.find(order), sink)
+            }
+            Some(OutdatedSide::Reduced { order, lots }) => {
+                self.reduce_quote(self.books.find(order), lots, sink)
+            }
             None => self.tasks_mut().quoting = None,
         }
     }

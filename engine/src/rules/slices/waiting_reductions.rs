@@ -1,10 +1,11 @@
 //! Lets a replace that only reduces its order overtake the requests that wait for funds.
 //!
-//! It supersedes the waiting replaces of that order, which are rejected in their turn. Any other
-//! replace waits as a whole. Since rules 18.
+//! It supersedes the waiting replaces of that order, which are rejected directly before it, or under
+//! rules 18 in their turn. Any other replace waits as a whole. Since rules 18.
 
 use crate::log::output::Output;
 use crate::rules::orders::entry::Target;
+use crate::rules::orders::rejections::objection_in;
 use crate::rules::orders::replace::Replacement;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::Slot;
@@ -50,6 +51,18 @@ impl Engine {
         let renamed = Inbound::stored(&renamed);
         let Some(slot) = self.reduced_order(session, &renamed) else { return false };
         let superseded = self.waiting_replaces_of(session, slot);
+        if !superseded.is_empty()
+            && self.rules.rejects_superseded_first()
+            && self.partitions.waiting.has_room(waiter)
+            && self.will_be_accepted(session, slot, &renamed)
+        {
+            // Each reject needs a step. They all run within the current command.
+            self.append_to_waiting(session, renamed, Numbering::New, sink);
+            self.move_reduction(waiter, &superseded, 0);
+            self.wake_waiter(waiter);
+            self.partitions.waiting.put_first(waiter);
+            return true;
+        }
         let order = self.books.id(slot);
         let name = *self.ids.of_open(slot);
         self.on_replace_order(session, renamed, sink);
@@ -87,8 +100,34 @@ impl Engine {
 
         let requests = self.partitions.waiting.queue_mut(waiter);
         requests[position].precedes_cancel = true;
-        let newest = requests.pop_back().expect("the replace waits");
-        requests.insert(position + 1, WaitingRequest { command: renamed.into(), ..newest });
+        requests[own].command = renamed.into();
+        if !self.rules.rejects_superseded_first() {
+            superseded.clear();
+        }
+        self.move_reduction(waiter, &superseded, position + 1);
+    }
+
+    /// Moves the superseded replaces and then a client's newest request to the position `to`.
+    fn move_reduction(&mut self, waiter: Waiter, superseded: &[usize], to: usize) {
+        let requests = self.partitions.waiting.queue_mut(waiter);
+        let reduction = requests.pop_back().expect("the reduction waits");
+        for (target, position) in (to..).zip(superseded) {
+            let replace = requests.remove(*position).expect("the replace waits");
+            let rejected = WaitingRequest { is_cancelled: true, precedes_cancel: true, ..replace };
+            requests.insert(target, rejected);
+        }
+        requests.insert(to + superseded.len(), reduction);
+    }
+
+    /// Whether a valid reduction of an order also passes the checks that it shares with a cancel.
+    fn will_be_accepted(&self, session: SessionIndex, slot: Slot, command: &Inbound<'_>) -> bool {
+        let replace = command.get::<j::ReplaceOrder>();
+        let order = self.orders.get(slot);
+        let earlier_use = self.find_cl_ord_id(self.cl_ord_id_key(session, &replace.cl_ord_id));
+        !self.is_duplicate_cl_ord_id(session, earlier_use, command)
+            && objection_in(self.extension(command).as_ref()).is_none()
+            && replace.instrument.get() == order.instrument.number()
+            && replace.side.known() == Some(order.side)
     }
 
     /// Whether a replace passes the checks that need no order.
@@ -113,7 +152,8 @@ impl Engine {
         if !self.may_trade_at_once(&new) {
             return true;
         }
-        let follower = self.partitions.waiting.waits[&waiter].requests.get(1);
+        let mut later = self.partitions.waiting.waits[&waiter].requests.iter().skip(1);
+        let follower = later.find(|request| !(request.is_cancelled && request.precedes_cancel));
         let follower = follower.filter(|_| self.rules.reduces_on_arrival());
         let reduction = follower.and_then(|it| j::ReplaceOrder::read(&it.command).ok());
         let Some(j::ReplaceOrder { price, order_qty, .. }) = reduction else { return false };
@@ -124,7 +164,10 @@ impl Engine {
     /// Makes the ClOrdID of a superseded replace a former name of its order, so that a resend cannot
     /// undo the reduction.
     pub(super) fn retire_superseded(&mut self, session: SessionIndex, command: &Inbound<'_>) {
-        if command.kind != RequestKind::Replace || !self.rules.reduces_on_arrival() {
+        if command.kind != RequestKind::Replace
+            || command.is_refused_replace()
+            || !self.rules.reduces_on_arrival()
+        {
             return;
         }
         let Some(slot) = self.amended_order(session, command) else { return };
@@ -163,7 +206,10 @@ impl Engine {
         for request in
             requests.range(..count).rev().filter(|it| self.is_of_current_firm(session, it))
         {
-            if Inbound::stored(&request.command).cl_ord_ids().any(|id| *id == replace.cl_ord_id) {
+            let waiting = Inbound::stored(&request.command);
+            if !waiting.is_refused_replace()
+                && waiting.cl_ord_ids().any(|id| *id == replace.cl_ord_id)
+            {
                 return None;
             }
             if let Ok((earlier, ..)) = j::ReplaceOrder::decode(&request.command)

@@ -1,8 +1,7 @@
 //! The prices that bound an auction, and how its extensions move them (docs/rulebook.md §4.3).
 //!
-//! The *range* bounds every trade of an uncross. The *edge* is the limit of market orders: the end of
-//! the range, or a price of their own if the instrument has no range. Next: `rules/market/extension.rs`,
-//! which decides on extensions.
+//! The *range* bounds every trade of an uncross. Under rules 18, the *edge* is the limit of market
+//! orders; today that is `rules/market/collar.rs`. Next: `rules/market/extension.rs`.
 
 use super::instrument::Instrument;
 use crate::state::units::{TickPrice, Ticks};
@@ -11,19 +10,79 @@ use sbe_schemas::types::{BandAction, Phase, Side};
 /// Distance of the edge, for an instrument without bands and protection.
 const DEFAULT_EDGE_BPS: u32 = 1000;
 
-/// Extensions that market orders can cause, and that a close can have.
+/// Extensions that a close can have, and under rules 18 that market orders can cause.
 pub(crate) const SHORT_EXTENSIONS_MAX: u8 = 2;
 
 /// Steps that add the first distance to a range. Each further one doubles its distance, so that a
 /// call ends within minutes however far the price has moved.
 const EQUAL_STEPS_MAX: u8 = 10;
 
+/// The prices from `low` to `high`.
+#[derive(Clone, Copy)]
+pub(crate) struct Span {
+    pub(crate) low: Ticks,
+    pub(crate) high: Ticks,
+}
+
+impl Span {
+    pub(crate) const fn at(price: Ticks) -> Self {
+        Self { low: price, high: price }
+    }
+
+    pub(crate) const fn contains(self, price: Ticks) -> bool {
+        self.low <= price && price <= self.high
+    }
+
+    pub(crate) fn nearest_to(self, price: Ticks) -> Ticks {
+        price.clamp(self.low, self.high)
+    }
+
+    /// The highest price for a buyer, and the lowest for a seller.
+    pub(crate) const fn end_for(self, side: Side) -> Ticks {
+        match side {
+            Side::Buy => self.high,
+            Side::Sell => self.low,
+        }
+    }
+
+    /// Both, with the prices between them.
+    pub(crate) fn union(self, other: Self) -> Self {
+        Self { low: self.low.min(other.low), high: self.high.max(other.high) }
+    }
+
+    pub(crate) fn intersection(self, other: Self) -> Option<Self> {
+        let common = Self { low: self.low.max(other.low), high: self.high.min(other.high) };
+        (common.low <= common.high).then_some(common)
+    }
+}
+
+impl From<(Ticks, Ticks)> for Span {
+    fn from((low, high): (Ticks, Ticks)) -> Self {
+        Self { low, high }
+    }
+}
+
+/// What an instrument keeps for the market orders of its calls. Since rules 19.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct MarketOrders {
+    /// How many have entered its book.
+    pub(crate) entered: u64,
+    /// The centre of their collar at its last calculation; `None`: the market price.
+    pub(crate) moved_centre: Option<Ticks>,
+    /// When they next follow the collar; `u64::MAX`: there are none.
+    pub(crate) collar_due: u64,
+}
+
+impl MarketOrders {
+    pub(crate) const NONE: Self = Self { entered: 0, moved_centre: None, collar_due: u64::MAX };
+}
+
 /// An auction whose call continues after it was due to end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Extension {
     /// The phase after the uncross.
     pub(crate) next_phase: Phase,
-    /// The price up to which the operator has widened range and edges; 0: none.
+    /// The price up to which the operator has widened the range; 0: none.
     pub(crate) released: Ticks,
 }
 
@@ -62,10 +121,29 @@ impl FirstBounds {
 impl Instrument {
     /// The prices at which an auction may trade; `None`: the instrument's settings give no bounds.
     pub fn auction_range(&self) -> Option<(Ticks, Ticks)> {
+        self.range_after(self.widening.range_steps).map(|Span { low, high }| (low, high))
+    }
+
+    /// The range after the extensions that a close has left.
+    pub(crate) fn last_range_of_close(&self) -> Option<Span> {
+        let steps_left = SHORT_EXTENSIONS_MAX.saturating_sub(self.widening.extensions);
+        self.range_after(self.widening.range_steps.saturating_add(steps_left))
+    }
+
+    pub(crate) const fn all_prices(&self) -> Span {
+        Span { low: 1, high: self.ticks_max }
+    }
+
+    /// Whether an extension has begun, and its time is not over.
+    pub(crate) const fn is_extension_running(&self) -> bool {
+        self.is_extended() && self.volatility_ends != u64::MAX
+    }
+
+    fn range_after(&self, steps: u8) -> Option<Span> {
         let bounds = self.first_bounds_of_range()?;
-        let distance = bounds.distance_after(self.widening.range_steps);
+        let distance = bounds.distance_after(steps);
         let [high, low] = Side::ALL.map(|side| self.bound_at(side, bounds.centre, distance));
-        Some((low, high))
+        Some(Span { low, high })
     }
 
     /// The highest price of the range before any extension; `None`: there is no range.
@@ -83,7 +161,7 @@ impl Instrument {
         }
     }
 
-    /// The limit of market orders in a call. `None`: there is no market price, or prices can be
+    /// The limit of market orders under rules 18. `None`: there is no market price, or prices can be
     /// negative, where a share of the price is no measure of a move.
     /// No step takes it beyond half or twice the centre.
     pub(crate) fn edge(&self, side: Side) -> Option<Ticks> {
@@ -96,7 +174,7 @@ impl Instrument {
     }
 
     /// Whether the static band rejects orders beyond it. Then only old orders rest there, and no member
-    /// could respond to a wider edge.
+    /// could respond to a wider range.
     pub(crate) fn has_price_limits(&self) -> bool {
         self.bands.action == BandAction::Reject && self.static_band().is_some()
     }

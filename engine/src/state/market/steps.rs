@@ -48,6 +48,8 @@ impl Steps {
         let to = &mut steps.to;
         to.extension = extension;
         to.widening = from.widening;
+        to.market_orders = from.market_orders;
+        to.market_orders.moved_centre = None;
         to.last = last;
         to.market = market;
         to.reference_set_after = from.reference_set_after;

@@ -67,11 +67,20 @@ pub(crate) struct Link {
     pub(crate) queued: u64,
     /// Before rules 17: the queue has reached its limit, and has not fallen to half of it since.
     pub(crate) has_overflowed: bool,
+    /// In a further partition: the link is down only because a log has stalled.
+    pub(crate) stall: Option<StalledLog>,
     /// The entries after `acked`, from `start` on.
     bytes: Vec<u8>,
     start: usize,
     /// Bytes of the entries that this process has dropped. No part of the state.
     dropped_bytes: u64,
+}
+
+/// The log that does not commit.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StalledLog {
+    Own = 1,
+    OfPeer = 2,
 }
 
 impl Link {
@@ -88,6 +97,7 @@ impl Link {
             received: Position::default(),
             queued: 0,
             has_overflowed: false,
+            stall: None,
             bytes: Vec::new(),
             start: 0,
             dropped_bytes: 0,

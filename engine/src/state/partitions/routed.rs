@@ -26,6 +26,8 @@ pub(crate) struct Routed {
     pub(crate) is_connected: bool,
     /// In the others: its orders are cancelled this long after the link has gone down.
     pub(crate) cancel_after_ms: Option<u32>,
+    /// The same during a stall of partition 1, which is no disconnect.
+    pub(crate) dead_man_ms: Option<u32>,
 }
 
 impl Routed {
@@ -44,7 +46,8 @@ impl Routed {
     }
 
     pub(super) fn save(&self, w: &mut Writer<'_>, links: usize) {
-        let Self { gathers, last_gather, notices, is_connected, cancel_after_ms } = self;
+        let Self { gathers, last_gather, notices, is_connected, cancel_after_ms, dead_man_ms: _ } =
+            self;
         w.flag(*is_connected);
         w.option(cancel_after_ms.map(u64::from));
         for notice in &notices[..links] {

@@ -206,6 +206,11 @@ impl Unconfirmed {
         self.probe_id
     }
 
+    /// Whether this is the TestReqID of the probe that awaits its response.
+    pub(crate) fn is_open_probe(&self, id: u64) -> bool {
+        self.probe.is_some() && id == self.probe_id
+    }
+
     /// Returns whether this TestReqID confirms reports.
     pub(crate) fn note_answer(&mut self, id: u64) -> bool {
         let Some(probe) = self.probe.take_if(|_| id == self.probe_id) else { return false };

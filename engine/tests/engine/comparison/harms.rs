@@ -38,7 +38,9 @@ impl Harm {
 
     fn is_done_by(self, line: &Line) -> bool {
         let has_absurd_price = || line.words.iter().any(|word| is_absurd(word, line.before.price));
-        let is_overdue = line.text == UNTIL_CALL_ENDS && line.after.is_extended;
+        let is_overdue = line.text == UNTIL_CALL_ENDS
+            && line.after.is_extended
+            && !line.after.waits_for_operator;
         let phase = line.before.phase;
         match self {
             Self::AbsurdPriceAfterBand => phase == Phase::VolatilityAuction && has_absurd_price(),

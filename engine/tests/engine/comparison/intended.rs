@@ -5,7 +5,6 @@
 
 use super::record::{Line, Market};
 use engine::state::market::instrument::is_call;
-use sbe_schemas::types::Phase;
 
 /// The first line of a day whose events differ.
 pub(super) struct Difference<'a> {
@@ -43,108 +42,42 @@ pub(super) const CHANGES: &[Change] = &[
         explains: |difference| difference.newer.text == "operator: recover",
     },
     Change {
-        rules: 18,
-        name: "a request that would exceed a limit is rejected",
-        explains: |Difference { older, newer }| {
-            // A bid that ends at once has exceeded it only for a moment.
-            let has_ended = older.has_event("trade") || older.has_event("cancelled");
-            let is_brief = has_ended && newer.has_event("quoted") && newer.has_shortage();
-            older.after.exceeds_credit() || is_brief
-        },
-    },
-    Change {
-        rules: 18,
-        name: "the end of a halt publishes no empty result",
-        explains: |Difference { older, newer }| {
-            let others = older.words.iter().filter(|word| !word.starts_with("result none"));
-            older.before.phase == Phase::Halted && others.eq(&newer.words)
-        },
-    },
-    Change {
-        rules: 18,
-        name: "an auction outside its range ends by itself",
-        explains: |Difference { older, .. }| {
-            let extends = older.words.iter().any(|word| word.ends_with("by band"));
-            older.before.is_extended || older.text.starts_with("wait") && extends
-        },
-    },
-    Change {
-        rules: 18,
-        name: "an auction that the static band starts is one step wider",
-        explains: |Difference { older, newer }| {
-            older.before.range != newer.before.range
-                || newer.after.phase == Phase::VolatilityAuction
-                    && older.after.range != newer.after.range
-        },
-    },
-    Change {
-        rules: 18,
-        name: "a market order does not trade beyond its edge or its protection",
-        explains: |Difference { older, newer }| {
-            let markets = [&newer.before, &newer.after];
-            older
-                .auction_prices()
-                .any(|price| markets.iter().any(|it| !it.market_orders_reach(price)))
-        },
-    },
-    Change {
-        rules: 18,
-        name: "a market order that could trade only beyond its edge extends the call",
-        explains: |Difference { older, newer }| {
-            let meets_edge = |market: &Market| market.has_order_beyond_market_order();
-            let may_uncross = older.text.starts_with("wait") || newer.has_event("indicative");
-            may_uncross && (meets_edge(&newer.before) || meets_edge(&newer.after))
-        },
-    },
-    Change {
-        rules: 18,
-        name: "an order that cannot trade does not pull the price to the end of the range",
-        explains: |Difference { older, newer }| {
-            let is_at_end = |price| older.before.range.is_some_and(|ends| ends.contains(&price));
-            older.auction_prices().any(is_at_end) && !newer.auction_prices().any(is_at_end)
-        },
-    },
-    Change {
-        rules: 18,
-        name: "after a gap, market orders trade towards the limit that meets them",
+        rules: 19,
+        name: "a call with market orders has the model's price and volume",
         explains: |difference| {
-            let Difference { older, newer } = difference;
-            let has_moved = older.auction_prices().ne(newer.auction_prices());
-            difference.any_market(Market::has_gap_against_market_order)
-                && (has_moved || newer.after.is_extended)
+            difference.any_market(Market::has_market_order)
+                && difference.has_auction_event()
+                && difference.newer.agrees_with_model()
         },
     },
     Change {
-        rules: 18,
-        name: "market orders trade in the order of their new limits",
+        rules: 19,
+        name: "a call of limit orders that reach its range has the model's price and volume",
         explains: |difference| {
-            let result =
-                |line: &Line| line.words.iter().find(|it| it.starts_with("result")).cloned();
-            difference.any_market(Market::has_unequal_market_orders)
-                && difference.newer.has_event("uncross")
-                && result(difference.older) == result(difference.newer)
+            difference.any_market(Market::has_limit_at_end_of_range)
+                && difference.has_auction_event()
+                && difference.newer.agrees_with_model()
         },
     },
     Change {
-        rules: 18,
-        name: "a market buy leaves the rest of a limit or balance to other orders",
+        rules: 19,
+        name: "a market buy need only cover the market price, and reserves up to the collar",
         explains: |Difference { older, newer }| {
-            older.before.credit_in_use() > newer.before.credit_in_use() && older.has_shortage()
-        },
-    },
-    Change {
-        rules: 18,
-        name: "a client that answers no TestRequest and no Logout has confirmed no report",
-        explains: |Difference { older, newer }| {
-            let others = |line: &Line| {
-                Vec::from_iter(line.words.iter().filter(|word| *word != "carried").cloned())
-            };
-            newer.words.len() > older.words.len() && others(older) == others(newer)
+            let is_accepted = newer.text.contains("buy M") && newer.has_event("ok");
+            let leaves_other_room = newer.before.has_market_order()
+                && older.before.credit_in_use() != newer.before.credit_in_use();
+            is_accepted && older.has_shortage()
+                || leaves_other_room && (older.has_shortage() || newer.has_shortage())
         },
     },
 ];
 
 impl Difference<'_> {
+    fn has_auction_event(&self) -> bool {
+        let has_event = |start| self.older.has_event(start) || self.newer.has_event(start);
+        ["indicative", "result", "phase"].into_iter().any(has_event)
+    }
+
     /// Whether the market has a property before or after the line, under either version.
     fn any_market(&self, has_property: impl Fn(&Market) -> bool) -> bool {
         let lines = [self.older, self.newer];

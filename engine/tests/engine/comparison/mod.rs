@@ -8,6 +8,7 @@
 //! `COMPARE_DAYS` sets the number of days, and `COMPARE_SEED` the first seed.
 #![allow(clippy::disallowed_methods, reason = "how many days is the caller's choice")]
 
+pub(crate) mod calls;
 mod days;
 mod harms;
 mod intended;
@@ -50,7 +51,11 @@ fn the_newest_rules_change_an_ordinary_day_only_as_intended() {
     let versions = Versions { older: RELEASED_RULES, newer: RULES_VERSION };
     let mut days = BTreeMap::new();
     for seed in seeds(cases(10_000)) {
-        let script = script_of_day(seed);
+        let mut script = script_of_day(seed);
+        if seed % 3 == 0 {
+            // A venue that was upgraded from release 0.3.0 has this setting.
+            script.insert(1, "operator: auctions wait".into());
+        }
         let verdict = versions.compare(&script);
         assert!(!verdict.is_fault(), "seed {seed}: {}", versions.describe(script, verdict));
         *days.entry(verdict).or_insert(0) += 1;

@@ -1,7 +1,11 @@
 //! Plays the script of a day, and records the events of each line with the market around it.
 
+use super::calls::{PricedCall, call_of};
+use super::days::UNTIL_CALL_ENDS;
 use crate::common::event_text::mantissa;
+use crate::oracle::call::Call;
 use crate::play::{Play, Setup};
+use engine::rules::market::extension::waits_for_operator;
 use engine::state::book::Kind;
 use engine::{Engine, Event};
 use sbe_schemas::journal as j;
@@ -17,6 +21,7 @@ pub(super) struct Line {
     pub(super) words: Vec<String>,
     /// The bytes of its reports and market data.
     pub(super) events: Vec<u8>,
+    priced_calls: Vec<PricedCall>,
     pub(super) before: Market,
     pub(super) after: Market,
 }
@@ -27,18 +32,13 @@ pub(super) struct Market {
     pub(super) phase: Phase,
     pub(super) is_extended: bool,
     pub(super) price: i64,
-    /// The lowest and the highest price of an auction.
-    pub(super) range: Option<[i64; 2]>,
-    pub(super) book: Vec<BookOrder>,
+    pub(super) call: Call,
+    /// In the book, or waiting for the close.
+    has_market_order: bool,
+    /// By its own choice.
+    pub(super) waits_for_operator: bool,
     /// By account: its firm's.
     pub(super) credit: Vec<Credit>,
-}
-
-#[derive(Clone, Copy)]
-pub(super) struct BookOrder {
-    pub(super) side: Side,
-    pub(super) limit: i64,
-    pub(super) is_market: bool,
 }
 
 /// Open notional and its limit, in ticks × lots.
@@ -54,12 +54,9 @@ impl Line {
         self.words.iter().any(|word| word.starts_with(start))
     }
 
-    /// The indicative prices and results of its events.
-    pub(super) fn auction_prices(&self) -> impl Iterator<Item = i64> {
-        self.words.iter().filter_map(|event| match event.split(' ').collect::<Vec<_>>()[..] {
-            ["indicative" | "result", _, "@", price, ..] => Some(ticks_of(price)),
-            _ => None,
-        })
+    /// Whether its indicative prices and results are the model's.
+    pub(super) fn agrees_with_model(&self) -> bool {
+        self.priced_calls.iter().all(PricedCall::agrees_with_model)
     }
 
     /// Whether something was rejected or cancelled for lack of funds or of room in a limit.
@@ -72,16 +69,10 @@ impl Line {
 impl Market {
     fn of(engine: &Engine) -> Self {
         let instrument = &engine.instruments()[ACME as usize];
-        let mut book = Vec::new();
-        for kind in [Kind::Shown, Kind::Hidden, Kind::Waiting] {
-            let slots =
-                Side::ALL.into_iter().flat_map(|side| engine.books().walk(ACME, kind, side));
-            book.extend(slots.map(|slot| engine.order(slot)).map(|order| BookOrder {
-                side: order.side,
-                limit: order.ticks,
-                is_market: order.is_market(),
-            }));
-        }
+        let kinds = [Kind::Shown, Kind::Hidden, Kind::Waiting].into_iter();
+        let mut slots = kinds
+            .flat_map(|kind| Side::ALL.map(|side| engine.books().walk(ACME, kind, side)))
+            .flatten();
         let unit = i128::from(instrument.tick_size) * i128::from(instrument.lot_size);
         let accounts = engine.risk().accounts();
         let credit_of = |account| {
@@ -92,43 +83,22 @@ impl Market {
             phase: instrument.phase,
             is_extended: instrument.is_extended(),
             price: instrument.market_price(),
-            range: instrument.auction_range().map(Into::into),
-            book,
+            call: call_of(engine),
+            has_market_order: slots.any(|slot| engine.order(slot).is_market()),
+            waits_for_operator: engine.rules() >= 18 && waits_for_operator(engine),
             credit: (0..accounts.count()).map(credit_of).collect(),
         }
     }
 
     pub(super) fn has_market_order(&self) -> bool {
-        self.book.iter().any(|order| order.is_market)
+        self.has_market_order
     }
 
-    /// Whether every market order may trade at this price.
-    pub(super) fn market_orders_reach(&self, price: i64) -> bool {
-        self.book.iter().filter(|order| order.is_market).all(|order| match order.side {
-            Side::Buy => price <= order.limit,
-            Side::Sell => price >= order.limit,
-        })
-    }
-
-    /// Whether a limit order has a price at which some market order may not trade.
-    pub(super) fn has_order_beyond_market_order(&self) -> bool {
-        self.book.iter().any(|order| !order.is_market && !self.market_orders_reach(order.limit))
-    }
-
-    /// Whether a market sell meets a bid at the top of the range or above, or the reverse.
-    pub(super) fn has_gap_against_market_order(&self) -> bool {
-        let Some([low, high]) = self.range else { return false };
-        let has_market_order = |side| self.book.iter().any(|it| it.is_market && it.side == side);
-        self.book.iter().filter(|order| !order.is_market).any(|order| match order.side {
-            Side::Buy => order.limit >= high && has_market_order(Side::Sell),
-            Side::Sell => order.limit <= low && has_market_order(Side::Buy),
-        })
-    }
-
-    /// Whether two market orders of one side have different limits.
-    pub(super) fn has_unequal_market_orders(&self) -> bool {
-        let orders = || self.book.iter().filter(|order| order.is_market);
-        orders().any(|a| orders().any(|b| a.side == b.side && a.limit != b.limit))
+    /// Whether a bid is at the top of the range or above, or an offer at its bottom or below.
+    pub(super) fn has_limit_at_end_of_range(&self) -> bool {
+        let Some(range) = &self.call.range else { return false };
+        let end = |side| if side == Side::Buy { *range.end() } else { *range.start() };
+        self.call.orders.iter().any(|order| order.takes(end(order.side)))
     }
 
     pub(super) fn credit_in_use(&self) -> i128 {
@@ -161,7 +131,12 @@ pub(super) fn play(script: &[String], rules: u16) -> Vec<Line> {
         let events = visible_bytes(&play.events, &mut test_requests);
         let after = Market::of(&play.rig.engine);
         let before = std::mem::replace(&mut before, after.clone());
-        lines.push(Line { text: text.clone(), words, events, before, after });
+        let is_stuck = text == UNTIL_CALL_ENDS && after.is_extended && after.waits_for_operator;
+        let priced_calls = std::mem::take(&mut play.priced_calls);
+        lines.push(Line { text: text.clone(), words, events, priced_calls, before, after });
+        if is_stuck {
+            break;
+        }
     }
     lines
 }

@@ -35,7 +35,7 @@ fn rules_17_break_the_guarantees_of_rules_18() {
         &[
             Guarantee::CallEnds,
             Guarantee::ProtectionKept,
-            Guarantee::ReservationWithinEdge,
+            Guarantee::ReservationWithinCollar,
             Guarantee::UseWithinLimit,
         ],
     );

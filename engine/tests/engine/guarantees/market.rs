@@ -1,6 +1,7 @@
 //! An instrument as the auditor knows it: its settings, its prices and the bounds that follow.
 
 use super::ONE;
+use super::calls::ObservedBook;
 use engine::Engine;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Phase, Side, TimeInForce};
@@ -29,6 +30,8 @@ pub(super) struct Market {
     last_elapsed_at: u64,
     pub(super) best_bid: Option<i64>,
     pub(super) best_offer: Option<i64>,
+    highest_bid_of_call: i64,
+    pub(super) book: ObservedBook,
 }
 
 impl Market {
@@ -47,6 +50,8 @@ impl Market {
             last_elapsed_at: 0,
             best_bid: None,
             best_offer: None,
+            highest_bid_of_call: 0,
+            book: ObservedBook::default(),
         }
     }
 
@@ -56,6 +61,11 @@ impl Market {
         let best = |side| engine.books().best_of(index, side).map(|ticks| instrument.price(ticks));
         self.best_bid = best(Side::Buy);
         self.best_offer = best(Side::Sell);
+        self.highest_bid_of_call = match self.phase {
+            Phase::Continuous => 0,
+            _ => self.highest_bid_of_call.max(self.best_bid.unwrap_or(0)),
+        };
+        self.book.observe(engine, index);
         let length_ns = u64::from(self.settings.volatility_auction_ms.get()) * 1_000_000;
         if !instrument.is_extended() {
             self.extensions_elapsed = 0;
@@ -78,17 +88,16 @@ impl Market {
         Some(self.widened(self.static_band().or_else(protected)?, self.steps))
     }
 
-    /// The edge of market buys is not above this price.
-    pub(super) fn highest_edge(&self) -> Option<i64> {
-        if let Some((_, high)) = self.auction_range() {
-            return Some(high);
-        }
-        let bps = match self.settings.dynamic_band_bps.get() {
+    /// The top of the collar is not above this price.
+    pub(super) fn highest_collar(&self) -> Option<i64> {
+        let market = self.prints.last()?;
+        let centre = Print { price: market.price.max(self.highest_bid_of_call), ..*market };
+        let bps = match self.settings.protection_bps.get() {
             0 => 1000,
-            bps => bps,
+            bps => 2 * bps,
         };
-        let (_, high) = self.widened(around(self.prints.last()?, bps)?, self.steps.min(2));
-        Some(high)
+        let (_, high) = around(&centre, bps)?;
+        Some(high.max(centre.price + self.settings.tick_size.get()).min(2 * market.price))
     }
 
     fn widened(&self, (low, high): (i64, i64), steps: i64) -> (i64, i64) {

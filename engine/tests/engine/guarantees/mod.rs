@@ -4,6 +4,7 @@
 //! shares no rule with the engine or the oracle, so it finds faults that both have. `agree.rs` calls it
 //! after every command. `market.rs` has its view of an instrument, and `credit.rs` that of the limits.
 
+pub(crate) mod calls;
 mod credit;
 mod earlier_rules;
 mod market;
@@ -37,8 +38,11 @@ pub(crate) enum Guarantee {
     StopSeesOnlyLaterTrades,
     CallEnds,
     ProtectionKept,
-    ReservationWithinEdge,
+    ReservationWithinCollar,
     UseWithinLimit,
+    BetterLimitFilled,
+    MarketOrdersByAge,
+    MarketOrderWithinFactorTwo,
 }
 
 struct OpenOrder {
@@ -134,12 +138,12 @@ impl Auditor {
         if let (Command::NewOrder(new), [Output::New { .. }]) = (command, outputs)
             && new.ord_type == OrdType::Market.into()
             && new.side == Side::Buy.into()
-            && let Some(edge) = self.markets[&new.instrument.get()].highest_edge()
+            && let Some(top) = self.markets[&new.instrument.get()].highest_collar()
         {
-            let value = i128::from(edge) * i128::from(new.order_qty.get());
+            let value = i128::from(top) * i128::from(new.order_qty.get());
             self.require(
                 self.credit.largest_rise(&before) <= value,
-                Guarantee::ReservationWithinEdge,
+                Guarantee::ReservationWithinCollar,
             );
         }
     }
@@ -217,12 +221,21 @@ impl Auditor {
                     report.instrument,
                     Print { trade_id, price: last_px, is_reference: auction },
                 );
+                self.market(report.instrument).book.on_fill(report.order_id, last_qty);
                 let limit = self.orders.get(&report.order_id).and_then(|it| it.protected_limit);
                 let is_beyond = limit.is_some_and(|limit| beyond(report.side, last_px, limit));
                 self.require(!is_beyond, Guarantee::ProtectionKept);
                 self.on_fill(&report, i128::from(last_px) * i128::from(last_qty));
             }
-            Output::AuctionResult { instrument, .. } => {
+            Output::Canceled { report, .. } => {
+                self.market(report.instrument).book.forget(report.order_id)
+            }
+            Output::OrderDelete { instrument, order_id, .. } => {
+                self.market(instrument).book.forget(order_id)
+            }
+            Output::AuctionResult { instrument, price, .. } => {
+                let broken = price.map(|price| self.market(instrument).book.judge(price));
+                self.broken.extend(broken.into_iter().flatten());
                 let market = self.market(instrument);
                 market.prints.append(&mut market.uncross);
                 market.released = None;
@@ -291,7 +304,7 @@ impl Auditor {
     fn on_rejected_order(&mut self, new: &j::NewOrder, reason: OrdRejReason, engine: &Engine) {
         let Some(market) = self.markets.get(&new.instrument.get()) else { return };
         let protected = if new.ord_type == OrdType::Market.into() && market.is_for_auction(new) {
-            market.auction_range().map(|(_, high)| high).or(market.highest_edge())
+            market.auction_range().map(|(_, high)| high).or(market.highest_collar())
         } else {
             new.price.get()
         };

@@ -173,7 +173,6 @@ impl Oracle {
                 let is_static = best.zip(band).is_some_and(|(p, (low, high))| p < low || p > high);
                 let steps = i64::from(is_static && !self.waits_for_operator);
                 self.instruments[at].range_steps = steps;
-                self.instruments[at].edge_steps = steps;
                 self.begin_phase(at, Phase::VolatilityAuction, PhaseReason::PriceBand);
                 self.join_auction(slot);
             }

@@ -42,6 +42,9 @@ impl Oracle {
             }
             _ => order.next_part(),
         };
+        if order.is_market() {
+            self.schedule_collar(order.instrument);
+        }
         self.show(slot, part);
     }
 

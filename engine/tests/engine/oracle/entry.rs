@@ -192,7 +192,7 @@ impl Oracle {
                 .into_iter()
                 .map(|slot| self.order(slot))
                 .find(|o| o.is_public());
-            let least = i.least_covered().or(offer.map(|offer| offer.limit)).unwrap_or(limit);
+            let least = i.market.or(offer.map(|offer| offer.limit)).unwrap_or(limit);
             let passes = |&limit: &i64| {
                 self.check_risk(RiskQuery {
                     account,
@@ -443,7 +443,7 @@ impl Oracle {
             OrdType::Stop | OrdType::MarketIfTouched => Ok(i.protected(w.side, stop)),
             // The order trades in a call phase, so the current book does not matter.
             OrdType::Market if w.time_in_force == TimeInForce::AtTheClose || is_call(i.phase) => {
-                Ok(i.edge(w.side).unwrap_or(i.last_price(w.side)))
+                Ok(i.collar(w.side).unwrap_or(i.last_price(w.side)))
             }
             OrdType::Market => Ok(i.protected(w.side, opposite_price)),
             OrdType::Limit | OrdType::StopLimit | OrdType::LimitIfTouched => {

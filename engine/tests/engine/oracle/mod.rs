@@ -21,6 +21,7 @@
 pub(crate) mod arrive;
 mod auction_price;
 pub(crate) mod book;
+pub(crate) mod call;
 pub(crate) mod command;
 pub(crate) mod commands;
 pub(crate) mod entry;

@@ -59,11 +59,14 @@ impl Oracle {
             }
             return;
         }
-        let i = &self.instruments[at];
-        let buy_edge = i.edge(Side::Buy).unwrap_or(i.price_max);
-        if phase == Phase::Continuous || (phase == Phase::Closed && is_auction(old)) {
+        let uncrosses = phase == Phase::Continuous || (phase == Phase::Closed && is_auction(old));
+        if uncrosses {
             self.move_market_orders_for_uncross(at);
-            if self.needs_extension(at, phase) {
+        }
+        let i = &self.instruments[at];
+        let buy_edge = i.collar(Side::Buy).unwrap_or(i.price_max);
+        if uncrosses {
+            if self.call(at, i, phase).extends() {
                 return self.extend(at, phase);
             }
             self.uncross(at, phase);
@@ -78,6 +81,9 @@ impl Oracle {
     pub(crate) fn begin_phase(&mut self, at: usize, phase: Phase, reason: PhaseReason) {
         let i = &mut self.instruments[at];
         i.phase = phase;
+        if !is_auction(phase) {
+            i.moved_centre = None;
+        }
         i.volatility_ends = None;
         i.indicative_due = None;
         self.emit(Output::TradingStatus { instrument: at as u32 + 1, phase, reason });
@@ -100,17 +106,6 @@ impl Oracle {
         self.respond(AdminResult::Done, 0);
     }
 
-    fn needs_extension(&self, at: usize, next: Phase) -> bool {
-        let i = &self.instruments[at];
-        let is_outside = self.equilibrium(at, false).price.is_some_and(|p| !i.is_in_range(p));
-        let is_running = i.extended.is_some() && i.volatility_ends.is_some();
-        if i.extensions >= 2 && !is_running {
-            return is_outside && (next != Phase::Closed || self.waits_for_operator);
-        }
-        let is_released = matches!(i.extended, Some((_, Some(_))));
-        is_outside || !is_released && self.is_held_by_edge(at)
-    }
-
     /// The call goes on, as a volatility auction if it was no auction.
     fn extend(&mut self, at: usize, next: Phase) {
         let i = &mut self.instruments[at];
@@ -123,7 +118,6 @@ impl Oracle {
         let widens = !self.waits_for_operator || i.range().is_none();
         if widens {
             i.range_steps += 1;
-            i.edge_steps += i64::from(is_short);
         }
         let mut ends = self.now + if i.volatility_ns == 0 { 30_000 * MS } else { i.volatility_ns };
         if next == Phase::Closed && is_short {
@@ -146,7 +140,6 @@ impl Oracle {
         i.extended = None;
         i.extensions = 0;
         i.range_steps = 0;
-        i.edge_steps = 0;
         if has_moved {
             self.move_market_orders(at);
         }
@@ -162,15 +155,20 @@ impl Oracle {
         let Some(at) = self.instrument_at(c.instrument.get()) else {
             return self.respond(AdminResult::UnknownInstrument, 0);
         };
+        self.move_market_orders(at);
         let mut widened = self.instruments[at].clone();
         let Some((next, _)) = widened.extended else {
             return self.respond(AdminResult::NotActive, 0);
         };
         let released = widened.ticks(c.price.get()).filter(|price| *price <= widened.price_max);
         widened.extended = Some((next, released));
-        if released.is_none()
-            || self.equilibrium(at, false).price.is_some_and(|price| !widened.is_in_range(price))
-        {
+        let call = self.call(at, &widened, next);
+        let (low, high) = call.usual_prices().into_inner();
+        let covers = |released: i64| {
+            let prices = low.min(released)..=high.max(released);
+            call.result().price.is_none_or(|price| prices.contains(&price))
+        };
+        if !released.is_some_and(covers) {
             return self.respond(AdminResult::OutOfRange, 0);
         }
         self.instruments[at] = widened;
@@ -192,6 +190,7 @@ impl Oracle {
         }
         if is_auction(phase) && i.indicative_ns > 0 {
             i.indicative_due = Some(now + i.indicative_ns);
+            self.move_market_orders(at);
             let indicative = self.indicative(at);
             self.publish_indicative(at, indicative);
         }
@@ -240,6 +239,7 @@ impl Oracle {
     pub(crate) fn fire_indicative(&mut self, at: usize) {
         let i = &mut self.instruments[at];
         i.indicative_due = Some(self.now + i.indicative_ns);
+        self.move_market_orders(at);
         let indicative = self.indicative(at);
         if indicative != self.instruments[at].indicative_published {
             self.publish_indicative(at, indicative);

@@ -28,8 +28,7 @@ pub(crate) fn plain(command: &Command) -> Command {
             static_band_bps: 0.into(),
             dynamic_band_bps: 0.into(),
             collar_bps: 0.into(),
-            // This puts the edge of market orders beyond all prices.
-            protection_bps: 1_000_000.into(),
+            protection_bps: NO_BOUNDS_BPS.into(),
             ..d
         }),
         Command::Firm(d) => Command::Firm(j::FirmDefine { open_notional_max: none, ..d }),
@@ -140,3 +139,6 @@ pub(crate) fn higher(mut outputs: Output) -> Output {
     }
     outputs
 }
+
+/// A protection beyond all prices. With it the oracle has no collar, like a shifted instrument.
+pub(super) const NO_BOUNDS_BPS: u32 = 1_000_000;

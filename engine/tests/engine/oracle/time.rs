@@ -29,6 +29,7 @@ enum Due {
     Line(u32),
     VolatilityEnd(usize),
     Indicative(usize),
+    Collar(usize),
     Grace(usize),
     Silence(usize),
 }
@@ -64,6 +65,7 @@ impl Oracle {
                 }
                 Due::Expire(slot) => self.end(slot, CancelCause::ExpireTime),
                 Due::Indicative(at) => self.fire_indicative(at),
+                Due::Collar(at) => self.fire_collar(at),
                 Due::Grace(at) => {
                     self.sessions[at].grace_ends = None;
                     self.cancel_all(Whom::Session(at), None, None, CancelCause::Disconnect);
@@ -86,6 +88,7 @@ impl Oracle {
         for (at, i) in self.instruments.iter().enumerate() {
             all.extend(i.volatility_ends.map(|due| (due, Due::VolatilityEnd(at))));
             all.extend(i.indicative_due.map(|due| (due, Due::Indicative(at))));
+            all.extend(i.collar_due.map(|due| (due, Due::Collar(at))));
         }
         for (slot, order) in &self.orders {
             if order.time_in_force == TimeInForce::GoodTillDate {

@@ -1,34 +1,28 @@
 //! §4.3: the limits of market orders in a call, and the trades of the uncross.
 
 use super::Oracle;
-use super::order::{Order, opposite};
+use super::order::Order;
 use super::output::Output;
 use super::phases::Indicative;
 use super::risk::Role;
-use super::venue::PriceSource;
+use super::venue::{MS, PriceSource};
 use sbe_schemas::types::{OrdStatus, Phase, Side};
 
 impl Oracle {
-    /// Market orders first. Only a limit that would still cross the book afterwards precedes them.
-    fn next_in_uncross(&self, at: usize, side: Side, price: i64, is_confined: bool) -> u32 {
-        let orders = |side| self.trading_queue(at, side).into_iter().map(|slot| self.order(slot));
-        let best = orders(side).next().expect("the volume is there");
-        let unfilled = orders(opposite(side)).find(|o| !o.takes(price));
-        let crosses = |o: &Order| unfilled.is_some_and(|other| o.takes(other.limit));
-        let market = orders(side).find(|o| o.is_market() && o.takes(price));
-        market
-            .filter(|market| is_confined || crosses(market) || !crosses(best))
-            .unwrap_or(best)
-            .slot()
+    fn next_in_uncross(&self, at: usize, side: Side, price: i64) -> u32 {
+        let orders = self.trading_queue(at, side).into_iter().map(|slot| self.order(slot));
+        let rank = |o: &&Order| (o.in_call().rank(price), o.class(), o.age);
+        orders.filter(|o| o.takes(price)).min_by_key(rank).expect("the volume is there").slot()
     }
 
-    /// The edge, within the order's protection, and as far as a buyer passes the risk checks above
+    /// The collar, within the order's protection, and as far as a buyer passes the risk checks above
     /// `covered`.
     pub(crate) fn auction_limit(&self, slot: u32, covered: i64) -> i64 {
         let order = self.order(slot);
-        let without_edge = if order.side == Side::Buy { order.limit } else { 1 };
-        let edge = self.instruments[order.instrument].edge(order.side).unwrap_or(without_edge);
-        self.covered_limit(slot, covered, edge)
+        let without_collar = if order.side == Side::Buy { order.limit } else { 1 };
+        let collar =
+            self.instruments[order.instrument].collar(order.side).unwrap_or(without_collar);
+        self.covered_limit(slot, covered, collar)
     }
 
     fn covered_limit(&self, slot: u32, covered: i64, wanted: i64) -> i64 {
@@ -46,38 +40,52 @@ impl Oracle {
         self.set_market_limits(at, |oracle, order| oracle.auction_limit(order.slot(), order.limit));
     }
 
-    /// Before an uncross, an order without an edge goes as far as it can.
+    /// Before an uncross, an order without a collar goes as far as it can.
     pub(crate) fn move_market_orders_for_uncross(&mut self, at: usize) {
         self.set_market_limits(at, |oracle, order| {
             let i = &oracle.instruments[order.instrument];
-            let wanted = i.edge(order.side).unwrap_or(i.last_price(order.side));
+            let wanted = i.collar(order.side).unwrap_or(i.last_price(order.side));
             oracle.covered_limit(order.slot(), order.limit, wanted)
         });
     }
 
     fn set_market_limits(&mut self, at: usize, limit_of: fn(&Self, &Order) -> i64) {
-        for slot in Side::ALL.map(|side| self.trading_queue(at, side)).concat() {
-            let order = self.order(slot);
-            if !order.is_market() {
-                continue;
-            }
-            let limit = limit_of(self, order);
-            if limit != order.limit {
-                self.order_mut(slot).limit = limit;
-                self.rest(slot);
-            }
+        let i = &self.instruments[at];
+        let centre = self.call(at, i, Phase::Continuous).centre();
+        self.instruments[at].moved_centre = centre.filter(|_| centre != i.market);
+        for slot in self.market_orders(at) {
+            self.order_mut(slot).limit = limit_of(self, self.order(slot));
+        }
+    }
+
+    /// Buyers by age, then sellers by age.
+    fn market_orders(&self, at: usize) -> Vec<u32> {
+        let mut slots = Side::ALL.map(|side| self.trading_queue(at, side)).concat();
+        slots.retain(|slot| self.order(*slot).is_market());
+        slots.sort_by_key(|slot| (self.order(*slot).side == Side::Sell, self.order(*slot).age));
+        slots
+    }
+
+    pub(crate) fn schedule_collar(&mut self, at: usize) {
+        self.instruments[at].collar_due.get_or_insert((self.now + 1).next_multiple_of(1000 * MS));
+    }
+
+    pub(crate) fn fire_collar(&mut self, at: usize) {
+        self.instruments[at].collar_due = None;
+        self.move_market_orders(at);
+        if !self.market_orders(at).is_empty() {
+            self.schedule_collar(at);
         }
     }
 
     /// Makes the trades at that price, then sends AuctionResult.
     pub(crate) fn uncross(&mut self, at: usize, next: Phase) {
-        let is_confined = self.is_confined(at, next);
-        let Indicative { price, lots, .. } = self.equilibrium(at, is_confined);
+        let Indicative { price, lots, .. } = self.call(at, &self.instruments[at], next).result();
         if let Some(price) = price {
             let mut left = lots;
             self.fills = 0;
             while left > 0 {
-                left -= self.uncross_one(at, price, left, is_confined);
+                left -= self.uncross_one(at, price, left);
             }
             if next == Phase::Continuous {
                 self.see_trade(at, price);
@@ -92,9 +100,9 @@ impl Oracle {
     }
 
     /// Trades the best buyer with the best seller, for the smaller of their two shown parts.
-    fn uncross_one(&mut self, at: usize, price: i64, left: i64, is_confined: bool) -> i64 {
-        let buyer = self.next_in_uncross(at, Side::Buy, price, is_confined);
-        let seller = self.next_in_uncross(at, Side::Sell, price, is_confined);
+    fn uncross_one(&mut self, at: usize, price: i64, left: i64) -> i64 {
+        let buyer = self.next_in_uncross(at, Side::Buy, price);
+        let seller = self.next_in_uncross(at, Side::Sell, price);
         let parts = [buyer, seller].map(|slot| self.order(slot).part);
         let slice = left.min(parts[0]).min(parts[1]);
         let whole = left.min(self.order(buyer).open()).min(self.order(seller).open());

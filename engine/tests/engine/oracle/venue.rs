@@ -50,10 +50,12 @@ pub(crate) struct Instrument {
     pub(crate) unseen: Option<(i64, i64)>,
     /// §4: the phase that follows an extended auction, and the price that the operator has released.
     pub(crate) extended: Option<(Phase, Option<i64>)>,
-    /// §4.4: the extensions of this call, and the steps of its range and of its edges.
+    /// §4.4: the extensions of this call, and the steps of its range.
     pub(crate) extensions: i64,
     pub(crate) range_steps: i64,
-    pub(crate) edge_steps: i64,
+    /// §4.3: the centre at its last calculation, unless that is the market price.
+    pub(crate) moved_centre: Option<i64>,
+    pub(crate) collar_due: Option<u64>,
     pub(crate) volatility_ends: Option<u64>,
     pub(crate) indicative_due: Option<u64>,
     pub(crate) indicative_published: Indicative,
@@ -171,27 +173,6 @@ impl Instrument {
         Some((self.bound(Side::Sell, centre, distance), self.bound(Side::Buy, centre, distance)))
     }
 
-    /// §4.3: the price that a new market buy for an auction must cover.
-    pub(crate) fn least_covered(&self) -> Option<i64> {
-        self.first_range()
-            .map(|(centre, first)| self.bound(Side::Buy, centre, first))
-            .or(self.market)
-    }
-
-    pub(crate) fn edge(&self, side: Side) -> Option<i64> {
-        let market = self.market?;
-        let bps = if self.dynamic_bps > 0 { self.dynamic_bps } else { 1000 };
-        let (centre, first) =
-            self.first_range().unwrap_or((market, (market * bps / WHOLE_BPS).max(1)));
-        let farthest = if side == Side::Buy { centre } else { centre / 2 };
-        let moved = (first + self.edge_steps * first.max(1)).min(farthest);
-        Some(self.bound(
-            side,
-            centre,
-            if self.has_price_limits() { first } else { moved.max(first) },
-        ))
-    }
-
     pub(crate) fn has_price_limits(&self) -> bool {
         self.band_action == BandAction::Reject && self.static_band().is_some()
     }
@@ -207,10 +188,6 @@ impl Instrument {
             Side::Buy => (centre + distance).max(released).min(self.price_max),
             Side::Sell => (centre - distance).min(released).max(1),
         }
-    }
-
-    pub(crate) fn is_in_range(&self, price: i64) -> bool {
-        self.range().is_none_or(|(low, high)| (low..=high).contains(&price))
     }
 
     /// `price` ± protection. Without protection or price: the extreme.
@@ -399,7 +376,8 @@ fn new_instrument(
         extended: None,
         extensions: 0,
         range_steps: 0,
-        edge_steps: 0,
+        moved_centre: None,
+        collar_due: None,
         volatility_ends: None,
         indicative_due: None,
         indicative_published: Indicative::default(),

@@ -16,6 +16,7 @@ use crate::common::commands::{
 };
 use crate::common::event_text::{auction_text, book_text, decimal, lines_of, mantissa, string};
 use crate::common::{Rig, instruments};
+use crate::comparison::calls::{PricedCall, call_of};
 use engine::Event;
 use engine::state::book::Kind;
 use engine::state::orders::table::Order;
@@ -36,6 +37,8 @@ pub(crate) struct Play {
     pub(crate) reasons: BTreeSet<String>,
     /// The events of the last line.
     pub(crate) events: Vec<Event>,
+    /// Those that timers have priced.
+    pub(crate) priced_calls: Vec<PricedCall>,
     instruments: Vec<j::InstrumentDefine>,
     clients: Vec<Client>,
     /// Side, instrument and OrderID of each client's orders by name.
@@ -44,8 +47,8 @@ pub(crate) struct Play {
     feed: bool,
     /// OnBehalfOfCompID (115) of the current line.
     hub_firm: Option<String>,
-    /// When rules 18 may send a TestRequest. A wait ticks then under all rules, so that their logs
-    /// have the same sequences.
+    /// When rules 18 may send a TestRequest, or rules 19 move ACME's collar. A wait ticks then under all
+    /// rules, so that their logs have the same sequences.
     probe_times: BTreeSet<u64>,
 }
 
@@ -61,6 +64,7 @@ impl Play {
         let new_client =
             |define: &j::SessionDefine| Client { define: *define, connection: 0, number: 1 };
         let mut play = Self {
+            priced_calls: Vec::new(),
             rig: Rig::under(&setup.rules, setup.limits, &setup.clients),
             reasons: BTreeSet::new(),
             events: Vec::new(),
@@ -123,7 +127,9 @@ impl Play {
             let probe = self.probe_times.range(self.rig.engine.now() + 1..).next();
             let due = self.rig.engine.next_due().min(*probe.unwrap_or(&end));
             self.rig.now = due.clamp(self.rig.now + 1, end);
+            let call = call_of(&self.rig.engine);
             let fired = self.rig.send(&j::Tick::ZERO);
+            self.priced_calls.extend(PricedCall::of_tick(call, &fired, &self.rig.engine));
             self.note_probe_time(&fired);
             events.extend(fired);
         }
@@ -134,6 +140,12 @@ impl Play {
         let reports = events.iter().filter(|event| event.kind() == Some(EventKind::Report));
         let causes = reports.filter(|event| event.get::<j::TestRequestSent>().is_none());
         self.probe_times.extend(causes.map(|event| event.head.time.get() + ns("1s")));
+        let engine = &self.rig.engine;
+        let mut hidden =
+            Side::ALL.into_iter().flat_map(|side| engine.books().walk(0, Kind::Hidden, side));
+        if engine.rules() >= 18 && hidden.any(|slot| engine.order(slot).is_market()) {
+            self.probe_times.insert((engine.now() + 1).next_multiple_of(ns("1s")));
+        }
     }
 
     /// Begins a new term, which has none of the connections.
@@ -225,7 +237,7 @@ impl Play {
     }
 
     /// The header of a message that takes the next sequence number.
-    fn next_head(&mut self, client: usize, flags: CommandFlags) -> CommandHead {
+    pub(crate) fn next_head(&mut self, client: usize, flags: CommandFlags) -> CommandHead {
         let head = self.head(client, flags);
         self.clients[client].number += 1;
         head

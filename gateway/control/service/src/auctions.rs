@@ -104,7 +104,7 @@ fn describe_extensions(engine: &Engine, selected: &str) -> Vec<String> {
             let price = Amount::from_mantissa(instrument.price(ticks).into());
             let outside = format!("{price} is outside its range");
             let reason = if !is_extended_by_range(engine, index) {
-                "market orders would trade beyond their edge; it ends by itself, or".into()
+                format!("{price} is far from the last price; it ends by itself, or")
             } else if waits_for_operator(engine) {
                 format!("{outside};")
             } else {

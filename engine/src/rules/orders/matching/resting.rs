@@ -50,6 +50,8 @@ impl Engine {
         self.note_best_price_change(self.orders.get(slot).instrument);
         if kind == Kind::Shown {
             self.publish_shown(slot, sink);
+        } else if self.orders.get(slot).is_market() {
+            self.enlist_market_order(slot);
         }
     }
 

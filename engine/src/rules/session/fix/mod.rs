@@ -113,9 +113,12 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let msg_seq_num = command.head.msg_seq_num.get();
-        let now = self.now;
+        if command.template == j::Heartbeat::TEMPLATE_ID {
+            self.note_heartbeat_time(session, &command);
+        } else {
+            self.sessions[session].last_in = self.now;
+        }
         let session_state = &mut self.sessions[session];
-        session_state.last_in = now;
         if let Some(bound) = &mut session_state.bound {
             bound.test_request = None;
         }
@@ -333,7 +336,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let reject = oe::BusinessReject { reason, ..self.business_reject_of(session, &command) };
-        self.reply_to_request(session, &reject, EventFlags::EMPTY, sink);
+        self.send_business_reject(session, &command, &reject, sink);
     }
 
     /// Rejects a request for which the backlog has no room.
@@ -345,7 +348,21 @@ impl Engine {
     ) {
         let reject =
             oe::BusinessReject { throttled: 1, ..self.business_reject_of(session, &command) };
-        self.reply_to_request(session, &reject, EventFlags::EMPTY, sink);
+        self.send_business_reject(session, &command, &reject, sink);
+    }
+
+    fn send_business_reject(
+        &mut self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+        reject: &oe::BusinessReject,
+        sink: &mut Output<'_>,
+    ) {
+        // A refused replace got its reject on arrival.
+        if !command.is_refused_replace() {
+            self.reply_to_request(session, reject, EventFlags::EMPTY, sink);
+        }
+        self.name_order_after_replace(session, command);
     }
 
     pub(crate) fn business_reject_of(
@@ -372,10 +389,15 @@ impl Engine {
         command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        if command.template != j::Refused::TEMPLATE_ID {
-            return;
-        }
-        let rejected = *command.get::<j::Refused>();
+        let rejected = match command.template {
+            j::Refused::TEMPLATE_ID => *command.get::<j::Refused>(),
+            j::ReplaceOrder::TEMPLATE_ID if self.rules.names_refused_replaces() => j::Refused {
+                ref_msg_type: if self.is_binary(session) { [0; 8] } else { command.msg_type() },
+                ref_id: command.get::<j::ReplaceOrder>().cl_ord_id,
+                ..Message::ZERO
+            },
+            _ => return,
+        };
         let field = if self.is_binary(session) { command.ref_tag() } else { None };
         match command.verdict() {
             _ if self.is_binary(session)
@@ -452,6 +474,7 @@ impl Engine {
         let now = self.now;
         let is_binary = self.is_binary(session);
         let session_state = &mut self.sessions[session];
+        let last_received = session_state.last_received_ns();
         let Some(bound) = &mut session_state.bound else { return };
         // The log's clock may be a batch behind the gateway's: an eighth of the interval is
         // tolerance.
@@ -464,7 +487,7 @@ impl Engine {
                 let heartbeat = j::HeartbeatSent { test_req_id: [0; 64] };
                 self.send_to_session(session, &heartbeat, EventFlags::ADMIN, sink);
             }
-            Some(DueWhat::Silence) if has_elapsed(session_state.last_in, bound.heartbeat_ns) => {
+            Some(DueWhat::Silence) if has_elapsed(last_received, bound.heartbeat_ns) => {
                 match bound.test_request {
                     None => {
                         bound.test_request = Some(now);

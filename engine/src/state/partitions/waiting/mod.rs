@@ -86,7 +86,7 @@ pub(crate) struct WaitingRequest {
     pub(crate) account: Option<u32>,
     /// A cancel has hit it, and it must not enter.
     pub(crate) is_cancelled: bool,
-    /// Its own cancel or reduction is the next request, so it may enter only if it does not trade.
+    /// Its own cancel or reduction follows at once, so it may enter only if it does not trade.
     pub(crate) precedes_cancel: bool,
     pub(crate) quote: QuoteMarks,
     pub(crate) command: Box<[u8]>,
@@ -202,6 +202,15 @@ impl WaitingRoom {
         wait.awaited = Some(resource);
         self.by_resource.insert((resource, wait.attempts.due(), waiter));
         self.by_due.insert((wait.attempts.due(), waiter));
+    }
+
+    /// Gives a waiter that is ready the next turn, whatever the budget.
+    pub(crate) fn put_first(&mut self, waiter: Waiter) {
+        let position = self.ready.iter().position(|it| *it == waiter).expect("it is ready");
+        self.ready.remove(position);
+        self.ready.push_front(waiter);
+        self.turns += usize::from(position >= self.turns);
+        self.is_urgent = true;
     }
 
     /// Gives a waiter the next turn, unless it is ready already.

@@ -2,11 +2,12 @@
 
 use super::funded;
 use crate::common::commands::{mantissa, mass_quote, order, replace};
+use crate::partitions::refused_replaces;
 use crate::partitions::rig::Rig;
 use crate::partitions::venue::{instrument, routed_venue};
 use engine::log::simulated::Faults;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Decimal8, Decimal8Null, Side};
+use sbe_schemas::types::{Decimal8, Decimal8Null, Side, Verdict};
 
 /// A second instrument of partition 1.
 const OTHER: u32 = 4;
@@ -60,15 +61,92 @@ fn a_reduction_overtakes_and_supersedes_the_changes_of_its_order() {
     rig.expect(
         1,
         &[
+            "CancelReject clOrdId=more origClOrdId=a ordStatus=New",
+            "CancelReject clOrdId=higher ordStatus=New",
             "ExecutionReportReplaced clOrdId=lower origClOrdId=a",
-            "refId=more reason=110",
-            "refId=higher reason=110",
         ],
     );
     amend(&mut rig, ["more", "lower", "9", "10"]);
     offer_at_10(&mut rig, 1);
     rig.venue.settle();
     rig.expect(1, &["reason=DuplicateClOrdId"]);
+}
+
+#[test]
+fn any_number_of_superseded_replaces_overtake_another_order_which_still_enters() {
+    let mut rig = with_silent_second();
+    buy(&mut rig, "0", "2", "10");
+    buy(&mut rig, "w", "9", "9");
+    rig.expect(1, &["clOrdId=0"]);
+    for number in 1..=200 {
+        let head = rig.venue.next(0, 1).unwrap();
+        let [id, orig] = [number, number - 1].map(|it| it.to_string());
+        rig.venue.send(0, &replace(head, &id, &orig, Side::Buy, "3", "10"));
+    }
+    amend(&mut rig, ["lower", "200", "1", "10"]);
+    rig.venue.run(200);
+    rig.expect(1, &[&["CancelReject"; 200][..], &["ExecutionReportReplaced"]].concat());
+    rig.venue.settle();
+    rig.expect(1, &["ExecutionReportNew clOrdId=w"]);
+}
+
+#[test]
+fn the_responses_for_a_waiting_order_keep_their_order() {
+    let mut rig = with_silent_second();
+    buy(&mut rig, "w", "9", "10");
+    amend(&mut rig, ["higher", "w", "9", "11"]);
+    amend(&mut rig, ["lower", "higher", "9", "9"]);
+    amend(&mut rig, ["lowest", "lower", "9", "8"]);
+    offer_at_10(&mut rig, 1);
+    rig.venue.settle();
+    rig.expect(
+        1,
+        &[
+            "ExecutionReportNew clOrdId=w",
+            "CancelReject clOrdId=higher",
+            "CancelReject clOrdId=lower",
+            "ExecutionReportReplaced clOrdId=lowest",
+        ],
+    );
+}
+
+#[test]
+fn a_throttled_replace_names_an_order_that_still_waits() {
+    let mut rig = with_silent_second();
+    buy(&mut rig, "w", "9", "10");
+    refused_replaces::amend(&mut rig, 1, ["b", "w"], Verdict::Throttled);
+    rig.expect(1, &["refId=b throttled=1"]);
+    rig.venue.settle();
+    refused_replaces::cancel_as_z(&mut rig, 1, "b");
+    rig.expect(1, &["ExecutionReportNew", "ExecutionReportCanceled origClOrdId=w orderQty=9"]);
+}
+
+#[test]
+fn the_retry_of_a_throttled_reduction_restrains_a_waiting_order() {
+    let mut rig = with_silent_second();
+    buy(&mut rig, "w", "9", "10");
+    refused_replaces::amend(&mut rig, 1, ["b", "w"], Verdict::Throttled);
+    refused_replaces::amend(&mut rig, 1, ["b", "w"], Verdict::Fine);
+    offer_at_10(&mut rig, 1);
+    rig.venue.settle();
+    rig.expect(1, &["throttled=1", "ExecutionReportNew", "ExecutionReportReplaced clOrdId=b"]);
+}
+
+#[test]
+fn a_side_that_waiting_quotes_reduce_at_its_price_keeps_its_place() {
+    let mut rig = with_silent_second();
+    quote(&mut rig, 1, &[(1, "4", "10")]);
+    rig.buy(3, "behind", 1);
+    let queue = |rig: &Rig| Vec::from_iter(rig.venue.engine(0).resting(0).map(|(_, lots)| lots));
+    quote(&mut rig, 2, &[(1, "3", "10"), (OTHER, "8", "10")]);
+    assert_eq!(queue(&rig), [3, 5]);
+    quote(&mut rig, 3, &[(1, "2", "10"), (OTHER, "8", "10")]);
+    rig.expect(1, &["quoteId=1"]);
+    assert_eq!(queue(&rig), [2, 5]);
+    rig.venue.settle();
+    assert_eq!(queue(&rig), [2, 5]);
+    let kept = "instrument=1 withdrawn=0 bidReason=0";
+    rig.expect(1, &[kept, "quoteId=2 bidReason=0", kept, "quoteId=3 bidReason=0"]);
 }
 
 #[test]

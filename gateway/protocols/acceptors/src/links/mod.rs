@@ -72,6 +72,7 @@ struct Peer {
 enum Failure {
     Closed,
     Stalled,
+    PeerStalled,
     Link(LinkError),
 }
 
@@ -120,11 +121,13 @@ impl Links {
         }
     }
 
-    /// Ends the current connections, because this partition has been unable to apply their entries.
+    /// Takes the links down, because this partition has been unable to apply their entries.
     #[cold]
-    pub fn close_for_stall(&mut self) {
+    pub fn on_stall(&mut self, engine: &Engine, now: u64) {
         for peer in self.peers.iter_mut().filter(|peer| peer.pipe.is_some()) {
-            peer.on_result(Err(Failure::Stalled));
+            let told = peer.carrier.on_stall(engine, now);
+            peer.report_change(Err(Failure::Stalled));
+            peer.on_result(told.map_err(|_| Failure::Stalled));
         }
     }
 
@@ -276,11 +279,18 @@ impl Peer {
         if result.is_err() {
             self.pipe = None;
             self.carrier.close();
+        } else if self.carrier.is_stalled() && self.reported == Some(Ok(())) {
+            return self.report_change(Err(Failure::PeerStalled));
         } else if !self.carrier.is_up() {
             return;
         }
+        self.report_change(result);
+    }
+
+    fn report_change(&mut self, result: Result<(), Failure>) {
         // The peer that rejects a greeting closes, sometimes before its own has arrived.
-        let adds_nothing = result == Err(Failure::Closed) && matches!(self.reported, Some(Err(_)));
+        let adds_nothing = result == Err(Failure::Closed)
+            && matches!(self.reported, Some(Err(failure)) if failure != Failure::PeerStalled);
         if !adds_nothing && self.reported.replace(result) != Some(result) {
             self.report(result);
         }
@@ -316,6 +326,9 @@ impl Peer {
             }
             Err(Failure::Stalled) => {
                 tracing::warn!("link to partition {peer}: down: this partition has stalled")
+            }
+            Err(Failure::PeerStalled) => {
+                tracing::warn!("link to partition {peer}: down: the peer has stalled")
             }
             Err(Failure::Link(error)) => tracing::warn!("link to partition {peer}: down: {error}"),
         }

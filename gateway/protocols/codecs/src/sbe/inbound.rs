@@ -224,8 +224,10 @@ fn read(
         }
         oe::CancelReplace::TEMPLATE_ID => {
             let m = block::<oe::CancelReplace>(message)?;
-            let mut check = Check::begin(&mut head, m.head, &m.cl_ord_id, expected, true)?;
-            cancel_replace(m, head, &mut check, slot)?;
+            match Check::begin(&mut head, m.head, &m.cl_ord_id, expected, true) {
+                Ok(mut check) => cancel_replace(m, head, &mut check, slot)?,
+                Err(refusal) => refused_replace(m, head, refusal, directory, slot)?,
+            }
         }
         oe::Cancel::TEMPLATE_ID => {
             let m = block::<oe::Cancel>(message)?;
@@ -427,6 +429,24 @@ fn new_order_short(
         ..j::NewOrder::ZERO
     });
     Ok(())
+}
+
+/// Keeps a valid replace whole, with the verdict of its refusal: a later cancel may name its ClOrdID.
+#[cold]
+fn refused_replace(
+    m: &oe::CancelReplace,
+    mut head: CommandHead,
+    refusal: Violation,
+    directory: &Directory,
+    slot: &mut Slot,
+) -> Result<(), Violation> {
+    let Violation::Request { number, verdict, reason, .. } = refusal else { return Err(refusal) };
+    if !directory.rules().names_refused_replaces() {
+        return Err(refusal);
+    }
+    head.verdict = verdict.into();
+    head.reason = reason;
+    cancel_replace(m, head, &mut Check { number, name: &m.cl_ord_id }, slot).map_err(|_| refusal)
 }
 
 fn cancel_replace(

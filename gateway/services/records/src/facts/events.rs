@@ -241,6 +241,7 @@ fn is_of_operator(command: &[u8]) -> bool {
         j::LinkRefund::TEMPLATE_ID,
         j::LinkHalt::TEMPLATE_ID,
         j::LinkRecap::TEMPLATE_ID,
+        j::LinkStall::TEMPLATE_ID,
         j::LinkDebt::TEMPLATE_ID,
         j::LinkVolume::TEMPLATE_ID,
         j::LinkEpoch::TEMPLATE_ID,

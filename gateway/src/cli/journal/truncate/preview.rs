@@ -12,7 +12,7 @@ use std::io::{self, Write};
 use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation};
 
 /// Commands without a session that the operator never needs to repeat.
-const ROUTINE: [u16; 25] = [
+const ROUTINE: [u16; 26] = [
     j::LinkEpoch::TEMPLATE_ID,
     j::LinkPosition::TEMPLATE_ID,
     j::LinkHandover::TEMPLATE_ID,
@@ -25,6 +25,7 @@ const ROUTINE: [u16; 25] = [
     j::LinkRefund::TEMPLATE_ID,
     j::LinkHalt::TEMPLATE_ID,
     j::LinkRecap::TEMPLATE_ID,
+    j::LinkStall::TEMPLATE_ID,
     j::LinkDebt::TEMPLATE_ID,
     j::ReferenceClaim::TEMPLATE_ID,
     j::TimersHold::TEMPLATE_ID,

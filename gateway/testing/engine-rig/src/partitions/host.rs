@@ -112,7 +112,7 @@ impl<A: Administration> Venue<A> {
             self.stop_leading(at);
         }
         if self.hosts[at].partition.take_link_stall() {
-            own_links.clone().for_each(|link| self.time_out(link, side));
+            own_links.clone().for_each(|link| self.announce_stall(link, side));
         }
         own_links.for_each(|link| self.transmit(link, side));
     }

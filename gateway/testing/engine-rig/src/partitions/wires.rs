@@ -22,11 +22,9 @@ impl<A: Administration> Venue<A> {
     }
 
     /// A side has been silent for too long itself.
-    pub(super) fn time_out(&mut self, link: usize, side: usize) {
-        if self.wires[link].is_open[side] {
-            self.errors.push(LinkError::Timeout);
-            self.close(link, side);
-        }
+    pub(super) fn announce_stall(&mut self, link: usize, side: usize) {
+        let now = self.now;
+        self.with_carrier(link, side, |carrier, engine| carrier.on_stall(engine, now));
     }
 
     pub(super) fn connect_links(&mut self) {

@@ -19,6 +19,7 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
         .linear_in(Instruments, "a new peer learns of all halts");
     let up = command!(LinkState { number: 1_u64, epoch: 1_u32, peer: 2_u8, is_up: Boolean::True });
     rig.case("up").operate(up).linear_in(Sessions, "each can have a notice or a gather");
+    rig.case("begun").operate(command!(LinkStall { is_stalled: Boolean::True }));
     rig.case("confirmation").operate(j::LinkState { number: 2.into(), ..up });
     let mut report = [0; 256];
     let length = Accepted::ZERO.encode(&mut report).expect("it fits");

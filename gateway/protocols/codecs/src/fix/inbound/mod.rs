@@ -171,8 +171,11 @@ pub fn command(
         .and_then(|()| check(fields).map_err(Violation::from))
         .and_then(|()| check_own_tags_unique(fields))
         .and(named)
-        .and_then(|()| check_rate(msg_type, expected));
-    match checked.and_then(|()| translate(fields, msg_type, head, expected, directory, slot)) {
+        .and_then(|()| match check_rate(msg_type, expected) {
+            Ok(()) => translate(fields, msg_type, head, expected, directory, slot),
+            Err(refusal) => translate_refused(fields, msg_type, head, refusal, directory, slot),
+        });
+    match checked {
         Err(violation) => write_rejected(fields, msg_type, head, violation, slot),
         Ok(()) if !head.flags.has(CommandFlags::ON_BEHALF_OF) => {}
         Ok(()) if head.flags.has(CommandFlags::ON_BEHALF_OF_ROUTE) => {
@@ -386,6 +389,27 @@ fn check_rate(msg_type: &[u8], expected: &Expected<'_>) -> Result<(), Violation>
         return Err(business(Verdict::BusinessReject, APPLICATION_NOT_AVAILABLE));
     }
     Ok(())
+}
+
+/// Keeps a valid replace whole, with the verdict of its refusal: a later cancel may name its ClOrdID.
+#[cold]
+fn translate_refused(
+    fields: &Fields<'_>,
+    msg_type: &[u8],
+    mut head: CommandHead,
+    refusal: Violation,
+    directory: &Directory,
+    slot: &mut Slot,
+) -> Result<(), Violation> {
+    if msg_type != msg_type::ORDER_CANCEL_REPLACE_REQUEST
+        || !directory.rules().names_refused_replaces()
+    {
+        return Err(refusal);
+    }
+    head.verdict = refusal.verdict.into();
+    head.reason = refusal.reason;
+    let request = Request { fields: *fields, kind: msg_type, head: &head, directory };
+    orders::replace_order(&request, slot).map_err(|_| refusal)
 }
 
 fn translate(

@@ -8,6 +8,7 @@ use crate::fix::time::Precision;
 use crate::fix::versions::tag_name;
 use crate::fix::write::Writer;
 use engine::rules::orders::forgotten::{ORDER_FORGOTTEN, RESEND_FORGOTTEN};
+use engine::rules::partitions::routing::SUPERSEDED;
 use sbe_schemas::journal::OrderDetails;
 use sbe_schemas::types::{Boolean, Conditions, Decimal8, FieldFault, Notation, Objection};
 
@@ -102,6 +103,9 @@ pub(super) fn reason(
 ) {
     if objection == Some(RESEND_FORGOTTEN) {
         return w.text(text_tag, b"the venue no longer knows whether this request was executed");
+    }
+    if objection == Some(SUPERSEDED) {
+        return w.text(text_tag, b"superseded by a later replace while it waited for funds");
     }
     if objection == Some(ORDER_FORGOTTEN) {
         return w.text(text_tag, b"unknown order, or one that the venue no longer knows");

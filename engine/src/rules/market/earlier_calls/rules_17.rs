@@ -5,8 +5,8 @@
 //! range, or of all prices, and an extension never widens that range.
 
 use crate::log::output::Output;
-use crate::rules::market::auction_curves::{BestPrices, Curve, surplus_at};
 use crate::rules::market::auction_side::{AuctionSide, reaches};
+use crate::rules::market::earlier_calls::curves::{BestPrices, Curve, surplus_at};
 use crate::rules::market::extension::extension_ns;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
@@ -27,7 +27,7 @@ impl AuctionSide<'_> {
 
 impl Engine {
     /// The result that an uncross would have now, before rules 18.
-    pub(super) fn earlier_equilibrium(&self, instrument: InstrumentIndex) -> Indicative {
+    pub(crate) fn earlier_equilibrium(&self, instrument: InstrumentIndex) -> Indicative {
         let definition = &self.instruments[instrument];
         let sides = &self.auction_sides(instrument);
 
@@ -93,7 +93,7 @@ impl Engine {
     }
 
     /// Extends the call if its uncross would be outside the range. `false`: the uncross can begin.
-    pub(super) fn extend_if_outside_range(
+    pub(crate) fn extend_if_outside_range(
         &mut self,
         instrument: InstrumentIndex,
         next_phase: Phase,
@@ -109,7 +109,7 @@ impl Engine {
     }
 
     /// Moves one market order to the auction price, or cancels it. Returns the next stage.
-    pub(super) fn move_next_market_order(
+    pub(crate) fn move_next_market_order(
         &mut self,
         queue: MarketQueue,
         ticks: Ticks,

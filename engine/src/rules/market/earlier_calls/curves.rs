@@ -1,13 +1,11 @@
 //! Demand and supply of an auction by price, and the prices at which most trades.
 //!
-//! The walk covers only the crossed part of the book, lowest price first. Used by `auction_price.rs`
-//! and `earlier_auctions.rs`, which choose one of those prices.
+//! The walk covers only the crossed part of the book, lowest price first. Used by `rules_17.rs`
+//! and `rules_18.rs`, which choose one of those prices.
 
+use crate::rules::market::call::Level;
 use crate::state::market::instrument::Instrument;
 use crate::state::units::{TickPrice, Ticks};
-
-/// A price and its open lots.
-pub(crate) type Level = (Ticks, i64);
 
 /// The price levels of buyers or of sellers.
 pub(crate) trait Curve {

@@ -1,19 +1,21 @@
-//! The price of an uncross, and the indicative price before it (docs/rulebook.md §4.3).
+//! The price, the extensions and the order of fills of a call under rules 18.
 //!
 //! An uncross counts each market order at its limit. To see what an extension would change,
-//! the same rules are applied with the market orders moved beyond their edge. Changes nothing. Next:
-//! `extension.rs`, and `auction.rs` for the trades.
+//! the same rules are applied with the market orders moved beyond their edge.
 
-use crate::rules::market::auction_curves::{BestPrices, Curve, Level, surplus_at};
 use crate::rules::market::auction_side::{AuctionSide, better_limit, reaches, worse_limit};
-use crate::state::book::opposite;
+use crate::rules::market::call::Level;
+use crate::rules::market::earlier_calls::curves::{BestPrices, Curve, surplus_at};
+use crate::state::book::slot::Slot;
+use crate::state::book::{Kind, opposite};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
+use crate::state::market::auction_bounds::{SHORT_EXTENSIONS_MAX, Widening};
 use crate::state::market::instrument::{Indicative, Instrument};
 use crate::state::orders::table::Order;
-use crate::state::tasks::UncrossPrices;
+use crate::state::tasks::{FillOrder, MarketQueue, Stage, Uncross, UncrossPrices};
 use crate::state::units::{TickPrice, Ticks};
-use sbe_schemas::types::Side;
+use sbe_schemas::types::{Phase, Side};
 
 /// The lowest and the highest of some prices.
 type Window = (Ticks, Ticks);
@@ -52,7 +54,7 @@ impl Engine {
 
     /// The result that the call heads for, with the market orders at the farthest edge that they can
     /// get. Those that would not trade even there count in the imbalance.
-    pub(super) fn indicative(
+    pub(crate) fn indicative(
         &self,
         instrument: InstrumentIndex,
         prices: UncrossPrices,
@@ -76,12 +78,12 @@ impl Engine {
         result
     }
 
-    pub(super) fn is_held_by_edge(&self, instrument: InstrumentIndex) -> bool {
+    pub(crate) fn is_held_by_edge(&self, instrument: InstrumentIndex) -> bool {
         self.price_beyond_edge(instrument).is_some()
     }
 
     /// The price at which market orders would trade without edges and range, if it is beyond those.
-    pub(super) fn price_beyond_edge(&self, instrument: InstrumentIndex) -> Option<Ticks> {
+    pub(crate) fn price_beyond_edge(&self, instrument: InstrumentIndex) -> Option<Ticks> {
         let definition = &self.instruments[instrument];
         if !self.rules.has_market_edges() || definition.has_price_limits() {
             return None;
@@ -101,6 +103,116 @@ impl Engine {
             })
         };
         (lots > 0 && sides.iter().any(is_held)).then_some(ticks)
+    }
+
+    /// Whether the price is outside the range, or market orders would trade beyond their edge.
+    pub(crate) fn needs_earlier_extension(&self, instrument: InstrumentIndex, next: Phase) -> bool {
+        let definition = &self.instruments[instrument];
+        let is_released = definition.extension.is_some_and(|extension| extension.released != 0);
+        let is_short = definition.is_extension_running()
+            || definition.widening.extensions < SHORT_EXTENSIONS_MAX;
+        let may_last = next != Phase::Closed || self.auctions_wait_for_operator;
+        (is_short || may_last) && self.would_trade_outside(instrument, definition)
+            || is_short && !is_released && self.is_held_by_edge(instrument)
+    }
+
+    pub(crate) fn earlier_extended_price(&self, instrument: InstrumentIndex) -> Option<Ticks> {
+        match self.indicative(instrument, UncrossPrices::All) {
+            Indicative { ticks, lots: 1.., .. } => Some(ticks),
+            _ => self.price_beyond_edge(instrument),
+        }
+    }
+
+    /// The steps after the last move of the edges. Where only the operator can move them, they show
+    /// what a release could achieve.
+    pub(crate) fn last_widening(&self, definition: &Instrument) -> Widening {
+        let Widening { extensions, range_steps, edge_steps } = definition.widening;
+        let steps_made = if self.keeps_range(definition) { edge_steps } else { extensions };
+        let steps_left = SHORT_EXTENSIONS_MAX.saturating_sub(steps_made);
+        Widening {
+            extensions,
+            range_steps: range_steps.saturating_add(steps_left),
+            edge_steps: edge_steps.saturating_add(steps_left),
+        }
+    }
+
+    /// The prices among which the uncross before this phase chooses.
+    pub(crate) fn uncross_prices(&self, instrument: InstrumentIndex, to: Phase) -> UncrossPrices {
+        let definition = &self.instruments[instrument];
+        let is_last_of_close = to == Phase::Closed
+            && definition.widening.extensions >= SHORT_EXTENSIONS_MAX
+            && !self.auctions_wait_for_operator;
+        if is_last_of_close && definition.auction_range().is_some() {
+            UncrossPrices::WithinRange
+        } else {
+            UncrossPrices::All
+        }
+    }
+
+    /// Whether the current auction price is outside the range of `definition`.
+    pub(crate) fn would_trade_outside(
+        &self,
+        instrument: InstrumentIndex,
+        definition: &Instrument,
+    ) -> bool {
+        let Some((low, high)) = definition.auction_range() else { return false };
+        let Indicative { ticks, lots, .. } =
+            self.auction_equilibrium(instrument, UncrossPrices::All);
+        lots > 0 && !(low..=high).contains(&ticks)
+    }
+
+    /// The order of a side that trades next: a market order, unless that could leave the book crossed.
+    pub(crate) fn earlier_next_in_uncross(
+        &self,
+        uncross: &Uncross,
+        prices: UncrossPrices,
+        side: Side,
+        market: Option<MarketQueue>,
+    ) -> Option<(Slot, Kind)> {
+        let (best, best_kind, best_limit) = self.books.first_of(uncross.instrument.0, side)?;
+        if let Some(MarketQueue { next, .. }) = market {
+            let unfilled =
+                self.books.next_price(uncross.instrument.0, opposite(side), Some(uncross.ticks));
+            let only_best_crosses = unfilled.is_some_and(|(price, _)| {
+                reaches(side, best_limit, price)
+                    && !reaches(side, self.orders.get(next).ticks, price)
+            });
+            let must_uncross = self.rules.has_auction_ranges() && prices == UncrossPrices::All;
+            if !(only_best_crosses && must_uncross) {
+                return Some((next, self.books.resting_as(next)?));
+            }
+        }
+        Some((best, best_kind))
+    }
+
+    /// Finds the auction price, and schedules its trades.
+    pub(crate) fn begin_earlier_uncross(
+        &mut self,
+        instrument: InstrumentIndex,
+        to: Phase,
+    ) -> Stage {
+        let prices = self.uncross_prices(instrument, to);
+        let Indicative { ticks, lots, .. } = self.auction_equilibrium(instrument, prices);
+        if lots > 0 {
+            let sides = self.auction_sides(instrument);
+            if !self.rules.has_auction_ranges()
+                && let Some(queue) = sides.iter().find_map(|side| side.market_queue_short_of(ticks))
+            {
+                return Stage::Limits(ticks, queue);
+            }
+            let market_orders = sides.map(|side| side.market_queue_reaching(ticks));
+            let order = FillOrder::Earlier { market_orders, prices };
+            self.tasks_mut().uncross = Some(Uncross { instrument, ticks, lots, trades: 0, order });
+        }
+        Stage::Result(ticks, lots)
+    }
+
+    pub(crate) fn earlier_indicative(&self, instrument: InstrumentIndex) -> Indicative {
+        let prices = match self.instruments[instrument].extension {
+            Some(extension) => self.uncross_prices(instrument, extension.next_phase),
+            None => UncrossPrices::All,
+        };
+        self.indicative(instrument, prices)
     }
 
     /// Both sides, with the market orders at their edge counted at another limit.
@@ -133,7 +245,7 @@ impl Engine {
     }
 }
 
-/// Applies the rulebook's five rules for the auction price.
+/// Applies the five rules for the auction price.
 fn equilibrium(
     sides: &[MovedSide<'_>; 2],
     definition: &Instrument,

@@ -1,0 +1,7 @@
+//! The auction rules before rules 19. They serve only the replay of such logs, and never change.
+//!
+//! Today's rule is `../call.rs`.
+
+pub(crate) mod curves;
+mod rules_17;
+mod rules_18;
