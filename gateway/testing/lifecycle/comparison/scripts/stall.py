@@ -42,11 +42,15 @@ def _rest_orders(stage: Stage, name: str) -> None:
 
 def _stall(stage: Stage, partition: int) -> None:
     sender = stage.members["FIX44"]
+    order = Order(f"slow{partition}", SYMBOLS[partition - 1], "Sell", 1, 11_000)
+    # A further partition halts, and accepts an order only if it happens to be in the stalled write.
+    # The cancel of an unknown order has the same response either way.
+    request = order if partition == 1 else order.cancel(f"cancel-{order.name}")
     with hung_disk(stage.venue.leader(partition)):
-        stage.send_only("FIX44", Order(f"slow{partition}", SYMBOLS[partition - 1], "Sell", 1, 11_000))
+        stage.send_only("FIX44", request)
         time.sleep(STALL_S)
         sender.poll()
-        require(not sender.received, "the order was answered while the journal stalled")
+        require(not sender.received, "the request was answered while the journal stalled")
     sender.await_message()
     sender.synchronize()
     stage.venue.await_trading()
