@@ -1,5 +1,0 @@
-"""The intended differences from earlier releases, each with its right result. README.md has an example."""
-
-from comparison.differences import Intended
-
-INTENDED: list[Intended] = []
