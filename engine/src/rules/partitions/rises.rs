@@ -91,6 +91,13 @@ impl Engine {
         let edge = self
             .market_order_bound(definition, Side::Buy)
             .unwrap_or(definition.end_of_range(Side::Buy));
+        // The collar may rise too late for a fetch, so the funds for the whole range come in advance.
+        let edge = match definition.auction_range() {
+            Some((_, top)) if self.rules.has_auction_collars() => {
+                edge.max(top.min(2 * definition.market))
+            }
+            _ => edge,
+        };
         let edge = edge.min(order.protected_limit.get().unwrap_or(edge));
         let at = |ticks| Exposure { ticks, ..current };
         let fits_order_limit = |ticks| self.risk.check_order_notional(&at(ticks)).is_ok();

@@ -1,5 +1,6 @@
 //! Orders spend one account in all partitions, under one set of limits and fees.
 
+mod calls;
 mod every_request;
 mod reductions;
 mod waiting;
