@@ -1,4 +1,4 @@
-//! Saves what cancel on disconnect and the dead-man timer have gained with rules 19.
+//! Saves what rules 19 add to take orders out of the market: timers, stalls and refused names.
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
@@ -15,6 +15,7 @@ impl Engine {
         for routed in &self.partitions.routed {
             w.option(routed.dead_man_ms.map(u64::from));
         }
+        self.refused_names.save(w);
     }
 
     pub(super) fn load_protection_additions(
@@ -33,6 +34,6 @@ impl Engine {
         for routed in &mut self.partitions.routed {
             routed.dead_man_ms = r.option()?.map(|ms| ms as u32);
         }
-        Ok(())
+        self.refused_names.load(r)
     }
 }

@@ -31,6 +31,7 @@ impl Engine {
             rules: _,
             venue: _,
             auctions_wait_for_operator: _,
+            refused_names: _,
             sessions,
             reorder_buffer: _,
             permissions: _,

@@ -10,6 +10,7 @@ use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::ClOrdId;
+use crate::state::orders::refused_names::RefusedName;
 use crate::state::request_kind::{Numbering, RequestKind};
 use sbe_schemas::journal as j;
 
@@ -47,23 +48,27 @@ impl Engine {
         if command.kind != RequestKind::Replace || !self.rules.names_refused_replaces() {
             return;
         }
-        let cl_ord_id = &command.get::<j::ReplaceOrder>().cl_ord_id;
-        let earlier_use = self.find_cl_ord_id(self.cl_ord_id_key(session, cl_ord_id));
-        if let Some(slot) = self.amended_order(session, command)
-            && !self.is_duplicate_cl_ord_id(session, earlier_use, command)
-        {
-            self.add_rejected_name(session, cl_ord_id, slot);
+        if let Some(slot) = self.amended_order(session, command) {
+            let name = self.refused_name(session, &command.get::<j::ReplaceOrder>().cl_ord_id);
+            self.refused_names.set(name, self.books.id(slot));
         }
     }
 
-    /// The name stays free for a later request.
-    pub(super) fn add_rejected_name(&mut self, session: SessionIndex, name: &ClOrdId, slot: Slot) {
-        let key = self.cl_ord_id_key(session, name);
-        let known = self.find_cl_ord_id(key);
-        if name[0] != 0 && known.is_none_or(|id| self.ids.is_free_again(id)) && self.ids.has_room(1)
-        {
-            self.ids.release(known);
-            self.ids.add_rejected(key, slot, &mut self.sessions[session].finished);
-        }
+    /// The open order whose last refused replace had this ClOrdID, unless the ClOrdID is in use.
+    #[cold]
+    pub(super) fn order_of_refused_name(
+        &self,
+        session: SessionIndex,
+        cl_ord_id: &ClOrdId,
+    ) -> Option<Slot> {
+        let order = self.refused_names.order_of(self.refused_name(session, cl_ord_id))?;
+        let slot = self.books.find(order)?;
+        let known = self.find_cl_ord_id(self.cl_ord_id_key(session, cl_ord_id));
+        let is_free = cl_ord_id[0] != 0 && known.is_none_or(|id| self.ids.is_free_again(id));
+        (is_free && self.may_name_order(session, slot)).then_some(slot)
+    }
+
+    fn refused_name(&self, session: SessionIndex, cl_ord_id: &ClOrdId) -> RefusedName {
+        RefusedName { session, hub_firm: self.hub_firm(session), cl_ord_id: *cl_ord_id }
     }
 }

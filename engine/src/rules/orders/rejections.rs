@@ -6,7 +6,7 @@ use crate::rules::orders::entry::Target;
 use crate::rules::orders::forgotten::{ORDER_FORGOTTEN, RESEND_FORGOTTEN};
 use crate::rules::partitions::routing::SUPERSEDED;
 use crate::rules::session::inbound::Inbound;
-use crate::state::book::slot::OrderId;
+use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::{ClOrdId, Entry};
@@ -212,6 +212,17 @@ impl Engine {
         {
             // A client that does not wait for this reject names the order by the rejected ClOrdID.
             self.add_rejected_name(session, cl_ord_id, slot);
+        }
+    }
+
+    /// The name stays free for a later request.
+    fn add_rejected_name(&mut self, session: SessionIndex, name: &ClOrdId, slot: Slot) {
+        let key = self.cl_ord_id_key(session, name);
+        let known = self.find_cl_ord_id(key);
+        if name[0] != 0 && known.is_none_or(|id| self.ids.is_free_again(id)) && self.ids.has_room(1)
+        {
+            self.ids.release(known);
+            self.ids.add_rejected(key, slot, &mut self.sessions[session].finished);
         }
     }
 

@@ -34,6 +34,29 @@ fn throttled_replaces_change_nothing_and_name_their_order_in_any_partition() {
 }
 
 #[test]
+fn a_throttled_burst_evicts_no_finished_cl_ord_id() {
+    let mut rig = Rig::new();
+    rig.buy(1, "done", 1);
+    rig.send(1, |head| cancel(head, "x", "done", Side::Buy));
+    rig.buy(1, "0", 1);
+    for number in 1..=2000 {
+        let head =
+            CommandHead { verdict: Verdict::Throttled.into(), ..rig.venue.next(0, 1).unwrap() };
+        let [id, orig] = [number, number - 1].map(|it| it.to_string());
+        rig.venue.send(0, &replace(head, &id, &orig, Side::Buy, "1", "9"));
+        rig.venue.run(1);
+    }
+    rig.venue.settle();
+    rig.expect(
+        1,
+        &[&["clOrdId=done", "clOrdId=x", "clOrdId=0"][..], &["throttled=1"; 2000]].concat(),
+    );
+    rig.buy(1, "done", 1);
+    cancel_as_z(&mut rig, 1, "2000");
+    rig.expect(1, &["reason=DuplicateOrder", "ExecutionReportCanceled origClOrdId=0"]);
+}
+
+#[test]
 fn a_throttled_replace_can_be_sent_again() {
     let mut rig = Rig::new();
     rig.buy(1, "a", 2);
