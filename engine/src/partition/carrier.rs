@@ -213,7 +213,8 @@ impl Carrier {
         if connection.is_up && rules.announces_stalls() {
             self.begin_stall(StalledLog::Own, now + engine.recovery.outage_ns());
         }
-        // The stall began one timeout before it was noticed. The same time remains for the greetings.
+        // The stall began one timeout before it was noticed. The same time remains for the
+        // greetings.
         match self.connection.as_ref().and_then(|connection| connection.stall) {
             Some(stall) if now + LINK_TIMEOUT_NS < stall.deadline => Ok(()),
             _ => Err(LinkError::Timeout),

@@ -1,7 +1,8 @@
 //! What the two ends of a link say while the log of one of them does not commit. Since rules 19.
 //!
-//! The link goes down as after a timeout, but its connection stays open. So the peer can tell the stall
-//! from a crash or a cut, also from one that follows. Afterwards both greet again on that connection.
+//! The link goes down as after a timeout, but its connection stays open. So the peer can tell the
+//! stall from a crash or a cut, also from one that follows. Afterwards both greet again on that
+//! connection.
 //!
 //! ```text
 //! stalled side   … entries, Restart, KeepAlive …  greeting …

@@ -1,5 +1,5 @@
-//! Seeded calls with gaps, strays, tick tables and hidden quantity, against `oracle/call.rs` and the
-//! auditor. The books of `agree.rs` stay near one price, so they rarely meet the collar.
+//! Seeded calls with gaps, strays, tick tables and hidden quantity, against `oracle/call.rs` and
+//! the auditor. The books of `agree.rs` stay near one price, so they rarely meet the collar.
 
 use crate::admin::{request, step};
 use crate::guarantees::Guarantee;

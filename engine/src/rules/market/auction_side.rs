@@ -1,7 +1,8 @@
 //! One side of a book as an uncross sees it (docs/rulebook.md §4.3).
 //!
 //! Market orders rest among the limit orders, at their own limits. This view tells them apart,
-//! because they name no price. Used by `call_book.rs`; the curve and the queues serve `earlier_calls/`.
+//! because they name no price. Used by `call_book.rs`; the curve and the queues serve
+//! `earlier_calls/`.
 
 use crate::rules::market::call::Level;
 use crate::rules::market::earlier_calls::curves::Curve;

@@ -1,8 +1,9 @@
-//! Prices a call: what trades, and whether the call is extended first (docs/rulebook.md §§4.3, 4.4).
+//! Prices a call: what trades, and whether the call is extended first (docs/rulebook.md §§4.3,
+//! 4.4).
 //!
-//! A pure function of the book and the instrument. The indicative price, the extension and the uncross
-//! all ask it, so they cannot disagree. It walks only the crossed part of the book, and does not
-//! allocate. Next: `collar.rs`, and `call_book.rs` for the engine's side. Since rules 19.
+//! A pure function of the book and the instrument. The indicative price, the extension and the
+//! uncross all ask it, so they cannot disagree. It walks only the crossed part of the book, and
+//! does not allocate. Next: `collar.rs`, and `call_book.rs` for the engine's side. Since rules 19.
 
 use super::auction_side::{reaches, worse_limit};
 use super::collar;
@@ -174,8 +175,8 @@ impl<B: CallBook> Call<'_, B> {
         }
     }
 
-    /// `side` has a surplus at all of these prices. For buyers it is least at the highest price, and the
-    /// highest limit is taken instead if it has the same surplus.
+    /// `side` has a surplus at all of these prices. For buyers it is least at the highest price,
+    /// and the highest limit is taken instead if it has the same surplus.
     fn price_of_surplus(&self, side: Side, prices: Span) -> Ticks {
         let end = prices.end_for(side);
         match self.named_limits(prices).min_by_key(|limit| limit.abs_diff(end)) {

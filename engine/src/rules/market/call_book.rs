@@ -1,8 +1,8 @@
 //! Connects `call.rs` with the engine: the book of a call, the limits of its market orders, and the
 //! order of its fills. Since rules 19.
 //!
-//! Market orders rest hidden at their limits, which move. So their age is not their place in a queue,
-//! but a number in `Order::priority`. Next: `auction.rs`, for the trades.
+//! Market orders rest hidden at their limits, which move. So their age is not their place in a
+//! queue, but a number in `Order::priority`. Next: `auction.rs`, for the trades.
 
 use super::auction_side::{AuctionSide, reaches};
 use super::call::{self, CallBook, Level, Outcome, Terms};
@@ -68,7 +68,7 @@ impl Engine {
         self.price_call(instrument, next_phase)
     }
 
-    // --- Market orders ------------------------------------------------------------------------------
+    // --- Market orders ---------------------------------------------------------------------------
 
     pub(crate) fn has_market_orders(&self, instrument: InstrumentIndex) -> bool {
         let group = (instrument, EndsWith::AnyAuctionAsMarketOrder);
@@ -107,7 +107,8 @@ impl Engine {
         }
     }
 
-    /// Finds the centre, and gives each market order its limit. Older buyers get scarce funds first.
+    /// Finds the centre, and gives each market order its limit. Older buyers get scarce funds
+    /// first.
     pub(crate) fn follow_collar(
         &mut self,
         instrument: InstrumentIndex,
@@ -143,7 +144,7 @@ impl Engine {
         }
     }
 
-    // --- Fills --------------------------------------------------------------------------------------
+    // --- Fills -----------------------------------------------------------------------------------
 
     /// Finds the auction price, and schedules its trades.
     pub(super) fn begin_uncross(&mut self, instrument: InstrumentIndex, to: Phase) -> Stage {

@@ -1,4 +1,5 @@
-//! The collar, within which the market orders of a call trade, and its centre (docs/rulebook.md §4.3).
+//! The collar, within which the market orders of a call trade, and its centre (docs/rulebook.md
+//! §4.3).
 //!
 //! Pure functions for `call.rs`, and for the reservations of `rules/orders/market_limits.rs`.
 
@@ -28,8 +29,8 @@ pub(super) fn centre(book: &impl CallBook, instrument: &Instrument) -> Option<Ti
     Some(moved.find(|price| *price != market).unwrap_or(market))
 }
 
-/// How far the limits of `side` move the centre. For bids: the highest price at or above which more than
-/// `stray_lots` of bids and of offers remain, once the cheaper offers are matched.
+/// How far the limits of `side` move the centre. For bids: the highest price at or above which more
+/// than `stray_lots` of bids and of offers remain, once the cheaper offers are matched.
 fn moved_by(side: Side, book: &impl CallBook, market: Ticks, stray_lots: i64) -> Ticks {
     let mut own = Depth::new(book.limits(side));
     let mut others = Depth::new(book.limits(opposite(side)));
@@ -75,7 +76,8 @@ impl<I: Iterator<Item = Level>> Depth<I> {
 
 impl Instrument {
     /// The limits of market sells and of market buys. After a large gap, `low` can be above `high`.
-    /// `None`: there is no market price, or prices can be 0, where a share of the price means nothing.
+    /// `None`: there is no market price, or prices can be 0, where a share of the price means
+    /// nothing.
     pub(crate) fn collar_around(&self, centre: Ticks) -> Option<Span> {
         if self.market == 0 || self.ticks_below != 0 {
             return None;

@@ -78,16 +78,16 @@ impl Engine {
         }
     }
 
-    /// Moves the market orders in a book to their current limits, in their order. They are hidden, so
-    /// there are no events.
+    /// Moves the market orders in a book to their current limits, in their order. They are hidden,
+    /// so there are no events.
     pub(crate) fn renew_auction_limits(&mut self, instrument: InstrumentIndex) {
         self.move_market_orders(instrument, |engine, order| {
             engine.auction_limit(order, order.ticks)
         });
     }
 
-    /// The same before an uncross. A buyer without a collar may now take all that it can cover, because
-    /// it holds that for no time.
+    /// The same before an uncross. A buyer without a collar may now take all that it can cover,
+    /// because it holds that for no time.
     pub(crate) fn renew_limits_for_uncross(&mut self, instrument: InstrumentIndex) {
         if self.market_order_bound(&self.instruments[instrument], Side::Buy).is_some() {
             return self.renew_auction_limits(instrument);
@@ -175,8 +175,8 @@ impl Engine {
         }
     }
 
-    /// The limit of a new market order for an auction. A buyer must cover the market price, or under
-    /// rules 18 the first range. It reserves up to the collar, as far as it can.
+    /// The limit of a new market order for an auction. A buyer must cover the market price, or
+    /// under rules 18 the first range. It reserves up to the collar, as far as it can.
     #[cold]
     pub(super) fn first_auction_limit(&self, order: &Exposure) -> Ticks {
         if !self.rules.has_market_edges() {

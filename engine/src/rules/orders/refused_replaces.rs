@@ -1,8 +1,10 @@
-//! Lets a cancel find its order by the ClOrdID of a replace that got a business reject. Since rules 19.
+//! Lets a cancel find its order by the ClOrdID of a replace that got a business reject. Since rules
+//! 19.
 //!
-//! A client that does not await responses names the order by that ClOrdID. The reject is sent at once,
-//! but the order may be in another partition, or may still wait. So the *refused* replace, whose
-//! verdict is not `Fine`, goes the way of any other. There it only leaves its name, without a response.
+//! A client that does not await responses names the order by that ClOrdID. The reject is sent at
+//! once, but the order may be in another partition, or may still wait. So the *refused* replace,
+//! whose verdict is not `Fine`, goes the way of any other. There it only leaves its name, without a
+//! response.
 
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
@@ -14,7 +16,8 @@ use crate::state::orders::refused_names::RefusedName;
 use crate::state::request_kind::{Numbering, RequestKind};
 use sbe_schemas::journal as j;
 
-/// Behind so many waiting requests of its client, a refused replace would take the room of a cancel.
+/// Behind so many waiting requests of its client, a refused replace would take the room of a
+/// cancel.
 const WAITING_MAX: usize = 1024;
 
 impl Engine {
@@ -38,7 +41,8 @@ impl Engine {
         }
     }
 
-    /// If a request that is not executed is a replace, its ClOrdID names its open order from now on.
+    /// If a request that is not executed is a replace, its ClOrdID names its open order from now
+    /// on.
     #[cold]
     pub(crate) fn name_order_after_replace(
         &mut self,

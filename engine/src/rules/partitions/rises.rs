@@ -1,4 +1,5 @@
-//! Fetches what a market buy needs at its *edge* in an auction: the top of the collar. Since rules 18.
+//! Fetches what a market buy needs at its *edge* in an auction: the top of the collar. Since rules
+//! 18.
 //!
 //! Its limit is as high as the funds and shares here allow (`rules/orders/market_limits.rs`). A new
 //! order waits for the rest. An open one stays in the book, and its limit rises when they arrive.
@@ -91,7 +92,8 @@ impl Engine {
         let edge = self
             .market_order_bound(definition, Side::Buy)
             .unwrap_or(definition.end_of_range(Side::Buy));
-        // The collar may rise too late for a fetch, so the funds for the whole range come in advance.
+        // The collar may rise too late for a fetch, so the funds for the whole range come in
+        // advance.
         let edge = match definition.auction_range() {
             Some((_, top)) if self.rules.has_auction_collars() => {
                 edge.max(top.min(2 * definition.market))

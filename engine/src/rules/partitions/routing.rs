@@ -105,8 +105,8 @@ impl Engine {
         true
     }
 
-    /// Queues a replace that has had its reject, also for a link that is down. `false`: the request is
-    /// no replace for another partition.
+    /// Queues a replace that has had its reject, also for a link that is down. `false`: the request
+    /// is no replace for another partition.
     #[cold]
     pub(crate) fn forward_refused_replace(
         &mut self,

@@ -172,7 +172,8 @@ impl Engine {
         }
     }
 
-    /// Precedes the loss of the link to partition 1 in a stall, or turns that loss into a disconnect.
+    /// Precedes the loss of the link to partition 1 in a stall, or turns that loss into a
+    /// disconnect.
     pub(super) fn on_link_stall(&mut self, stall: &j::LinkStall) {
         let log = if stall.is_own == boolean(true) { StalledLog::Own } else { StalledLog::OfPeer };
         self.set_link_stall((stall.is_stalled == boolean(true)).then_some(log));

@@ -120,7 +120,8 @@ impl Engine {
             })
     }
 
-    /// Removes a pending cancel anywhere in a call with market orders: any limit can move their collar.
+    /// Removes a pending cancel anywhere in a call with market orders: any limit can move their
+    /// collar.
     pub(crate) fn cancel_pending_before_collar(
         &mut self,
         instrument: InstrumentIndex,

@@ -1,7 +1,7 @@
 //! Lets a replace that only reduces its order overtake the requests that wait for funds.
 //!
-//! It supersedes the waiting replaces of that order, which are rejected directly before it, or under
-//! rules 18 in their turn. Any other replace waits as a whole. Since rules 18.
+//! It supersedes the waiting replaces of that order, which are rejected directly before it, or
+//! under rules 18 in their turn. Any other replace waits as a whole. Since rules 18.
 
 use crate::log::output::Output;
 use crate::rules::orders::entry::Target;

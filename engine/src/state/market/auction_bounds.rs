@@ -161,9 +161,9 @@ impl Instrument {
         }
     }
 
-    /// The limit of market orders under rules 18. `None`: there is no market price, or prices can be
-    /// negative, where a share of the price is no measure of a move.
-    /// No step takes it beyond half or twice the centre.
+    /// The limit of market orders under rules 18. `None`: there is no market price, or prices can
+    /// be negative, where a share of the price is no measure of a move. No step takes it beyond
+    /// half or twice the centre.
     pub(crate) fn edge(&self, side: Side) -> Option<Ticks> {
         let bounds =
             self.first_bounds_of_range().or_else(|| self.first_bounds_of_market_orders())?;

@@ -1,7 +1,8 @@
 //! The ClOrdID of each order's last replace that got a business reject. Since rules 19.
 //!
-//! These names are kept apart from the finished ClOrdIDs, which a throttled burst must not evict. There
-//! is at most one for each slot, and it outlives its order. Next: `rules/orders/refused_replaces.rs`.
+//! These names are kept apart from the finished ClOrdIDs, which a throttled burst must not evict.
+//! There is at most one for each slot, and it outlives its order. Next:
+//! `rules/orders/refused_replaces.rs`.
 
 use crate::collections::ordered_map::OrderedMap;
 use crate::snapshot::{Reader, SnapshotError, Writer};

@@ -15,8 +15,8 @@ impl Oracle {
         orders.filter(|o| o.takes(price)).min_by_key(rank).expect("the volume is there").slot()
     }
 
-    /// The collar, within the order's protection, and as far as a buyer passes the risk checks above
-    /// `covered`.
+    /// The collar, within the order's protection, and as far as a buyer passes the risk checks
+    /// above `covered`.
     pub(crate) fn auction_limit(&self, slot: u32, covered: i64) -> i64 {
         let order = self.order(slot);
         let without_collar = if order.side == Side::Buy { order.limit } else { 1 };

@@ -47,8 +47,8 @@ pub(crate) struct Play {
     feed: bool,
     /// OnBehalfOfCompID (115) of the current line.
     hub_firm: Option<String>,
-    /// When rules 18 may send a TestRequest, or rules 19 move ACME's collar. A wait ticks then under all
-    /// rules, so that their logs have the same sequences.
+    /// When rules 18 may send a TestRequest, or rules 19 move ACME's collar. A wait ticks then
+    /// under all rules, so that their logs have the same sequences.
     probe_times: BTreeSet<u64>,
 }
 

@@ -36,8 +36,8 @@ pub fn program() -> &'static Path {
 /// The path of a current `binary` of `package`. Cargo builds only those of the package under test,
 /// and a whole tier of `scripts/test` builds all (`PORTCULLIS_BUILT`). Any other is built here, with
 /// the features of the tier if `scripts/test` has given them (`PORTCULLIS_BUILD_OPTIONS`), or else
-/// with those of a plain `cargo test`. A file in `PORTCULLIS_BUILD_MARKS` then spares the run's other
-/// tests the call of Cargo.
+/// with those of a plain `cargo test`. A file in `PORTCULLIS_BUILD_MARKS` then spares the run's
+/// other tests the call of Cargo.
 pub fn built(package: &str, binary: &str) -> PathBuf {
     let is_under_test = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == package);
     let profile = profile();

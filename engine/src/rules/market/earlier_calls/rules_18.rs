@@ -161,7 +161,8 @@ impl Engine {
         lots > 0 && !(low..=high).contains(&ticks)
     }
 
-    /// The order of a side that trades next: a market order, unless that could leave the book crossed.
+    /// The order of a side that trades next: a market order, unless that could leave the book
+    /// crossed.
     pub(crate) fn earlier_next_in_uncross(
         &self,
         uncross: &Uncross,

@@ -41,8 +41,8 @@ pub struct Order {
     pub lots: i64,
     /// CumQty (14) in lots.
     pub filled_lots: i64,
-    /// `rptSeq` of the message that gave it its place in the public book; 0: none. For a market order
-    /// in a call, its number in the order of arrival.
+    /// `rptSeq` of the message that gave it its place in the public book; 0: none. For a market
+    /// order in a call, its number in the order of arrival.
     pub priority: u64,
     /// Limit price, for every order type.
     pub ticks: Ticks,

@@ -431,7 +431,8 @@ fn new_order_short(
     Ok(())
 }
 
-/// Keeps a valid replace whole, with the verdict of its refusal: a later cancel may name its ClOrdID.
+/// Keeps a valid replace whole, with the verdict of its refusal: a later cancel may name its
+/// ClOrdID.
 #[cold]
 fn refused_replace(
     m: &oe::CancelReplace,

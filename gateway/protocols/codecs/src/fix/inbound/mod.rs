@@ -391,7 +391,8 @@ fn check_rate(msg_type: &[u8], expected: &Expected<'_>) -> Result<(), Violation>
     Ok(())
 }
 
-/// Keeps a valid replace whole, with the verdict of its refusal: a later cancel may name its ClOrdID.
+/// Keeps a valid replace whole, with the verdict of its refusal: a later cancel may name its
+/// ClOrdID.
 #[cold]
 fn translate_refused(
     fields: &Fields<'_>,
