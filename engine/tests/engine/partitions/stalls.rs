@@ -1,9 +1,13 @@
 //! A log stalls while session 2, which has cancel on disconnect, has an order in partition 2.
 
+use super::links::check_exactly_once;
 use super::rig::{Rig, TIMEOUT};
+use super::routed::check_responses;
 use super::venue::routed_venue;
 use crate::common::commands::{cancel, disconnected};
 use engine::log::simulated::Faults;
+use engine_rig::partitions::script::Script;
+use engine_rig::reports::Output;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Side;
@@ -63,6 +67,30 @@ fn overlapping_and_repeated_stalls_keep_the_connection() {
         assert_eq!(rig.venue.errors, [], "seed {seed}");
         rig.buy(2, "b", 2);
         rig.expect(2, &["ExecutionReportNew clOrdId=b"]);
+    }
+}
+
+#[test]
+fn random_requests_have_one_response_and_no_disconnect_through_stalls() {
+    for seed in 0..testkit::tier::cases(60) {
+        let mut venue = routed_venue(3, seed, Faults::default());
+        let mut script = Script::new(seed);
+        venue.settle();
+        // Each bit is a partition that stalls.
+        for stalled in [0, 1 + seed % 7, 0, 1 + seed * 3 % 7, 0] {
+            for (at, host) in venue.hosts.iter_mut().enumerate() {
+                host.partition.log_mut().hangs = stalled >> at & 1 == 1;
+            }
+            for _ in 0..100 {
+                script.trade(&mut venue).unwrap();
+                venue.run(if stalled == 0 { 1 } else { 15 });
+            }
+        }
+        venue.settle();
+        check_responses(&venue).unwrap_or_else(|it| panic!("seed {seed}: {it}"));
+        check_exactly_once(&venue).unwrap_or_else(|it| panic!("seed {seed}: {it}"));
+        let reports = Output::all(&venue.events(0));
+        assert!(!reports.iter().any(|it| it.text.contains("cause=Disconnect")), "seed {seed}");
     }
 }
 
