@@ -24,6 +24,7 @@ latency.py        one order in flight, beside its baseline
 components.py     partitions, failover, engine, worst cases and recovery
 instructions.py   the recorded instruction counts
 accounts.py       memory and time as accounts and instruments grow
+fan_out/          market data with many subscribers
 web.py            the web gateway; uses http_loop.py
 records.py        the recorder with PostgreSQL and SQLite, in both layouts
 records_age.py    readers of a PostgreSQL database that is 400 days old

@@ -7,6 +7,7 @@ import sys
 COMMANDS = {
     "clients": "the round trip of an order through the C library and through the Rust client",
     "docs": "regenerate the figures of docs/performance.md and the README",
+    "fanout": "market data with up to 100 subscribers of unicast, TCP and FIX; compares builds",
     "full": "run most measurements once, and keep their results in a directory",
     "goals": "latency and throughput against their goals, in about two minutes",
     "growth": "the engine and whole processes, as orders, instruments and accounts grow",

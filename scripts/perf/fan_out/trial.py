@@ -1,0 +1,153 @@
+"""One measurement of one build, on a new venue."""
+
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from ..processes import Process, Servers, fail
+from . import wire
+from .delivery import Delivery, Published, compare
+from .subscribers import FixClients, Subscribers, TcpFeed, Unicast
+from .venue import SESSIONS, SYMBOLS, Options, Venue
+
+FEEDS: dict[str, type[Unicast | TcpFeed]] = {"unicast": Unicast, "tcp": TcpFeed}
+# MarketDepth (264).
+FIX_DEPTHS = {"fix-ten": 10, "fix-full": 0}
+KINDS = [*FEEDS, *FIX_DEPTHS]
+FIX_INSTRUMENTS = 100
+POLL_INTERVAL_S = 0.1
+# After the load, the backlog has been sent once the subscribers have read nothing for this long.
+QUIET_S = 0.4
+DRAIN_TIMEOUT_S = 10
+IDLE_CLIENTS, IDLE_INSTRUMENTS = 60, 200
+# Low enough that each request has a turn of the serving thread to itself.
+UNFOLLOWED_RATE = 400
+
+
+@dataclass(frozen=True)
+class Case:
+    kind: str
+    subscribers: int
+    rate: int
+
+
+@dataclass(frozen=True)
+class Outcome:
+    rate: float
+    delivery: Delivery
+    disconnects: int
+    serving_cpu_percent: float
+    subscribers_cpu_percent: float
+    resident_mib: int
+
+
+def measure(programs: Path, options: Options, case: Case) -> Outcome:
+    is_fix = case.kind in FIX_DEPTHS
+    symbols = SYMBOLS[:FIX_INSTRUMENTS] if is_fix else SYMBOLS
+    with Servers() as servers, new_subscribers(case, symbols) as subscribers:
+        venue = Venue(servers, programs, options, "market-data" if is_fix else "feed")
+
+        # The book is filled in a burst. FIX conflates it, but on the feed it would leave a backlog.
+        if is_fix:
+            subscribers.subscribe()
+        filled = venue.read_counters().commands + options.book
+        load = venue.start_load(f"--mix realistic --sessions {SESSIONS} --book {options.book} --rate {case.rate}")
+        while venue.read_counters().commands < filled:
+            check_running(load)
+            subscribers.read_for(POLL_INTERVAL_S)
+        if not is_fix:
+            subscribers.subscribe()
+        subscribers.read_for(options.warm_up_s)
+
+        with profile(venue):
+            start = venue.read_counters()
+            subscribers.read_for(options.seconds)
+            end = venue.read_counters()
+            resident_mib = venue.process.resident_mib()
+            check_running(load)
+            load.kill()
+        drain(venue, subscribers)
+        subscribers.check_buffers()
+        # The counter is the sequence of the next message.
+        sequences = range(start.feed_messages, end.feed_messages)
+        published = Published(range(0) if is_fix else sequences, read_trades(venue, sequences, symbols))
+
+    seconds = end.time_s - start.time_s
+    return Outcome(
+        rate=(end.commands - start.commands) / seconds,
+        delivery=compare(published, subscribers.parse_samples()),
+        disconnects=subscribers.disconnects,
+        serving_cpu_percent=100 * (end.serving_cpu_s - start.serving_cpu_s) / seconds,
+        subscribers_cpu_percent=100 * (end.script_cpu_s - start.script_cpu_s) / seconds,
+        resident_mib=resident_mib,
+    )
+
+
+def measure_unfollowed_us(programs: Path, options: Options) -> float:
+    """CPU time of `market-data` for an order or cancel that no client follows, less its time when idle."""
+    with Servers() as servers, FixClients(IDLE_CLIENTS, SYMBOLS[:IDLE_INSTRUMENTS], depth=1) as clients:
+        venue = Venue(servers, programs, options, "market-data")
+        clients.subscribe()
+        clients.read_for(options.warm_up_s)
+        start = venue.read_counters()
+        clients.read_for(options.seconds)
+        end = venue.read_counters()
+        idle_share = (end.serving_cpu_s - start.serving_cpu_s) / (end.time_s - start.time_s)
+
+        load = venue.start_load(f"--mix order-cancel --symbols ACME --rate {UNFOLLOWED_RATE}")
+        clients.read_for(options.warm_up_s)
+        with profile(venue):
+            start = venue.read_counters()
+            clients.read_for(options.seconds)
+            end = venue.read_counters()
+        check_running(load)
+        if clients.disconnects:
+            fail(f"the venue disconnected {clients.disconnects} clients", "see its messages below")
+    cpu_s = end.serving_cpu_s - start.serving_cpu_s - idle_share * (end.time_s - start.time_s)
+    return 1e6 * cpu_s / (end.commands - start.commands)
+
+
+def new_subscribers(case: Case, symbols: Sequence[str]) -> Subscribers:
+    if case.kind in FEEDS:
+        return FEEDS[case.kind](case.subscribers)
+    return FixClients(case.subscribers, symbols, FIX_DEPTHS[case.kind])
+
+
+def check_running(process: Process) -> None:
+    if process.child.poll() is not None:
+        fail(f"{process.command[0]} has exited", "see its messages below")
+
+
+def drain(venue: Venue, subscribers: Subscribers) -> None:
+    deadline = time.monotonic() + DRAIN_TIMEOUT_S
+    while time.monotonic() < deadline:
+        subscribers.read_for(POLL_INTERVAL_S)
+        if time.monotonic() - subscribers.last_read_s > QUIET_S and not venue.is_lagging():
+            break
+    subscribers.read()
+
+
+def read_trades(venue: Venue, sequences: range, symbols: Sequence[str]) -> dict[int, int]:
+    """Waits for the shadow engine, which writes the history."""
+    deadline = time.monotonic() + DRAIN_TIMEOUT_S
+    while (trades := wire.logged_trades(wire.read_history(venue.history), sequences, symbols)) is None:
+        if time.monotonic() > deadline:
+            fail("the feed's history lacks published messages", "lower --rate")
+        time.sleep(QUIET_S)
+    if not trades:
+        fail("nothing traded in the measured time", "raise --rate or --seconds")
+    return trades
+
+
+@contextmanager
+def profile(venue: Venue) -> Iterator[None]:
+    if venue.options.profile is None:
+        yield
+        return
+    words = f"perf record -e cpu-clock -g --no-buildid-cache --tid {venue.thread_id} --output"
+    recorder = venue.servers.start(*words.split(), venue.options.profile)
+    yield
+    check_running(recorder)
+    recorder.stop()
