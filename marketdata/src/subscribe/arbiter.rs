@@ -202,11 +202,13 @@ impl Arbiter {
         now: u64,
         give: &mut impl FnMut(Arrival<'_>),
     ) -> PacketOutcome {
-        if self.held.contains_key(&start) {
+        // Unicast joins packets, so two with one sequence can differ in length.
+        let (_, held) = self.held.entry(start).or_insert((now, Vec::new()));
+        if held.len() >= raw.len() {
             return PacketOutcome::Duplicate;
         }
-        self.held_bytes += raw.len();
-        self.held.insert(start, (now, raw.to_vec()));
+        self.held_bytes += raw.len() - held.len();
+        *held = raw.to_vec();
         while self.held_bytes > self.held_bytes_max {
             self.give_up(now, give);
         }

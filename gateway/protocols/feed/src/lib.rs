@@ -13,6 +13,7 @@
 #![forbid(unsafe_code)]
 
 pub mod channels;
+mod joiner;
 pub mod publisher;
 pub mod relay;
 pub mod replay;

@@ -1,10 +1,11 @@
 //! Unicast of the feed for networks without multicast: to configured addresses, and to leases.
 //!
-//! The feed's cold thread sends the same packets as on the lines. It starts each packet with
+//! The feed's cold thread sends the lines' packets, joined (`joiner.rs`). It starts each one with
 //! another address, so that no subscriber is always first. Nothing is queued: what the kernel does
 //! not accept at once is dropped and counted. A client gets a lease only after it has returned a
 //! token that was sent to its address, which proves that the address is its own. Leases expire.
 
+use crate::joiner::Joiner;
 use net::multicast::udp::UnicastSocket;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::market_data as md;
@@ -49,13 +50,21 @@ pub struct Fanout {
     /// The address that is served first.
     first: usize,
     key: RandomState,
+    joiner: Joiner,
 }
 
 impl Fanout {
     /// With these fixed addresses and at most `leases_max` leases.
     pub fn new(fixed: Vec<SocketAddr>, leases_max: usize) -> Self {
         let leased = Vec::with_capacity(leases_max);
-        Self { fixed, leased, leases_max, first: 0, key: RandomState::new() }
+        Self {
+            fixed,
+            leased,
+            leases_max,
+            first: 0,
+            key: RandomState::new(),
+            joiner: Joiner::default(),
+        }
     }
 
     /// Number of addresses.
@@ -63,7 +72,25 @@ impl Fanout {
         self.fixed.len() + self.leased.len()
     }
 
-    /// Publishes a packet to every address. The caller flushes `datagrams`.
+    /// Publishes a packet to every address, joined with those that follow before [`Self::flush`].
+    pub fn send_joined(&mut self, packet: &[u8], datagrams: &mut impl Datagrams) {
+        if self.subscribers() == 0 {
+            return;
+        }
+        let mut joiner = std::mem::take(&mut self.joiner);
+        joiner.push(packet, |joined| self.send(joined, datagrams));
+        self.joiner = joiner;
+    }
+
+    /// Sends everything that was published.
+    pub fn flush(&mut self, datagrams: &mut impl Datagrams) {
+        let mut joiner = std::mem::take(&mut self.joiner);
+        joiner.flush(|joined| self.send(joined, datagrams));
+        self.joiner = joiner;
+        datagrams.flush();
+    }
+
+    /// Publishes a packet unchanged to every address. The caller flushes `datagrams`.
     pub fn send(&mut self, packet: &[u8], datagrams: &mut impl Datagrams) {
         let all = self.subscribers();
         self.first = (self.first + 1) % all.max(1);

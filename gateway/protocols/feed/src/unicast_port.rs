@@ -4,15 +4,20 @@ use crate::unicast::Datagrams;
 use marketdata::packet::PACKET_BYTES_MAX;
 use net::multicast::af_xdp::XdpUnavailable;
 use net::multicast::udp::UnicastSocket;
+use net::multicast::unicast_batch::UnicastBatch;
 use net::multicast::xdp_unicast::XdpUnicast;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, SocketAddrV4};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Requests and their responses always use the socket.
 pub struct UnicastPort {
     socket: UnicastSocket,
     address: SocketAddr,
     xdp: Option<XdpUnicast>,
+    batch: UnicastBatch,
+    unsent: Arc<AtomicU64>,
 }
 
 impl UnicastPort {
@@ -22,7 +27,13 @@ impl UnicastPort {
     /// An error of the kernel.
     pub fn bind(address: SocketAddr) -> io::Result<Self> {
         let socket = UnicastSocket::bind(address)?;
-        Ok(Self { address: socket.address()?, socket, xdp: None })
+        Ok(Self {
+            address: socket.address()?,
+            socket,
+            xdp: None,
+            batch: UnicastBatch::default(),
+            unsent: Arc::default(),
+        })
     }
 
     /// Publishes by AF_XDP on `queue` of the interface with this address.
@@ -37,6 +48,11 @@ impl UnicastPort {
         let source = SocketAddrV4::new(source, self.address.port());
         self.xdp = Some(XdpUnicast::open(interface, queue, source, PACKET_BYTES_MAX)?);
         Ok(())
+    }
+
+    /// Published packets that could not be sent, counted once per address, for the monitor.
+    pub fn unsent(&self) -> Arc<AtomicU64> {
+        Arc::clone(&self.unsent)
     }
 
     /// Number of packets that were not sent.
@@ -55,12 +71,20 @@ impl Datagrams for UnicastPort {
     }
 
     fn publish(&mut self, packet: &[u8], to: SocketAddr) {
-        if !self.xdp.as_mut().is_some_and(|xdp| xdp.send(packet, to)) {
-            self.socket.send(packet, to);
+        if self.xdp.as_mut().is_some_and(|xdp| xdp.send(packet, to)) {
+            return;
+        }
+        self.batch.push(packet, to, &self.socket);
+        // The next packets to this address may leave by AF_XDP, and must not overtake this one.
+        if self.xdp.is_some() {
+            self.batch.flush(&self.socket);
         }
     }
 
     fn flush(&mut self) {
         self.xdp.iter_mut().for_each(XdpUnicast::flush);
+        self.batch.flush(&self.socket);
+        let unsent = self.batch.dropped() + self.xdp.as_ref().map_or(0, XdpUnicast::dropped);
+        self.unsent.store(unsent, Ordering::Relaxed);
     }
 }

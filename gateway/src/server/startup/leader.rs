@@ -355,7 +355,7 @@ impl Feed {
                 [&mut lines, &mut snapshots],
             );
         }
-        let unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
+        let mut unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
         let mut taps = BTreeMap::new();
         let mut evicted = Counted::new(evicted);
         let over_fix =
@@ -367,8 +367,9 @@ impl Feed {
                 opened
             });
         let fix_snapshot_taps = std::mem::take(&mut snapshots.taps);
-        let replay = open_replay(config, channel, reference, &mut lines, &mut snapshots)?;
-        if replay.is_some() {
+        let mut replay = open_replay(config, channel, reference, &mut lines, &mut snapshots)?;
+        if let Some((_, service)) = &mut replay {
+            unsent.add(service.udp.datagrams().unsent());
             taps.extend(lines.taps.last().map(|tap| ("feed", tap.gauge())));
         }
         let packer = allocations_of(|| Packer::new(channel, config.feed.epoch))

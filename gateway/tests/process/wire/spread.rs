@@ -1,4 +1,4 @@
-//! The same packets by multicast, by unicast to configured and leased addresses, and through a
+//! The same messages by multicast, by unicast to configured and leased addresses, and through a
 //! relay.
 
 use feed::replay::control::ControlPacket;
@@ -46,6 +46,11 @@ fn packets_until(
     }
 }
 
+fn messages_in(packets: &BTreeSet<Vec<u8>>) -> BTreeSet<(u64, &[u8])> {
+    let packets = packets.iter().map(|bytes| Packet::parse(bytes).unwrap());
+    packets.flat_map(|packet| (packet.header.sequence.get()..).zip(packet.messages())).collect()
+}
+
 fn subscriber() -> UdpSocket {
     let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
     socket.set_read_timeout(Some(Duration::from_millis(50))).unwrap();
@@ -72,7 +77,7 @@ fn lease(socket: &UdpSocket, venue: &Venue, token: u64) -> (u16, u64) {
 }
 
 #[test]
-fn unicast_and_what_is_behind_a_relay_are_the_same_packets() {
+fn unicast_and_what_is_behind_a_relay_have_the_messages_of_the_line() {
     let listed = subscriber();
     let address = listed.local_addr().unwrap();
     let venue = Setup::on(MIO)
@@ -124,9 +129,10 @@ fn unicast_and_what_is_behind_a_relay_are_the_same_packets() {
         packets_until(last, |buffer| relayed.receive(buffer).unwrap()) == on_line,
         "behind the relay"
     );
-    for (socket, who) in [(&listed, "listed"), (&leased, "leased"), (&beyond, "relayed")] {
+    assert!(on_line.is_subset(&packets_until(last, |buffer| beyond.recv(buffer).ok())), "relayed");
+    for (socket, who) in [(&listed, "listed"), (&leased, "leased")] {
         let got = packets_until(last, |buffer| socket.recv(buffer).ok());
-        assert!(on_line.is_subset(&got), "{who}: {} of {}", got.len(), on_line.len());
+        assert!(messages_in(&on_line).is_subset(&messages_in(&got)), "{who}");
     }
     // A subscriber that has only unicast can build its books there, with snapshots.
     drop(beyond);

@@ -9,5 +9,6 @@ pub(crate) mod frame;
 #[cfg(not(counted))]
 pub(crate) mod interfaces;
 pub mod udp;
+pub mod unicast_batch;
 #[cfg(not(counted))]
 pub mod xdp_unicast;

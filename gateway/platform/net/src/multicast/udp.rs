@@ -23,7 +23,7 @@ const READ_TIMEOUT: Duration = Duration::from_millis(100);
 /// Packets in one system call. With UDP_SEGMENT the kernel allows 64 packets and 64 KiB.
 pub(super) const PACKETS_MAX: usize = 32;
 /// Those of two lines.
-const MESSAGES_MAX: usize = 2 * PACKETS_MAX;
+pub(super) const MESSAGES_MAX: usize = 2 * PACKETS_MAX;
 
 /// Room for a burst of the feed while the card sends it. Lines A and B can share one socket.
 pub const SEND_BUFFER_BYTES: usize = 16 << 20;
@@ -98,38 +98,11 @@ impl MulticastSender {
     /// Sends up to [`MESSAGES_MAX`] packets with one call, each to the group of a sender with the same
     /// settings. A packet that cannot be sent is dropped and counted.
     pub(super) fn send_all<'a>(&self, packets: impl Iterator<Item = (&'a [u8], &'a Self)>) {
-        let mut buffers = [IoSlice::new(&[]); MESSAGES_MAX];
-        // WHY: the struct has private padding on some targets.
-        // SAFETY: all zeros are a valid header: no address, no buffers, no control data.
-        let mut headers: [libc::mmsghdr; MESSAGES_MAX] = unsafe { std::mem::zeroed() };
-        let mut count = 0;
-        for (packet, sender) in packets {
-            let header = &mut headers[count].msg_hdr;
-            let buffer = &mut buffers[count];
-            *buffer = IoSlice::new(packet);
-            header.msg_iov = std::ptr::from_mut(buffer).cast();
-            header.msg_iovlen = 1;
-            if !std::ptr::eq(sender, self) {
-                header.msg_name = sender.group.as_ptr().cast_mut().cast();
-                header.msg_namelen = sender.group.len();
-            }
-            count += 1;
-        }
-        let mut done = 0;
-        while done < count {
-            let rest = &mut headers[done..count];
-            // WHY: socket2 has no sendmmsg, and a preloaded stack sees only calls of libc.
-            // SAFETY: each header points to one `IoSlice`, which has the layout of an `iovec`.
-            // They, their bytes and the addresses outlive the call.
-            let sent = unsafe {
-                libc::sendmmsg(self.socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32, 0)
-            };
-            if sent <= 0 {
-                self.find_interface_after(&io::Error::last_os_error());
-                self.dropped.fetch_add(1, Ordering::Relaxed);
-            }
-            done += sent.max(1) as usize;
-        }
+        let address = |sender: &'a Self| (!std::ptr::eq(sender, self)).then_some(&sender.group);
+        send_many(&self.socket, packets.map(|(packet, to)| (packet, address(to))), |error| {
+            self.find_interface_after(error);
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+        });
     }
 
     /// Sends several packets of `segment` bytes with one call; the last may be shorter. The kernel
@@ -153,6 +126,45 @@ impl MulticastSender {
     /// Number of packets that were not sent.
     pub fn dropped(&self) -> u64 {
         self.dropped.load(Ordering::Relaxed)
+    }
+}
+
+/// Sends up to [`MESSAGES_MAX`] packets with one call. A packet without an address goes to the
+/// socket's peer. A packet that fails does not hold back the others.
+fn send_many<'a>(
+    socket: &impl AsRawFd,
+    packets: impl Iterator<Item = (&'a [u8], Option<&'a SockAddr>)>,
+    on_failure: impl Fn(&io::Error),
+) {
+    let mut buffers = [IoSlice::new(&[]); MESSAGES_MAX];
+    // WHY: the struct has private padding on some targets.
+    // SAFETY: all zeros are a valid header: no address, no buffers, no control data.
+    let mut headers: [libc::mmsghdr; MESSAGES_MAX] = unsafe { std::mem::zeroed() };
+    let mut count = 0;
+    for (packet, address) in packets {
+        let header = &mut headers[count].msg_hdr;
+        let buffer = &mut buffers[count];
+        *buffer = IoSlice::new(packet);
+        header.msg_iov = std::ptr::from_mut(buffer).cast();
+        header.msg_iovlen = 1;
+        if let Some(address) = address {
+            header.msg_name = address.as_ptr().cast_mut().cast();
+            header.msg_namelen = address.len();
+        }
+        count += 1;
+    }
+    let mut done = 0;
+    while done < count {
+        let rest = &mut headers[done..count];
+        // WHY: socket2 has no sendmmsg, and a preloaded stack sees only calls of libc.
+        // SAFETY: each header points to one `IoSlice`, which has the layout of an `iovec`.
+        // They, their bytes and the addresses outlive the call.
+        let sent =
+            unsafe { libc::sendmmsg(socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32, 0) };
+        if sent <= 0 {
+            on_failure(&io::Error::last_os_error());
+        }
+        done += sent.max(1) as usize;
     }
 }
 
@@ -305,6 +317,18 @@ impl UnicastSocket {
     /// An error of the kernel.
     pub fn wait(&self, timeout: Duration) -> io::Result<()> {
         poll::wait(&mut [poll::readable(&self.socket)], Some(timeout)).map(drop)
+    }
+
+    /// Sends up to [`MESSAGES_MAX`] packets with one call. Returns how many were dropped.
+    pub(super) fn send_all<'a>(
+        &self,
+        packets: impl Iterator<Item = (&'a [u8], &'a SockAddr)>,
+    ) -> u64 {
+        let before = self.dropped();
+        send_many(&self.socket, packets.map(|(packet, to)| (packet, Some(to))), |_| {
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+        });
+        self.dropped() - before
     }
 
     /// Sends one packet, or drops and counts it.

@@ -45,10 +45,11 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
         while done < TURN_PACKETS_MAX
             && let Some(packet) = self.tap.next_packet()
         {
-            self.fanout.send(packet, self.udp.datagrams());
+            self.fanout.send_joined(packet, self.udp.datagrams());
             self.supply.window.push(packet);
             done += 1;
         }
+        self.fanout.flush(self.udp.datagrams());
         // Each packet is sent to every unicast subscriber.
         for _ in 0..TURN_SNAPSHOT_PACKETS_MAX.div_ceil(1 + self.fanout.subscribers()) {
             let Some(packet) = self.snapshots.next_packet() else { break };

@@ -2,8 +2,9 @@
 //!
 //! A client gets the published bytes completely and in order, and no client gets more than its
 //! share of the bandwidth. `world.rs` simulates a feed whose history lags behind and whose packet
-//! buffer drops; `tcp.rs` and `udp.rs` have the tests.
+//! buffer drops; the other files have the tests.
 
 mod tcp;
 mod udp;
+mod unicast;
 mod world;
