@@ -2,13 +2,14 @@
 //! connection has room.
 
 use crate::admission::{PendingLogon, Shown};
-use crate::fix_market_data::books::{Books, Hold};
+use crate::fix_market_data::books::{Books, CHANGES_MAX, Hold};
+use crate::fix_market_data::due_streams::{DueStream, DueStreams, StreamPlace};
 use crate::fix_market_data::messages::{
     self, ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, ListHead, REPLY_BYTES_MAX,
 };
 use crate::fix_market_data::requests::{ELSEWHERE, Subscriptions, UpdateKind};
 use crate::fix_market_data::session::{Rules, Session};
-use crate::fix_market_data::streams::{Due, MESSAGE_ENTRIES_MAX, levels_in};
+use crate::fix_market_data::streams::{Due, ENTRIES_MAX, MESSAGE_ENTRIES_MAX, levels_in};
 use crate::message_log::Tap;
 use crate::reference::Grant;
 use codecs::fix::outbound::description::Entry as InstrumentEntry;
@@ -16,8 +17,10 @@ use net::{ConnId, StreamTransport};
 use std::collections::{HashMap, HashSet};
 use std::net::IpAddr;
 
-/// Messages sent to one client before the thread serves other clients and the feed.
-const TURN_MESSAGES_MAX: usize = 4;
+/// After so many bytes for one client, the thread serves the other clients and the feed.
+const TURN_BYTES: usize = 64 << 10;
+/// Messages of one stream before the client's next stream: enough for a full ring of changes.
+const VISIT_MESSAGES_MAX: usize = CHANGES_MAX / ENTRIES_MAX;
 /// Instruments in one SecurityList (y).
 const LIST_MAX: usize = 50;
 /// Room after which a list takes no further instrument.
@@ -41,14 +44,17 @@ pub(super) struct Client {
     pub(super) garbage_bytes: usize,
     /// Since when messages are due but the connection has no room.
     blocked_since: Option<u64>,
-    /// A message is due, or may be.
-    pending: bool,
-    /// Version of the books up to which the client was served.
-    version: u64,
-    /// Time at which the next message becomes due.
-    next_due_at: u64,
-    /// The subscription that is served next.
-    turn: usize,
+    /// The index in `audience.rs` lacks a change of its subscriptions.
+    pub(super) has_new_subscriptions: bool,
+    /// A stream has sent the one snapshot that was requested.
+    has_finished_streams: bool,
+    /// The count of the books up to which its watches were served.
+    status_changes: Option<u64>,
+    due: DueStreams,
+    /// Time of its last turn.
+    served_at: u64,
+    /// Bytes sent in this turn.
+    turn_bytes: usize,
 }
 
 /// Everything that sending needs.
@@ -68,6 +74,8 @@ pub(super) struct Sending<'a> {
 enum Progress {
     /// The message was sent.
     Sent,
+    /// The stream has passed changes that it does not include.
+    Skipped,
     /// No message was due.
     Nothing,
     /// The connection has no room.
@@ -76,7 +84,7 @@ enum Progress {
 
 impl Client {
     pub(super) fn expire_intervals(&mut self) {
-        self.next_due_at = 0;
+        self.due.resume(self.served_at, u64::MAX, &mut self.subscriptions.subscriptions);
         let streams = self
             .subscriptions
             .subscriptions
@@ -97,10 +105,12 @@ impl Client {
             has_peer_closed: false,
             garbage_bytes: 0,
             blocked_since: None,
-            pending: false,
-            version: 0,
-            next_due_at: u64::MAX,
-            turn: 0,
+            has_new_subscriptions: false,
+            has_finished_streams: false,
+            status_changes: None,
+            due: DueStreams::default(),
+            served_at: 0,
+            turn_bytes: 0,
         }
     }
 
@@ -128,9 +138,16 @@ impl Client {
         Some(PendingLogon { conn: self.id, address: self.address, shown, deadline })
     }
 
-    /// Notes that the client has sent a request.
-    pub(super) fn mark_pending(&mut self) {
-        self.pending = true;
+    /// Notes that a subscription may have begun, ended or restarted.
+    pub(super) fn on_subscriptions_changed(&mut self, now: u64) {
+        self.has_new_subscriptions = true;
+        self.status_changes = None;
+        self.due.rebuild(now, &mut self.subscriptions.subscriptions);
+    }
+
+    /// Notes that the instrument of a stream has changed.
+    pub(super) fn on_change(&mut self, now: u64, place: StreamPlace) {
+        self.due.push(DueStream { since: now, place }, &mut self.subscriptions.subscriptions);
     }
 
     /// Notes that the connection has room again.
@@ -161,51 +178,80 @@ impl Client {
 
     /// Sends what is due while there is room. Returns the number of messages.
     pub(super) fn send_due(&mut self, mut sending: Sending<'_>) -> usize {
-        let version = sending.books.version();
-        let due = self.pending || self.version != version || sending.now >= self.next_due_at;
+        let now = sending.now;
+        self.served_at = now;
         // Books in the middle of an event are not sent; the rest of the event follows.
-        if !due || !sending.books.is_between_events() || self.blocked_since.is_some() {
+        if !sending.books.is_between_events() || self.blocked_since.is_some() {
             return 0;
         }
-        self.pending = false;
-        self.next_due_at = u64::MAX;
-        let mut sent_count = 0;
-        while sent_count < TURN_MESSAGES_MAX {
+        let first_number = self.session.next_out();
+        self.turn_bytes = 0;
+        self.due.resume(now, now, &mut self.subscriptions.subscriptions);
+        while self.turn_bytes < TURN_BYTES {
             match self.send_next(&mut sending) {
-                Progress::Sent => sent_count += 1,
-                Progress::Nothing => {
-                    self.version = version;
-                    return sent_count;
-                }
+                Progress::Sent | Progress::Skipped => {}
+                Progress::Nothing => break,
                 Progress::NoRoom => {
-                    self.mark_blocked(sending.now);
+                    self.mark_blocked(now);
                     break;
                 }
             }
         }
-        self.pending = true;
-        sent_count
+        if std::mem::take(&mut self.has_finished_streams) {
+            self.remove_finished_streams(now);
+        }
+        (self.session.next_out() - first_number) as usize
     }
 
     fn send_next(&mut self, sending: &mut Sending<'_>) -> Progress {
         if !self.subscriptions.lists.is_empty() {
             return self.send_list(sending);
         }
-        for index in 0..self.subscriptions.watches.len() {
-            match self.send_watch(index, sending) {
-                Progress::Nothing => {}
-                progress => return progress,
+        if self.status_changes != Some(sending.books.status_changes()) {
+            return self.send_watches(sending);
+        }
+        match self.due.first() {
+            Some(first) => self.visit_first_stream(first.place, sending),
+            None => Progress::Nothing,
+        }
+    }
+
+    fn send_watches(&mut self, sending: &mut Sending<'_>) -> Progress {
+        let mut indices = 0..self.subscriptions.watches.len();
+        let is_full =
+            indices.any(|index| matches!(self.send_watch(index, sending), Progress::NoRoom));
+        self.subscriptions.watches.retain(|watch| !watch.once || watch.sent_count.is_none());
+        if is_full {
+            return Progress::NoRoom;
+        }
+        self.status_changes = Some(sending.books.status_changes());
+        Progress::Sent
+    }
+
+    /// Sends the messages of the first due stream. If some are left, the other streams come first.
+    fn visit_first_stream(&mut self, place: StreamPlace, sending: &mut Sending<'_>) -> Progress {
+        for sent in 0..VISIT_MESSAGES_MAX {
+            match self.send_stream(place, sending) {
+                Progress::Sent | Progress::Skipped => {}
+                Progress::Nothing => {
+                    self.due.remove_first(&mut self.subscriptions.subscriptions);
+                    return Progress::Sent;
+                }
+                Progress::NoRoom if sent == 0 => return Progress::NoRoom,
+                Progress::NoRoom => break,
             }
         }
-        for _ in 0..self.subscriptions.subscriptions.len() {
-            // Rotation, so that a subscription with constant changes does not starve the others.
-            self.turn = (self.turn + 1) % self.subscriptions.subscriptions.len();
-            match self.send_subscription(self.turn, sending) {
-                Progress::Nothing => {}
-                progress => return progress,
-            }
+        self.due.move_first_to_back();
+        Progress::Sent
+    }
+
+    fn remove_finished_streams(&mut self, now: u64) {
+        let subscriptions = &mut self.subscriptions.subscriptions;
+        for subscription in subscriptions.iter_mut().filter(|it| it.wants.once) {
+            subscription.streams.retain(|stream| !stream.has_sent_snapshot());
         }
-        Progress::Nothing
+        subscriptions.retain(|subscription| !subscription.streams.is_empty());
+        self.on_subscriptions_changed(now);
     }
 
     /// Sends the next fragment of the oldest SecurityList (y).
@@ -309,72 +355,59 @@ impl Client {
         };
         let written = translate_and_log(&self.session, written, buffer, sending.message_log);
         watch.sent_count = Some(count);
-        if watch.once {
-            self.subscriptions.watches.remove(index);
-        }
         self.commit(written, sending)
     }
 
-    /// Sends the next message of one of a subscription's streams.
-    fn send_subscription(&mut self, index: usize, sending: &mut Sending<'_>) -> Progress {
-        let Some(subscription) = self.subscriptions.subscriptions.get_mut(index) else {
+    /// Sends the next message of a stream.
+    fn send_stream(&mut self, place: StreamPlace, sending: &mut Sending<'_>) -> Progress {
+        let Some(subscription) = self.subscriptions.subscriptions.get_mut(place.subscription)
+        else {
+            return Progress::Nothing;
+        };
+        let Some(stream) = subscription.streams.get_mut(place.stream) else {
             return Progress::Nothing;
         };
         let wants = subscription.wants;
         let now = sending.now;
-        let mut sent = None;
-        let streams = subscription.streams.len();
-        for offset in 1..=streams {
-            // Rotation, as for subscriptions: starts after the stream that was served last.
-            let number = (subscription.turn + offset) % streams;
-            let Some(stream) = subscription.streams.get_mut(number) else { continue };
-            let Some(listed) = sending.books.get(stream.instrument) else { continue };
-            if !sending.books.is_between_events_of(listed) {
-                continue;
-            }
-            let Some(book) = sending.books.orders(stream.instrument) else { continue };
-            let (due, progress) = stream.next(now, listed, book, &wants, sending.entries);
-            if matches!(due, Due::Snapshot | Due::Increment(..)) {
-                let entries = sending.entries.len().min(MESSAGE_ENTRIES_MAX);
-                let room = FRAME_BYTES_MAX + entries * ENTRY_BYTES_MAX;
-                let Some(buffer) = sending.transport.reserve(self.id, room) else {
-                    return Progress::NoRoom;
-                };
-                let envelope = self.session.envelope(now, self.session.next_out(), sending.rules);
-                let id = &subscription.id;
-                let entries = &sending.entries[..];
-                let written = match due {
-                    Due::Increment(seq, rpt_seq) => messages::increment(
-                        &envelope,
-                        id,
-                        listed.symbol(),
-                        (seq, rpt_seq),
-                        entries,
-                        buffer,
-                    ),
-                    _ => messages::snapshot(&envelope, id, listed, entries, buffer),
-                };
-                sent = Some((
-                    number,
-                    translate_and_log(&self.session, written, buffer, sending.message_log),
-                ));
-            }
-            if let Due::Later(due_at) = due {
-                self.next_due_at = self.next_due_at.min(due_at);
-            }
-            stream.record_sent(now, due, progress, listed, |side| levels_in(book, side), &wants);
-            if sent.is_some() {
-                subscription.turn = number;
-                break;
-            }
+        if wants.once && stream.has_sent_snapshot() {
+            self.has_finished_streams = true;
+            return Progress::Nothing;
         }
-        let Some((number, written)) = sent else { return Progress::Nothing };
-        if wants.once {
-            subscription.streams.remove(number);
-            if subscription.streams.is_empty() {
-                self.subscriptions.subscriptions.remove(index);
-            }
+        let Some(listed) = sending.books.get(stream.instrument) else { return Progress::Nothing };
+        if !sending.books.is_between_events_of(listed) {
+            self.due.postpone(DueStream { since: now, place });
+            return Progress::Nothing;
         }
+        let Some(book) = sending.books.orders(stream.instrument) else { return Progress::Nothing };
+        let (due, progress) = stream.next(now, listed, book, &wants, sending.entries);
+        let levels = |side| levels_in(book, side);
+        match due {
+            Due::Nothing => return Progress::Nothing,
+            Due::Later(since) => {
+                self.due.postpone(DueStream { since, place });
+                return Progress::Nothing;
+            }
+            Due::Unconcerned => {
+                stream.record_sent(now, due, progress, listed, levels, &wants);
+                return Progress::Skipped;
+            }
+            Due::Snapshot | Due::Increment(..) => {}
+        }
+        let entries = &sending.entries[..];
+        let room = FRAME_BYTES_MAX + entries.len().min(MESSAGE_ENTRIES_MAX) * ENTRY_BYTES_MAX;
+        let Some(buffer) = sending.transport.reserve(self.id, room) else {
+            return Progress::NoRoom;
+        };
+        let envelope = self.session.envelope(now, self.session.next_out(), sending.rules);
+        let id = &subscription.id;
+        let written = match due {
+            Due::Increment(seq, rpt_seq) => {
+                messages::increment(&envelope, id, listed.symbol(), (seq, rpt_seq), entries, buffer)
+            }
+            _ => messages::snapshot(&envelope, id, listed, entries, buffer),
+        };
+        let written = translate_and_log(&self.session, written, buffer, sending.message_log);
+        stream.record_sent(now, due, progress, listed, levels, &wants);
         self.commit(written, sending)
     }
 
@@ -384,6 +417,7 @@ impl Client {
         if let Ok(bytes) = written {
             sending.transport.commit(self.id, bytes);
             self.session.on_sent(sending.now);
+            self.turn_bytes += bytes;
         }
         Progress::Sent
     }

@@ -15,9 +15,11 @@
     deny(clippy::indexing_slicing, clippy::unwrap_used, clippy::panic, clippy::string_slice)
 )]
 
+mod audience;
 pub mod books;
 mod clients;
 mod day_parts;
+mod due_streams;
 pub mod forward;
 mod gaps;
 pub mod messages;
@@ -32,7 +34,8 @@ use crate::auth::AuthClient;
 use crate::limits::ConnectionLimits;
 use crate::message_log::{Port, Tap, is_reject};
 use crate::reference::{MarketWatch, Reference};
-use books::Books;
+use audience::Audience;
+use books::{Books, CHANGES_MAX};
 use clients::Client;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, next_of};
@@ -52,8 +55,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Packets read in one turn.
-const TURN_PACKETS_MAX: usize = 256;
+/// A turn reads no further event after so many messages of the feed. The more it reads, the more
+/// changes share a FIX message, but no client may be overtaken by a ring of changes.
+const TURN_FEED_MESSAGES: u64 = CHANGES_MAX as u64 / 4;
+/// Packets read in one turn, also within an event.
+const TURN_PACKETS_MAX: usize = 1024;
+const TURN_SNAPSHOT_PACKETS_MAX: usize = 256;
 /// Messages read from one connection before the others are served.
 const TURN_MESSAGES_MAX: usize = 16;
 /// Interval at which deadlines and heartbeats are checked.
@@ -143,8 +150,9 @@ pub struct FixFeed {
     replies: Replies,
     entries: Vec<Entry>,
     next_tick: u64,
-    /// A subscription may have begun in this turn.
-    has_new_requests: bool,
+    audience: Audience,
+    /// The client that is served first. It rotates, so that none is always ahead.
+    first_slot: usize,
     /// How far the times of the turns are ahead of UTC.
     ahead_ns: i64,
     stopping: bool,
@@ -180,7 +188,8 @@ impl FixFeed {
             replies: Replies::default(),
             entries: Vec::with_capacity(streams::MESSAGE_ENTRIES_MAX),
             next_tick: 0,
-            has_new_requests: false,
+            audience: Audience::default(),
+            first_slot: 0,
             ahead_ns: 0,
             stopping: false,
         }
@@ -237,17 +246,15 @@ impl FixFeed {
             self.next_tick = now + TICK_NS;
             self.update_taps(now);
         }
-        let mut subscriptions =
-            self.clients.iter().flatten().flat_map(|client| &client.subscriptions.subscriptions);
-        let is_wanted = subscriptions.any(|subscription| subscription.wants.kinds.has_statistics());
+        self.audience.update(&self.clients);
+        let is_wanted = self.audience.wants_statistics;
         done += self.take_figures(now, is_wanted);
         let wanted =
             Wanted { packets: self.feed != Feed::Closed, snapshots: false, figures: is_wanted };
         done += self.remotes.turn(now, wanted, &mut self.books);
-        for slot in 0..self.clients.len() {
-            done += self.serve_client(now, slot, is_tick);
-        }
-        if is_tick || std::mem::take(&mut self.has_new_requests) {
+        self.audience.announce_changes(now, &mut self.books, &mut self.clients);
+        done += self.serve_clients(now, is_tick);
+        if is_tick || self.audience.is_outdated {
             self.books.retain_unread_changes(self.clients.iter().flatten().flat_map(Client::holds));
         }
         self.evict_pending_logons();
@@ -332,16 +339,21 @@ impl FixFeed {
 
     fn take_packets(&mut self, now: u64) -> usize {
         let Self { packets, gaps, books, .. } = self;
+        let next_sequence = |books: &Books| books.position().map(|(_, next)| next);
+        let enough = next_sequence(books).map(|next| next + TURN_FEED_MESSAGES);
         let mut done = 0;
         while done < TURN_PACKETS_MAX
             && let applied @ 1.. = gaps.advance(&mut packets.incremental, books, now)
         {
             done += applied;
+            if enough.is_some() && next_sequence(books) >= enough && books.is_between_events() {
+                break;
+            }
         }
-        packets.incremental.report_applied(books.position().map(|(_, next)| next));
+        packets.incremental.report_applied(next_sequence(books));
         // Read after the incremental channel: a snapshot must not be older than the packets already
         // applied.
-        for _ in 0..TURN_PACKETS_MAX {
+        for _ in 0..TURN_SNAPSHOT_PACKETS_MAX {
             let Some(packet) = packets.snapshots.next_packet() else { break };
             books.on_packet(Line::Snapshot, packet, now);
             done += 1;
@@ -449,8 +461,26 @@ impl FixFeed {
     fn close_client(&mut self, conn: ConnId, how: Close) {
         self.transport.close(conn, how);
         if let Some(entry) = self.clients.get_mut(usize::from(conn.slot)) {
-            entry.take_if(|client| client.id == conn);
+            let closed = entry.take_if(|client| client.id == conn);
+            self.audience.is_outdated |= closed.is_some_and(|it| it.subscriptions.used() > 0);
         }
+    }
+
+    /// Serves every client once, each with one write.
+    fn serve_clients(&mut self, now: u64, is_tick: bool) -> usize {
+        let mut done = 0;
+        for slot in (self.first_slot..self.clients.len()).chain(0..self.first_slot) {
+            let served = self.serve_client(now, slot, is_tick);
+            if served == 0 {
+                continue;
+            }
+            if done == 0 {
+                self.first_slot = slot + 1;
+            }
+            done += served;
+            self.transport.flush();
+        }
+        done
     }
 
     /// Serves one client: completes its logon, reads its messages, sends what is due, checks its
@@ -491,7 +521,6 @@ impl FixFeed {
         // 2. Read requests, and send what is due.
         if action == SessionAction::Nothing && client.readable {
             (action, done) = self.read_messages(now, slot);
-            self.has_new_requests |= done > 0;
         }
         let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else { return done };
         let rules = self::rules(&self.settings, self.ahead_ns);
@@ -509,6 +538,7 @@ impl FixFeed {
             };
             done += client.send_due(sending);
         }
+        self.audience.is_outdated |= std::mem::take(&mut client.has_new_subscriptions);
 
         // 3. Check the timers.
         if client.is_slow(now, self.settings.slow_ns) {
@@ -605,11 +635,11 @@ impl FixFeed {
                                 &mut client.session,
                                 out,
                             );
-                            client.mark_pending();
+                            client.on_subscriptions_changed(now);
                         }
                         SessionAction::Resend => {
                             client.subscriptions.restart();
-                            client.mark_pending();
+                            client.on_subscriptions_changed(now);
                             action = SessionAction::Nothing;
                         }
                         SessionAction::Check => {

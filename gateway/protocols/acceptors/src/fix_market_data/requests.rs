@@ -29,7 +29,7 @@ pub struct Subscription {
     pub wants: Wants,
     /// One for each instrument.
     pub streams: Vec<Stream>,
-    /// The stream that is served next.
+    /// Unused: `due_streams.rs` has the order of the streams.
     pub turn: usize,
 }
 

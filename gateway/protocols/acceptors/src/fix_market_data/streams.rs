@@ -139,6 +139,8 @@ pub struct Stream {
     sent: Sent,
     refresh_at: u64,
     figures: Figures,
+    /// Since when it is in its client's queue (`due_streams.rs`).
+    pub(super) due_since: Option<u64>,
 }
 
 /// The message that is due next.
@@ -173,11 +175,16 @@ impl Stream {
             sent: Sent::Nothing,
             refresh_at: 0,
             figures: [None; 5],
+            due_since: None,
         }
     }
 
     pub(super) fn expire_interval(&mut self) {
         self.refresh_at = 0;
+    }
+
+    pub(super) fn has_sent_snapshot(&self) -> bool {
+        !matches!(self.sent, Sent::Nothing)
     }
 
     /// Starts again with a snapshot.
@@ -199,7 +206,7 @@ impl Stream {
         entries.clear();
         let mut progress = Progress { cursor: listed.end(), walked: [Walk::All; 2] };
         let is_current = self.generation == listed.generation() && self.cursor >= listed.first();
-        let has_begun = is_current && !matches!(self.sent, Sent::Nothing);
+        let has_begun = is_current && self.has_sent_snapshot();
         let Some(figures) = figures(listed, wants) else { return (Due::Nothing, progress) };
         if !is_current && let Some(due) = self.last_trades(listed, wants, entries, &mut progress) {
             return (due, progress);
@@ -299,7 +306,7 @@ impl Stream {
 
     /// Where this stream must find every change; `None`: it may skip some.
     pub(super) fn hold(&self, wants: &Wants, is_blocked: bool) -> Option<Hold> {
-        let cursor = (!matches!(self.sent, Sent::Nothing)).then_some(self.cursor);
+        let cursor = self.has_sent_snapshot().then_some(self.cursor);
         (wants.incremental && wants.kinds.has_trades()).then_some(Hold {
             instrument: self.instrument,
             cursor,

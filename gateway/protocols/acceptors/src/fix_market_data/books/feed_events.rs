@@ -1,5 +1,6 @@
 //! Applies the subscriber's events to the instruments. Next: `instrument.rs`.
 
+use super::changed::ChangedInstruments;
 use super::{AuctionOutcome, Level, Listed, PublishedTrade};
 use marketdata::internal::{InstrumentMap, Listener};
 use marketdata::{AuctionReader, BookMessage, FeedEvent};
@@ -9,6 +10,7 @@ use sbe_schemas::market_data as md;
 /// The listener for one packet of a partition.
 pub(super) struct Updater<'a> {
     pub(super) listed: &'a mut InstrumentMap<Listed>,
+    pub(super) changed: &'a mut ChangedInstruments,
     pub(super) partition: u8,
     pub(super) auctions: &'a mut AuctionReader,
     /// Of the current batch.
@@ -32,12 +34,12 @@ impl Listener for Updater<'_> {
 
 fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
     let partition = updater.partition;
-    let Updater { listed, auctions, time, level, .. } = updater;
+    let Updater { listed, changed, auctions, time, level, .. } = updater;
     match event {
         FeedEvent::Message { time: of_batch, bytes, .. } => {
             *time = *of_batch;
             if let Ok((body, ..)) = md::OrderExecute::decode(bytes)
-                && let Some(listed) = listed.get_mut(body.instrument.get())
+                && let Some(listed) = changed.edit(listed, body.instrument.get())
             {
                 let trade_id = body.trade_id.get();
                 let price = body.price.get();
@@ -46,27 +48,27 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
                     .on_trade(body.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
             }
         }
-        FeedEvent::Defined { definition } => on_definition(listed, partition, definition),
+        FeedEvent::Defined { definition } => on_definition(listed, changed, partition, definition),
         FeedEvent::Phase { status } => {
-            if let Some(listed) = listed.get_mut(status.instrument.get()) {
+            if let Some(listed) = changed.edit(listed, status.instrument.get()) {
                 listed.seq = status.seq.get();
                 listed.on_phase(status.phase, status.reason.known());
             }
         }
         FeedEvent::Changed { instrument, message: BookMessage::Clear(body), .. } => {
-            if let Some(listed) = listed.get_mut(*instrument) {
+            if let Some(listed) = changed.edit(listed, *instrument) {
                 listed.seq = body.seq.get();
                 listed.rebuild = true;
             }
         }
         FeedEvent::Changed { instrument, message, before } => {
-            let live = listed.get_mut(*instrument).filter(|listed| !listed.rebuild);
+            let live = changed.edit(listed, *instrument).filter(|listed| !listed.rebuild);
             if let Some(listed) = live {
                 listed.on_change(message, *before, *level);
             }
         }
         FeedEvent::Trade { trade: body } => {
-            if let Some(listed) = listed.get_mut(body.instrument.get()) {
+            if let Some(listed) = changed.edit(listed, body.instrument.get()) {
                 let trade_id = body.trade_id.get();
                 let price = body.price.get();
                 let qty = body.qty.get();
@@ -75,7 +77,7 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
             }
         }
         FeedEvent::Bust { bust: body } => {
-            if let Some(listed) = listed.get_mut(body.instrument.get()) {
+            if let Some(listed) = changed.edit(listed, body.instrument.get()) {
                 let trade_id = body.trade_id.get();
                 let price = body.price.get();
                 let qty = body.qty.get();
@@ -94,7 +96,7 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
                 exact: auctions.indicative(body),
                 time: *time,
             };
-            if let Some(listed) = listed.get_mut(body.instrument.get()) {
+            if let Some(listed) = changed.edit(listed, body.instrument.get()) {
                 listed.on_auction(body.seq.get(), reported);
             }
         }
@@ -109,14 +111,14 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
                 exact: auctions.result(body),
                 time: *time,
             };
-            if let Some(listed) = listed.get_mut(body.instrument.get()) {
+            if let Some(listed) = changed.edit(listed, body.instrument.get()) {
                 listed.on_auction(body.seq.get(), reported);
             }
         }
         FeedEvent::State { instrument, .. } | FeedEvent::Snapshot { instrument, .. }
             if needs_rebuild(event) =>
         {
-            if let Some(listed) = listed.get_mut(*instrument) {
+            if let Some(listed) = changed.edit(listed, *instrument) {
                 listed.rebuild = true;
             }
         }
@@ -133,11 +135,12 @@ fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {
 
 fn on_definition(
     listed: &mut InstrumentMap<Listed>,
+    changed: &mut ChangedInstruments,
     partition: u8,
     definition: &md::InstrumentDefinition,
 ) {
     let number = definition.instrument.get();
-    match listed.get_mut(number) {
+    match changed.edit(listed, number) {
         Some(listed) => {
             listed.definition = *definition;
             // The instrument has moved, and its trade ids and sequences continue elsewhere.

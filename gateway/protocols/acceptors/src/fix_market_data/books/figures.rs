@@ -26,7 +26,7 @@ impl Books {
 
     /// Takes all parts of this partition, and updates the figures of every book.
     pub(in crate::fix_market_data) fn update_figures(&mut self, own: DayParts, now: u64) {
-        let Self { day_parts, sources, listed, version, .. } = self;
+        let Self { day_parts, sources, listed, version, changed, .. } = self;
         day_parts.insert(OWN, own);
         let is_complete = sources.keys().all(|partition| day_parts.contains_key(partition));
         for (number, listed) in listed.iter_mut() {
@@ -38,7 +38,11 @@ impl Books {
             let parts = day_parts.values().filter_map(|parts| parts.get(&number).copied());
             let of_today = parts.filter(|part| !is_lost && now < part.day_end_ns);
             let figures = Some(of_today.reduce(DayPart::join).unwrap_or_default().figures);
-            *version += u64::from(std::mem::replace(&mut listed.figures, figures) != figures);
+            if listed.figures != figures {
+                listed.figures = figures;
+                changed.add(listed);
+                *version += 1;
+            }
         }
     }
 }

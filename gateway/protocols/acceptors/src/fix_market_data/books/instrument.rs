@@ -35,6 +35,8 @@ impl Listed {
             seq: 0,
             rpt_seq: 0,
             rebuild: true,
+            has_changed: false,
+            counted_status: 0,
         }
     }
 

@@ -8,6 +8,7 @@
 //! are void. In partition 1, the other partitions' channels feed their instruments (`remote.rs`).
 //! Next: `feed_events.rs`.
 
+mod changed;
 mod changes;
 mod feed_events;
 mod figures;
@@ -18,6 +19,7 @@ pub use changes::{AuctionOutcome, BookChange, Change, ChangeKind, Level, Publish
 use super::day_parts::{DayParts, Figures};
 use super::gaps::Follower;
 use crate::compat::level_copy::LevelCopy;
+use changed::ChangedInstruments;
 use feed_events::Updater;
 use marketdata::internal::InstrumentMap;
 use marketdata::{AuctionReader, Line, Subscriber, SubscriberLimits};
@@ -86,6 +88,10 @@ pub struct Listed {
     rpt_seq: u64,
     /// A new generation must begin: the changes do not lead to the book.
     rebuild: bool,
+    /// It is among the [`ChangedInstruments`].
+    has_changed: bool,
+    /// The count of its status that [`Books::status_changes`] includes.
+    counted_status: u64,
 }
 
 /// A subscriber of trades in one instrument.
@@ -109,6 +115,8 @@ pub struct Books {
     no_orders: marketdata::Book,
     /// Rises with every change of any book.
     version: u64,
+    changed: ChangedInstruments,
+    status_changes: u64,
     /// For the deprecated `Listed::levels`.
     pub(super) copies_levels: bool,
 }
@@ -150,6 +158,8 @@ impl Books {
             day_parts: BTreeMap::new(),
             no_orders: Default::default(),
             version: 0,
+            changed: ChangedInstruments::default(),
+            status_changes: 0,
             copies_levels: true,
         }
     }
@@ -161,12 +171,12 @@ impl Books {
 
     /// [`Self::on_packet`] for a partition that has joined.
     pub(super) fn on_packet_of(&mut self, partition: u8, line: Line, packet: &[u8], now: u64) {
-        let Self { sources, listed, version, .. } = self;
+        let Self { sources, listed, version, changed, .. } = self;
         let Some(source) = sources.get_mut(&partition) else { return };
         let Source { subscriber, auctions, .. } = source;
         let level = Level::default();
         let mut updater =
-            Updater { listed, partition, auctions, time: 0, level, has_rebuilds: false };
+            Updater { listed, changed, partition, auctions, time: 0, level, has_rebuilds: false };
         subscriber.on_packet_for(line, packet, now, &mut updater);
         *version += 1;
         let candidates = updater.has_rebuilds.then(|| listed.iter_mut()).into_iter().flatten();
@@ -174,6 +184,7 @@ impl Books {
             if std::mem::take(&mut instrument.rebuild) {
                 instrument.level_copy.is_kept = self.copies_levels;
                 instrument.begin_generation(subscriber.instrument(number));
+                changed.add(instrument);
             }
         }
         if line == Line::Snapshot
@@ -213,8 +224,10 @@ impl Books {
             listed.status = Status { phase: None, reason: None, count: listed.status.count + 1 };
         }
         // Unknown figures would hold back the empty snapshot.
-        let lost = self.listed.values_mut().filter(|listed| listed.source == partition);
-        lost.for_each(|listed| listed.figures = Some(Figures::default()));
+        for listed in self.listed.values_mut().filter(|listed| listed.source == partition) {
+            listed.figures = Some(Figures::default());
+            self.changed.add(listed);
+        }
         self.version += 1;
     }
 
