@@ -321,6 +321,18 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Give it a free core."
+      - alert: MarketDataIsLate
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="MarketDataIsLate"}, "thread", "$1", "subject", "(.*?)"))
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Unicast, the TCP feed, the views or FIX market data are more than a second late.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.thread }} Thread: {{ . }}.{{ end }}
+          remedy: "Give the thread a free core, or move subscribers to multicast or a relay. For unicast, set `feed.snapshot_kib_per_s`."
       - alert: LogonsEvicted
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="LogonsEvicted"})

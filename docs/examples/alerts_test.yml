@@ -295,6 +295,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="ConfigurationDrift",kind="ConfigurationDrift",severity="warning",subject="x"}', values: 1x16 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="FeedPacketsUnsent",kind="FeedPacketsUnsent",severity="warning",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="FeedReaderTooSlow",kind="FeedReaderTooSlow",severity="warning",subject="x"}', values: 1x11 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="MarketDataIsLate",kind="MarketDataIsLate",severity="warning",subject="thread 1"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="LogonsEvicted",kind="LogonsEvicted",severity="warning",subject="x"}', values: 1x11 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ReaderLimitReached",kind="ReaderLimitReached",severity="warning",subject="limit 1"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="OrderInterfaceIsDown",kind="OrderInterfaceIsDown",severity="page",subject="x"}', values: 1x1 stale }
@@ -399,6 +400,10 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="FeedReaderTooSlow"}', eval_time: 11m,
           exp_samples: [{ labels: 'ALERTS{alertname="FeedReaderTooSlow",job="j",instance="a",partition="FeedReaderTooSlow",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="FeedReaderTooSlow"}', eval_time: 12m }
+      - { expr: 'ALERTS{alertstate="firing",partition="MarketDataIsLate"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="MarketDataIsLate"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="MarketDataIsLate",job="j",instance="a",partition="MarketDataIsLate",thread="thread 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="MarketDataIsLate"}', eval_time: 3m }
       - { expr: 'ALERTS{alertstate="firing",partition="LogonsEvicted"}', eval_time: 599s }
       - { expr: 'ALERTS{alertstate="firing",partition="LogonsEvicted"}', eval_time: 11m,
           exp_samples: [{ labels: 'ALERTS{alertname="LogonsEvicted",job="j",instance="a",partition="LogonsEvicted",severity="warning",alertstate="firing"}', value: 1 }] }

@@ -25,6 +25,7 @@ DELAYS_S: dict[str, int | None] = {
     "ConfigurationDrift": None,  # The alarm ConfigurationDrift.
     "FeedPacketsUnsent": 0,
     "FeedReaderTooSlow": 600,
+    "MarketDataIsLate": 60,
     "LogonsEvicted": 600,
     "ReaderLimitReached": 0,
     "OrderInterfaceIsDown": 0,

@@ -155,6 +155,10 @@ kinds! {
         meaning "The thread for FIX market data or for replays has missed packets in the last \
             five minutes.",
         remedy "Give it a free core.";
+    MarketDataIsLate: Warning, EachProcess after 60, ["thread"],
+        meaning "Unicast, the TCP feed, the views or FIX market data are more than a second late.",
+        remedy "Give the thread a free core, or move subscribers to multicast or a relay. For \
+            unicast, set `feed.snapshot_kib_per_s`.";
     LogonsEvicted: Warning, EachProcess after 600, [],
         meaning "Connections were closed in the last five minutes, because too many had not \
             logged on.",

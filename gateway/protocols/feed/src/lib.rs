@@ -13,6 +13,7 @@
 #![forbid(unsafe_code)]
 
 pub mod channels;
+mod cycle_queue;
 mod joiner;
 pub mod publisher;
 pub mod relay;

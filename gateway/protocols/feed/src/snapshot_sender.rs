@@ -1,9 +1,10 @@
 //! Sends the cycles of the snapshot channel in small bursts, within its bandwidth.
 //!
 //! A logon to FIX market data waits for a cycle. So beside a limited channel, its taps get cycles of
-//! their own while they are open.
+//! their own while they are open. No tap delays the channel (`cycle_queue.rs`).
 
 use crate::channels::OutLines;
+use crate::cycle_queue::CycleQueue;
 use crate::publisher::Lines;
 use crate::replay::rate_limit::Bucket;
 use crate::tap::TapIn;
@@ -21,8 +22,9 @@ const PACKET_BYTES: u64 = PACKET_BYTES_MAX as u64;
 pub struct SnapshotSender {
     public: Cycles,
     lines: OutLines,
+    public_taps: Vec<CycleQueue>,
     internal: Cycles,
-    /// Empty if the channel has no limit: then they are among the taps of `lines`.
+    /// Empty if the channel has no limit: then they are among the public taps.
     internal_taps: Vec<TapIn>,
 }
 
@@ -46,8 +48,9 @@ impl SnapshotSender {
         if budget.is_none() {
             lines.taps.append(&mut internal_taps);
         }
+        let public_taps = lines.taps.drain(..).map(CycleQueue::new).collect();
         let cycles = |budget| Cycles { cycle: new_cycle(), next_due: 0, budget };
-        Self { public: cycles(budget), lines, internal: cycles(None), internal_taps }
+        Self { public: cycles(budget), lines, public_taps, internal: cycles(None), internal_taps }
     }
 
     /// Whether [`Self::begin_cycle`] has work.
@@ -64,6 +67,9 @@ impl SnapshotSender {
     pub fn begin_cycle(&mut self, engine: &Engine, period: Range<u64>, mut pause: impl FnMut()) {
         let internal = self.is_internal_due(period.start).then_some(&mut self.internal);
         let public = self.public.is_due(period.start).then_some(&mut self.public);
+        if public.is_some() {
+            self.public_taps.iter_mut().for_each(CycleQueue::begin_cycle);
+        }
         for cycles in internal.into_iter().chain(public) {
             cycles.next_due = period.end;
             cycles.cycle.begin(engine, &mut pause);
@@ -72,18 +78,21 @@ impl SnapshotSender {
 
     /// Whether a cycle has further packets.
     pub fn is_sending(&self) -> bool {
-        self.public.cycle.is_sending() || self.internal.cycle.is_sending()
+        self.public.cycle.is_sending()
+            || self.internal.cycle.is_sending()
+            || self.public_taps.iter().any(CycleQueue::has_packets)
     }
 
     /// Sends the next packets.
     pub fn send_burst(&mut self, now: u64) {
+        self.public.send_burst(now, |packet| {
+            self.lines.send(packet);
+            self.public_taps.iter_mut().for_each(|tap| tap.send(packet));
+        });
+        self.public_taps.iter_mut().for_each(CycleQueue::flush);
         // A book that is larger than a tap would lose packets in every cycle.
-        let have_room = |taps: &[TapIn]| taps.iter().all(|tap| tap.has_room(BURST_PACKETS));
-        if have_room(&self.lines.taps) {
-            self.public.send_burst(&mut self.lines, now);
-        }
-        if have_room(&self.internal_taps) {
-            self.internal.send_burst(&mut self.internal_taps, now);
+        if self.internal_taps.iter().all(|tap| tap.has_room(BURST_PACKETS)) {
+            self.internal.send_burst(now, |packet| self.internal_taps.send(packet));
         }
         self.lines.flush();
     }
@@ -94,13 +103,13 @@ impl Cycles {
         !self.cycle.is_sending() && now >= self.next_due
     }
 
-    fn send_burst(&mut self, lines: &mut impl Lines, now: u64) {
+    fn send_burst(&mut self, now: u64, mut send: impl FnMut(&[u8])) {
         for _ in 0..BURST_PACKETS {
             if self.budget.as_mut().is_some_and(|budget| budget.has(now) < PACKET_BYTES) {
                 return;
             }
             let Some(packet) = self.cycle.next_packet() else { return };
-            lines.send(packet);
+            send(packet);
             if let Some(budget) = &mut self.budget {
                 budget.take(packet.len() as u64, now);
             }
@@ -150,6 +159,10 @@ mod tests {
         let mut readers = [public, internal];
         readers.iter_mut().for_each(|reader| reader.set_open(true));
         lines.taps.push(to_public);
+        // A reader that is stuck changes nothing for the others.
+        let (to_stuck, mut stuck) = tap(BURST_PACKETS);
+        stuck.set_open(true);
+        lines.taps.push(to_stuck);
         let limit = NonZeroU64::new(bytes_per_s);
         let mut sender =
             SnapshotSender::new(|| SnapshotCycle::new(2, 1), lines, vec![to_internal], limit);

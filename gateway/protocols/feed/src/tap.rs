@@ -11,6 +11,8 @@ use sbe_schemas::types::PacketHeader;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use sys::populate;
+use sys::threads::clock::monotonic_ns;
+use sys::threads::lag::LagMeter;
 use zerocopy::FromBytes;
 
 const GRANULE_BYTES: usize = 64;
@@ -30,6 +32,10 @@ struct Shared {
     offered: OwnCacheLine,
     /// The same for the messages that the reader has applied; 0: none since the tap opened.
     applied: OwnCacheLine,
+    /// The reader has applied everything that was offered by this monotonic time.
+    current_at: OwnCacheLine,
+    /// How long applied messages have waited in the reader.
+    queued_ns: OwnCacheLine,
 }
 
 /// So that the reader's stores do not slow the hot thread.
@@ -55,6 +61,15 @@ impl TapGauge {
         }
         self.0.offered.0.load(Ordering::Relaxed).saturating_sub(applied)
     }
+
+    /// How late the reader passes messages on, at the monotonic time `now`.
+    pub fn lag_ns(&self, now: u64) -> u64 {
+        let queued_ns = self.0.queued_ns.0.load(Ordering::Relaxed);
+        if self.lag_messages() == 0 {
+            return queued_ns;
+        }
+        queued_ns + now.saturating_sub(self.0.current_at.0.load(Ordering::Relaxed))
+    }
 }
 
 /// The writing end, a destination of the publisher.
@@ -67,6 +82,7 @@ pub struct TapIn {
 /// The reading end, which also opens and closes the tap.
 pub struct TapOut {
     ring: rtrb::Consumer<Granule>,
+    lag: LagMeter,
     scratch: [Granule; GRANULES_MAX],
     shared: Arc<Shared>,
 }
@@ -78,7 +94,7 @@ pub fn tap(packets: usize) -> (TapIn, TapOut) {
     let shared = Arc::<Shared>::default();
     let scratch = [[0; GRANULE_BYTES]; GRANULES_MAX];
     let into = TapIn { ring: producer, scratch, shared: Arc::clone(&shared) };
-    (into, TapOut { ring: consumer, scratch, shared })
+    (into, TapOut { ring: consumer, lag: LagMeter::default(), scratch, shared })
 }
 
 /// All taps of a channel.
@@ -138,6 +154,7 @@ impl TapOut {
     pub fn set_open(&mut self, is_open: bool) {
         if self.shared.is_open.swap(is_open, Ordering::AcqRel) != is_open {
             while self.next_packet().is_some() {}
+            self.report_progress(None, 0);
         }
     }
 
@@ -152,6 +169,16 @@ impl TapOut {
         self.scratch[a.len()..granules].copy_from_slice(b);
         chunk.commit_all();
         Some(&self.scratch.as_flattened()[LENGTH_BYTES..LENGTH_BYTES + length])
+    }
+
+    /// [`Self::report_applied`] with the lag in time, once in each turn. The oldest applied message
+    /// that is not passed on yet has waited for `queued_ns`.
+    pub fn report_progress(&mut self, next: Option<u64>, queued_ns: u64) {
+        let offered = self.shared.offered.0.load(Ordering::Relaxed);
+        let current_at = self.lag.current_at(monotonic_ns(), next.unwrap_or(offered), offered);
+        self.shared.current_at.0.store(current_at, Ordering::Relaxed);
+        self.shared.queued_ns.0.store(queued_ns, Ordering::Relaxed);
+        self.report_applied(next);
     }
 
     /// The reader has applied the messages before `next`; `None`: it has had none yet.
@@ -223,7 +250,9 @@ mod tests {
         let (mut into, mut out) = tap(1);
         let gauge = into.gauge();
         out.set_open(true);
-        out.report_applied(Some(1));
+        out.report_progress(Some(1), 0);
+        let later = monotonic_ns() + 5_000_000_000;
+        assert_eq!(gauge.lag_ns(later), 0, "a quiet feed is not late");
         for sequence in 1..=5 {
             let mut packet =
                 marketdata::packet::PacketBuffer::new(1, 1, sbe_schemas::types::PacketFlags::EMPTY);
@@ -231,6 +260,7 @@ mod tests {
             into.send(packet.finish());
         }
         assert_eq!([gauge.lag_messages(), gauge.dropped()], [5, 4]);
+        assert!(gauge.lag_ns(later) >= 5_000_000_000);
         out.report_applied(Some(5));
         assert_eq!(gauge.lag_messages(), 1);
         out.set_open(false);

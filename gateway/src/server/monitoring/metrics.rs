@@ -31,7 +31,7 @@ use storage::log_stream::server::Followers;
 use storage::membership::Shared;
 use storage::membership::internal::DiskSpace;
 use sys::host::resident_bytes;
-use sys::threads::clock::utc_now_ns;
+use sys::threads::clock::{monotonic_ns, utc_now_ns};
 use sys::timeouts::with_slack;
 
 /// After this timeout, a scrape repeats the engine's values of the previous one.
@@ -284,6 +284,9 @@ impl Metrics {
             let labels = [("thread", *thread)];
             let help = "Published feed messages that a thread has yet to apply";
             scrape.gauge_with("feed_lag_messages", help, &labels, tap.lag_messages());
+            let help = "How late a thread passes feed messages on to its subscribers";
+            let lag = tap.lag_ns(monotonic_ns()) as f64 / 1e9;
+            scrape.gauge_with("feed_lag_seconds", help, &labels, lag);
             let help = "Packets of the feed that a thread was too slow to take";
             scrape.counter_with("feed_dropped_packets_total", help, &labels, tap.dropped());
         }

@@ -10,7 +10,7 @@ use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use sys::threads::clock::utc_now_ns;
+use sys::threads::clock::{monotonic_ns, utc_now_ns};
 use sys::threads::thread::spawn;
 
 const INTERVAL: Duration = Duration::from_millis(500);
@@ -121,6 +121,11 @@ impl Observer {
             shadow_lag_commands: committed_seq.saturating_sub(metrics.reports.applied_seq()),
             unsent_packets: sum(&metrics.unsent),
             missed_packets: metrics.taps.values().map(|tap| tap.dropped()).sum(),
+            feed_lag_ns: metrics
+                .taps
+                .iter()
+                .map(|(thread, tap)| (*thread, tap.lag_ns(monotonic_ns())))
+                .collect(),
             evicted_logons: sum(&metrics.evicted),
         }
     }

@@ -347,6 +347,7 @@ impl Feed {
         }
         let channel = process.channel;
         let sent_by = lines.describe();
+        let mut taps = BTreeMap::new();
         if let Some(dialer) = Dialer::of(config, &process.cold.stop)? {
             dialer.spawn_feed(
                 config,
@@ -354,9 +355,9 @@ impl Feed {
                 Arc::clone(&admin.joining),
                 [&mut lines, &mut snapshots],
             );
+            taps.extend(lines.taps.last().map(|tap| ("feed to 1", tap.gauge())));
         }
         let mut unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
-        let mut taps = BTreeMap::new();
         let mut evicted = Counted::new(evicted);
         let over_fix =
             open_market_data(config, reference)?.map(|(opened, [incremental, snapshot])| {

@@ -12,6 +12,7 @@ mod document;
 #[allow(dead_code, reason = "the feed's tests use the rest")]
 #[path = "../../../../marketdata/tests/feed/venue.rs"]
 mod exchange;
+mod fairness;
 mod script;
 mod world;
 

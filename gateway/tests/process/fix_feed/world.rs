@@ -26,7 +26,7 @@ pub struct World {
     pub net: SimNet,
     pub feed: FixFeed,
     pub venue: Venue,
-    incremental: TapIn,
+    pub incremental: TapIn,
     snapshots: TapIn,
     checker: Checker,
     pub now: u64,

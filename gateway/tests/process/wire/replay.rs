@@ -221,6 +221,29 @@ fn views_are_told_by_tcp_and_survive_a_restart() {
     check_views(&venue, 120);
 }
 
+#[test]
+fn the_first_view_after_a_restart_has_the_current_price() {
+    let mut venue = Setup::on(MIO)
+        .set("feed.replay", "127.0.0.1:0")
+        .set("fix.rate_soft", 1_000_000)
+        .set("fix.rate_hard", 1_000_000)
+        .start();
+    let mut client = venue.log_on("CLIENT1");
+    for cents in 0..100 {
+        for n in 0..50 {
+            client.order(&format!("{cents}-{n}"), "1", "1", &format!("10.{cents:02}"));
+        }
+        (0..50).for_each(|_| drop(client.expect("35=8 150=0")));
+    }
+    venue.kill_9();
+    venue.launch();
+    let is_current = |view: &md::TopOfBook| {
+        assert_eq!(view.bid.price.to_string(), "10.99");
+        true
+    };
+    view_of_acme(&venue, View::Top, |view: &md::TopOfBook| view.instrument.get(), is_current);
+}
+
 /// Each round is a trade of 4 at 10; returns the TradeID (527) of the last.
 fn trade(a: &mut FixClient, b: &mut FixClient, rounds: std::ops::Range<u32>) -> u64 {
     let mut trade_id = 0;

@@ -7,6 +7,7 @@ pub mod doorbell;
 pub mod event_ring;
 mod event_sink;
 pub mod idle;
+pub mod lag;
 pub mod neighbours;
 pub mod poll;
 pub mod quota;

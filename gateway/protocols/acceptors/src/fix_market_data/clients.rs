@@ -53,6 +53,8 @@ pub(super) struct Client {
     due: DueStreams,
     /// Time of its last turn.
     served_at: u64,
+    /// When its connection last had room again. Earlier waits were its own fault.
+    unblocked_at: u64,
     /// Bytes sent in this turn.
     turn_bytes: usize,
 }
@@ -110,6 +112,7 @@ impl Client {
             status_changes: None,
             due: DueStreams::default(),
             served_at: 0,
+            unblocked_at: 0,
             turn_bytes: 0,
         }
     }
@@ -153,11 +156,21 @@ impl Client {
     /// Notes that the connection has room again.
     pub(super) fn mark_unblocked(&mut self) {
         self.blocked_since = None;
+        self.unblocked_at = self.served_at;
     }
 
     /// Notes that the connection has no room for a message that is due.
     pub(super) fn mark_blocked(&mut self, now: u64) {
         self.blocked_since.get_or_insert(now);
+    }
+
+    /// How long a due message has waited for this thread, although the connection has room.
+    pub(super) fn queued_ns(&self) -> u64 {
+        if self.blocked_since.is_some() {
+            return 0;
+        }
+        let waited = |since: u64| self.served_at.saturating_sub(since.max(self.unblocked_at));
+        self.due.oldest().map_or(0, waited)
     }
 
     /// Whether the client has read nothing for `slow_ns`.

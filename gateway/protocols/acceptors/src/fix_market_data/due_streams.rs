@@ -48,6 +48,11 @@ impl DueStreams {
         self.queue.front().copied()
     }
 
+    /// Since when the stream that has waited longest is due.
+    pub(super) fn oldest(&self) -> Option<u64> {
+        self.queue.iter().map(|due| due.since).min()
+    }
+
     pub(super) fn remove_first(&mut self, subscriptions: &mut [Subscription]) {
         if let Some(stream) = self.queue.pop_front().and_then(|it| it.place.find(subscriptions)) {
             stream.due_since = None;

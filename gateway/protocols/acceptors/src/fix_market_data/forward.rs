@@ -128,6 +128,7 @@ impl Forwarder {
         {
             done += sent;
         }
+        self.packets.incremental.report_progress(out.position.map(|(_, next)| next), 0);
         for _ in 0..TURN_PACKETS_MAX {
             let Some(packet) = self.packets.snapshots.next_packet() else { break };
             out.put(SNAPSHOT, packet);

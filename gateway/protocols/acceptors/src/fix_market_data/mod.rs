@@ -350,7 +350,8 @@ impl FixFeed {
                 break;
             }
         }
-        packets.incremental.report_applied(next_sequence(books));
+        let queued_ns = self.clients.iter().flatten().map(Client::queued_ns).max();
+        packets.incremental.report_progress(next_sequence(books), queued_ns.unwrap_or(0));
         // Read after the incremental channel: a snapshot must not be older than the packets already
         // applied.
         for _ in 0..TURN_SNAPSHOT_PACKETS_MAX {

@@ -60,7 +60,8 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
         self.udp.datagrams().flush();
         done += self.viewer.turn(&mut self.supply, now, utc);
         self.supply.is_whole = self.viewer.next.is_some();
-        self.tap.report_applied(self.viewer.next);
+        self.supply.are_views_past = !self.viewer.has_caught_up;
+        self.tap.report_progress(self.viewer.next.or(self.supply.window.next()), 0);
         self.fanout.expire(now);
         self.udp.turn(&mut self.supply, &mut self.fanout, now, utc);
         done + self.tcp.turn(&mut self.supply, &mut self.viewer.views, now, utc)
@@ -76,12 +77,14 @@ pub struct Viewer<D: Disk> {
     trading_day: TradingDay,
     /// Sequence of the next message; `None` before the first one.
     next: Option<u64>,
+    /// It has reached the live feed since the start.
+    has_caught_up: bool,
 }
 
 impl<D: Disk> Viewer<D> {
     /// For a channel whose old messages are in the history of `reader`.
     pub fn new(views: Views, reader: HistoryReader<D>, trading_day: TradingDay) -> Self {
-        Self { views, reader, trading_day, next: None }
+        Self { views, reader, trading_day, next: None, has_caught_up: false }
     }
 
     fn turn(&mut self, supply: &mut Supply, now: u64, utc: u64) -> usize {
@@ -100,6 +103,7 @@ impl<D: Disk> Viewer<D> {
             .give(&mut self.reader, (from, u64::MAX), TURN_VIEW_BYTES, take)
             .unwrap_or_else(|_| supply.window.first().unwrap_or(from).max(from));
         self.next = Some(to);
+        self.has_caught_up |= self.next >= supply.window.next();
         (to - from) as usize
     }
 

@@ -62,6 +62,8 @@ pub struct Supply {
     /// a start the end of the history is written again; until then missing messages can still
     /// appear.
     pub is_whole: bool,
+    /// The views are still reading the day from the history, so their prices are not current.
+    pub(super) are_views_past: bool,
     repacker: Repacker,
 }
 
@@ -71,6 +73,7 @@ impl Supply {
         Self {
             window: Window::new(packets),
             is_whole: false,
+            are_views_past: false,
             repacker: Repacker::new(channel, epoch),
         }
     }

@@ -5,12 +5,14 @@ use admin::current_problems::{TradingHealth, is_nearly_full};
 use problems::{Increase, Problem, ProblemKind as Kind};
 use sbe_schemas::internal::NS_PER_MS;
 use service::operator::cluster::{MemberView, members};
+use std::collections::BTreeMap;
 use std::time::Instant;
 use storage::log_stream::consumers::ConsumerStatus;
 use storage::membership::Shared;
 use storage::membership::internal::DiskSpace;
 
 const SHADOW_LAG_COMMANDS_MAX: u64 = 100_000;
+const FEED_LAG_NS_MAX: u64 = 1000 * NS_PER_MS;
 const CLOCK_STEP_NS_MAX: u64 = 100 * NS_PER_MS;
 const CLOCK_SKEW_MS_MAX: u64 = 250;
 
@@ -39,6 +41,8 @@ pub(super) struct Serving {
     pub(super) shadow_lag_commands: u64,
     pub(super) unsent_packets: u64,
     pub(super) missed_packets: u64,
+    /// By the name of the thread.
+    pub(super) feed_lag_ns: BTreeMap<&'static str, u64>,
     pub(super) evicted_logons: u64,
 }
 
@@ -119,6 +123,11 @@ impl Diagnosis {
             let text =
                 format!("a thread was too slow for {} packets of the feed", seen.missed_packets);
             found.push(Kind::FeedReaderTooSlow.of("", text));
+        }
+        for (thread, lag_ns) in seen.feed_lag_ns.iter().filter(|(_, ns)| **ns > FEED_LAG_NS_MAX) {
+            let seconds = *lag_ns as f64 / 1e9;
+            let text = format!("the thread `{thread}` sends market data {seconds:.1} s late");
+            found.push(Kind::MarketDataIsLate.of(*thread, text));
         }
         if self.evicted_logons.is_recent(seen.evicted_logons, now) {
             let text =

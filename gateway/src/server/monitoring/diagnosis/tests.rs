@@ -97,6 +97,9 @@ fn each_problem_of_a_leader_is_raised_and_clears() {
     check(Kind::ClockStepped, "", |seen| seen.log_ahead_ns = -200_000_000);
     check(Kind::FeedPacketsUnsent, "", |seen| seen.unsent_packets = 1);
     check(Kind::FeedReaderTooSlow, "", |seen| seen.missed_packets = 1);
+    check(Kind::MarketDataIsLate, "feed", |seen| {
+        seen.feed_lag_ns = [("feed", 1_000_000_001)].into()
+    });
     check(Kind::LogonsEvicted, "", |seen| seen.evicted_logons = 1);
     check(Kind::RecoveryLasts, "operator", |seen| seen.trading.recovery = Causes::OPERATOR);
     check(Kind::AuctionExtended, "ACME", |seen| seen.trading.auctions_wait_for_operator = true);

@@ -174,7 +174,7 @@ impl<D: Disk> TcpReplay<D> {
         utc: u64,
     ) -> usize {
         let State::Viewing(viewing) = &mut peer.state else { return 0 };
-        let is_due = now >= viewing.due;
+        let is_due = now >= viewing.due && !supply.are_views_past;
         let is_quiet = now.saturating_sub(viewing.sent_at) >= self.settings.heartbeat_ns;
         if !(is_due || is_quiet) || self.transport.reserve(peer.conn, PIECE_ROOM).is_none() {
             return 0;
