@@ -191,7 +191,8 @@ fn random_run(seed: u64, loses: bool) -> [usize; 2] {
     let mut dice = Dice(seed ^ 0xF00D);
     let comp_ids = 'A'..='Z';
     let mut followers: Vec<Follower> = comp_ids
-        .zip(KINDS)
+        // Clients of one kind share their messages while they are in the same position.
+        .zip(KINDS.into_iter().chain([KINDS[0], KINDS[2]]))
         .map(|(comp_id, kind)| Follower::new(&mut world, comp_id, kind))
         .collect();
     for step in 0..400 {
@@ -253,7 +254,7 @@ fn after_random_orders_a_clients_books_are_the_feeds() {
 fn books_come_back_when_packets_are_lost_on_the_way() {
     for seed in 101..=108 {
         let [snapshots, _] = random_run(seed, true);
-        assert!(snapshots > 2 * KINDS.len(), "some book was told anew");
+        assert!(snapshots > 2 * (KINDS.len() + 2), "some book was told anew");
     }
 }
 

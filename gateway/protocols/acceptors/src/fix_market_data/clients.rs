@@ -4,6 +4,7 @@
 use crate::admission::{PendingLogon, Shown};
 use crate::fix_market_data::books::{Books, CHANGES_MAX, Hold};
 use crate::fix_market_data::due_streams::{DueStream, DueStreams, StreamPlace};
+use crate::fix_market_data::increments::{Increment, Increments};
 use crate::fix_market_data::messages::{
     self, ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, ListHead, REPLY_BYTES_MAX,
 };
@@ -69,6 +70,7 @@ pub(super) struct Sending<'a> {
     pub(super) elsewhere: &'a [(String, String)],
     pub(super) transport: &'a mut dyn StreamTransport,
     pub(super) entries: &'a mut Vec<Entry>,
+    pub(super) increments: &'a mut Increments,
     pub(super) message_log: &'a mut Tap,
 }
 
@@ -387,40 +389,68 @@ impl Client {
             return Progress::Nothing;
         }
         let Some(listed) = sending.books.get(stream.instrument) else { return Progress::Nothing };
+        if stream.has_everything(listed, &wants) {
+            return Progress::Nothing;
+        }
         if !sending.books.is_between_events_of(listed) {
             self.due.postpone(DueStream { since: now, place });
             return Progress::Nothing;
         }
-        let Some(book) = sending.books.orders(stream.instrument) else { return Progress::Nothing };
-        let (due, progress) = stream.next(now, listed, book, &wants, sending.entries);
-        let levels = |side| levels_in(book, side);
-        match due {
-            Due::Nothing => return Progress::Nothing,
-            Due::Later(since) => {
-                self.due.postpone(DueStream { since, place });
+        let envelope = self.session.envelope(now, self.session.next_out(), sending.rules);
+        let id = &subscription.id;
+
+        // 1. Compose the next step, unless another client has taken it.
+        if sending.increments.find(stream, &wants).is_none() {
+            let Some(book) = sending.books.orders(stream.instrument) else {
                 return Progress::Nothing;
+            };
+            let (due, progress) = stream.next(now, listed, book, &wants, sending.entries);
+            let mut after = stream.clone();
+            after.record_sent(now, due, progress, listed, |side| levels_in(book, side), &wants);
+            match due {
+                Due::Nothing => return Progress::Nothing,
+                Due::Later(since) => {
+                    self.due.postpone(DueStream { since, place });
+                    return Progress::Nothing;
+                }
+                Due::Snapshot => {
+                    let entries = &sending.entries[..];
+                    let room =
+                        FRAME_BYTES_MAX + entries.len().min(MESSAGE_ENTRIES_MAX) * ENTRY_BYTES_MAX;
+                    let Some(buffer) = sending.transport.reserve(self.id, room) else {
+                        return Progress::NoRoom;
+                    };
+                    let written = messages::snapshot(&envelope, id, listed, entries, buffer);
+                    let written =
+                        translate_and_log(&self.session, written, buffer, sending.message_log);
+                    *stream = after;
+                    return self.commit(written, sending);
+                }
+                Due::Increment(..) | Due::Unconcerned => {
+                    let entries = sending.increments.encode(listed.symbol(), sending.entries);
+                    let before = stream.position.clone();
+                    let increment =
+                        Increment { wants, before, after: after.position, due, entries };
+                    sending.increments.add(stream.instrument, increment);
+                }
             }
-            Due::Unconcerned => {
-                stream.record_sent(now, due, progress, listed, levels, &wants);
-                return Progress::Skipped;
-            }
-            Due::Snapshot | Due::Increment(..) => {}
         }
-        let entries = &sending.entries[..];
-        let room = FRAME_BYTES_MAX + entries.len().min(MESSAGE_ENTRIES_MAX) * ENTRY_BYTES_MAX;
+
+        // 2. Take the step. Another FIX version may need more room for the same entries.
+        let increment = sending.increments.find(stream, &wants).expect("it was found or added");
+        let Due::Increment(seq, rpt_seq) = increment.due else {
+            stream.position = increment.after.clone();
+            return Progress::Skipped;
+        };
+        let room = FRAME_BYTES_MAX + 2 * increment.entries.len();
         let Some(buffer) = sending.transport.reserve(self.id, room) else {
             return Progress::NoRoom;
         };
-        let envelope = self.session.envelope(now, self.session.next_out(), sending.rules);
-        let id = &subscription.id;
-        let written = match due {
-            Due::Increment(seq, rpt_seq) => {
-                messages::increment(&envelope, id, listed.symbol(), (seq, rpt_seq), entries, buffer)
-            }
-            _ => messages::snapshot(&envelope, id, listed, entries, buffer),
-        };
+        let written = messages::increment_with(&envelope, id, (seq, rpt_seq), buffer, |w| {
+            w.append_fields(&increment.entries);
+        });
         let written = translate_and_log(&self.session, written, buffer, sending.message_log);
-        stream.record_sent(now, due, progress, listed, levels, &wants);
+        stream.position = increment.after.clone();
         self.commit(written, sending)
     }
 

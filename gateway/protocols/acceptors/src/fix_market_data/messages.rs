@@ -231,15 +231,33 @@ pub fn increment(
     envelope: &Envelope<'_>,
     req_id: &[u8],
     symbol: &[u8],
-    (seq, rpt_seq): (u64, u64),
+    last_change: (u64, u64),
     entries: &[Entry],
     buffer: &mut [u8],
+) -> Written {
+    increment_with(envelope, req_id, last_change, buffer, |w| {
+        write_increment_entries(w, symbol, entries)
+    })
+}
+
+/// The part of an X that differs between clients.
+pub(super) fn increment_with(
+    envelope: &Envelope<'_>,
+    req_id: &[u8],
+    (seq, rpt_seq): (u64, u64),
+    buffer: &mut [u8],
+    write_entries: impl FnOnce(&mut Writer<'_>),
 ) -> Written {
     let mut w = begin(msg_type::MARKET_DATA_INCREMENTAL_REFRESH, envelope, buffer);
     if envelope.venue_tags {
         write_sequences(&mut w, seq, rpt_seq);
     }
     w.text(tag::MD_REQ_ID, req_id);
+    write_entries(&mut w);
+    end(w)
+}
+
+pub(super) fn write_increment_entries(w: &mut Writer<'_>, symbol: &[u8], entries: &[Entry]) {
     w.uint(tag::NO_MD_ENTRIES, entries.len() as u64);
     for entry in entries {
         w.char(tag::MD_UPDATE_ACTION, b'0' + entry.action);
@@ -248,9 +266,8 @@ pub fn increment(
             w.uint(tag::MD_ENTRY_ID, entry.id);
         }
         w.text(tag::SYMBOL, symbol);
-        entry.write(&mut w);
+        entry.write(w);
     }
-    end(w)
 }
 
 /// Writes the log sequence and `rptSeq`. They precede the repeating group, because a parser that

@@ -22,6 +22,7 @@ mod day_parts;
 mod due_streams;
 pub mod forward;
 mod gaps;
+mod increments;
 pub mod messages;
 pub mod remote;
 pub mod requests;
@@ -42,6 +43,7 @@ use codecs::fix::frame::{Frame, next_of};
 use codecs::fix::inbound::msg_type_of;
 use feed::tap::TapOut;
 use gaps::{Follower, Gaps};
+use increments::Increments;
 use marketdata::{Line, SubscriberLimits};
 use messages::{ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, REPLY_BYTES_MAX, Replies};
 use net::{Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits};
@@ -151,6 +153,7 @@ pub struct FixFeed {
     entries: Vec<Entry>,
     next_tick: u64,
     audience: Audience,
+    increments: Increments,
     /// The client that is served first. It rotates, so that none is always ahead.
     first_slot: usize,
     /// How far the times of the turns are ahead of UTC.
@@ -189,6 +192,7 @@ impl FixFeed {
             entries: Vec::with_capacity(streams::MESSAGE_ENTRIES_MAX),
             next_tick: 0,
             audience: Audience::default(),
+            increments: Increments::default(),
             first_slot: 0,
             ahead_ns: 0,
             stopping: false,
@@ -481,6 +485,7 @@ impl FixFeed {
             done += served;
             self.transport.flush();
         }
+        self.increments.clear();
         done
     }
 
@@ -535,6 +540,7 @@ impl FixFeed {
                 elsewhere: &self.settings.elsewhere,
                 transport: &mut *self.transport,
                 entries: &mut self.entries,
+                increments: &mut self.increments,
                 message_log: &mut self.message_log,
             };
             done += client.send_due(sending);

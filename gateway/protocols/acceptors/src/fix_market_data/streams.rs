@@ -17,6 +17,7 @@ use crate::fix_market_data::messages::Entry;
 use marketdata::Book;
 use sbe_schemas::Amount;
 use sbe_schemas::types::{Decimal8, Side};
+use std::sync::Arc;
 
 /// Levels or orders per side in a snapshot. The rest follows in X, if the subscription has X.
 pub const SIDE_MAX: usize = 1000;
@@ -93,7 +94,7 @@ impl Kinds {
 }
 
 /// The data that a subscription requests.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Wants {
     /// Levels per side; 0: all.
     pub depth: usize,
@@ -117,14 +118,14 @@ enum Walk {
 }
 
 /// The part of the book that the client has received.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 enum Sent {
     /// Nothing valid.
     Nothing,
     /// That the book is being recovered.
     Recovering,
-    /// These levels of both sides.
-    Window([Vec<(Decimal8, Level)>; 2]),
+    /// These levels of both sides. Streams in the same position share them.
+    Window(Arc<[Vec<(Decimal8, Level)>; 2]>),
     /// The full book, as far as it was sent.
     Full([Walk; 2]),
 }
@@ -134,13 +135,20 @@ enum Sent {
 pub struct Stream {
     /// Number of its instrument.
     pub instrument: u32,
-    generation: u64,
-    cursor: u64,
-    sent: Sent,
+    pub(super) position: Position,
     refresh_at: u64,
-    figures: Figures,
     /// Since when it is in its client's queue (`due_streams.rs`).
     pub(super) due_since: Option<u64>,
+}
+
+/// What a client has received. Streams with the same position and wants get the same next X.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Position {
+    cursor: u64,
+    generation: u64,
+    sent: Sent,
+    /// `None`: the subscription has no statistics.
+    figures: Option<Arc<Figures>>,
 }
 
 /// The message that is due next.
@@ -170,11 +178,8 @@ impl Stream {
     pub fn new(instrument: u32) -> Self {
         Self {
             instrument,
-            generation: 0,
-            cursor: 0,
-            sent: Sent::Nothing,
+            position: Position { cursor: 0, generation: 0, sent: Sent::Nothing, figures: None },
             refresh_at: 0,
-            figures: [None; 5],
             due_since: None,
         }
     }
@@ -184,12 +189,12 @@ impl Stream {
     }
 
     pub(super) fn has_sent_snapshot(&self) -> bool {
-        !matches!(self.sent, Sent::Nothing)
+        !matches!(self.position.sent, Sent::Nothing)
     }
 
     /// Starts again with a snapshot.
     pub fn restart(&mut self) {
-        self.sent = Sent::Nothing;
+        self.position.sent = Sent::Nothing;
         self.refresh_at = 0;
     }
 
@@ -205,21 +210,21 @@ impl Stream {
     ) -> (Due, Progress) {
         entries.clear();
         let mut progress = Progress { cursor: listed.end(), walked: [Walk::All; 2] };
-        let is_current = self.generation == listed.generation() && self.cursor >= listed.first();
+        let is_current = self.position.generation == listed.generation()
+            && self.position.cursor >= listed.first();
         let has_begun = is_current && self.has_sent_snapshot();
         let Some(figures) = figures(listed, wants) else { return (Due::Nothing, progress) };
         if !is_current && let Some(due) = self.last_trades(listed, wants, entries, &mut progress) {
             return (due, progress);
         }
-        let has_more = wants.incremental && self.has_more_to_walk() || figures != self.figures;
-        if has_begun && self.cursor == listed.end() && !has_more {
+        if self.has_everything(listed, wants) {
             return (Due::Nothing, progress);
         }
 
         // A snapshot, for a stream that begins or takes only full refreshes.
         if !has_begun || !wants.incremental {
             if has_begun
-                && figures == self.figures
+                && figures == self.sent_figures()
                 && !self.has_relevant_change(listed, book, wants)
             {
                 return (Due::Unconcerned, progress);
@@ -239,9 +244,9 @@ impl Stream {
             seq = last.seq;
             rpt_seq = last.rpt_seq;
         }
-        match &self.sent {
+        match &self.position.sent {
             Sent::Window(sent) if progress.cursor == listed.end() => {
-                for (side, sent) in SIDES.into_iter().zip(sent) {
+                for (side, sent) in SIDES.into_iter().zip(sent.iter()) {
                     let best = levels_in(book, side).take(wants.depth);
                     if wants.kinds.has_side(side) {
                         write_level_differences(side, sent, best, entries);
@@ -260,7 +265,7 @@ impl Stream {
             Sent::Full(walked) => progress.walked = *walked,
             _ => {}
         }
-        figure_entries(self.figures, figures, entries);
+        figure_entries(self.sent_figures(), figures, entries);
         if entries.is_empty() {
             return (Due::Unconcerned, progress);
         }
@@ -280,24 +285,27 @@ impl Stream {
         match due {
             Due::Nothing | Due::Later(_) => return,
             Due::Snapshot => {
-                self.generation = listed.generation();
+                self.position.generation = listed.generation();
                 self.refresh_at = now + REFRESH_NS;
-                self.sent = match wants.depth {
+                self.position.sent = match wants.depth {
                     _ if !listed.is_live() => Sent::Recovering,
                     0 => Sent::Full(progress.walked),
-                    depth => Sent::Window([Vec::with_capacity(depth), Vec::with_capacity(depth)]),
+                    _ => Sent::Window(Arc::default()),
                 };
             }
             Due::Increment(..) | Due::Unconcerned => {}
         }
-        self.cursor = progress.cursor;
-        self.figures = figures(listed, wants).unwrap_or_default();
-        match &mut self.sent {
+        self.position.cursor = progress.cursor;
+        if wants.kinds.has_statistics() {
+            self.position.figures = figures(listed, wants).map(Arc::new);
+        }
+        match &mut self.position.sent {
             Sent::Window(sent) if progress.cursor == listed.end() => {
-                for (side, sent) in SIDES.into_iter().zip(sent) {
-                    sent.clear();
-                    sent.extend(levels_of(side).take(wants.depth));
-                }
+                *sent = Arc::new(SIDES.map(|side| {
+                    let mut levels = Vec::with_capacity(wants.depth);
+                    levels.extend(levels_of(side).take(wants.depth));
+                    levels
+                }));
             }
             Sent::Full(walked) => *walked = progress.walked,
             _ => {}
@@ -306,7 +314,7 @@ impl Stream {
 
     /// Where this stream must find every change; `None`: it may skip some.
     pub(super) fn hold(&self, wants: &Wants, is_blocked: bool) -> Option<Hold> {
-        let cursor = self.has_sent_snapshot().then_some(self.cursor);
+        let cursor = self.has_sent_snapshot().then_some(self.position.cursor);
         (wants.incremental && wants.kinds.has_trades()).then_some(Hold {
             instrument: self.instrument,
             cursor,
@@ -337,8 +345,21 @@ impl Stream {
         Some(Due::Increment(last.seq, last.rpt_seq))
     }
 
+    pub(super) fn has_everything(&self, listed: &Listed, wants: &Wants) -> bool {
+        self.position.cursor == listed.end()
+            && self.position.generation == listed.generation()
+            && self.has_sent_snapshot()
+            && !(wants.incremental && self.has_more_to_walk())
+            && (!wants.kinds.has_statistics()
+                || figures(listed, wants) == Some(self.sent_figures()))
+    }
+
+    fn sent_figures(&self) -> Figures {
+        self.position.figures.as_deref().copied().unwrap_or_default()
+    }
+
     fn has_more_to_walk(&self) -> bool {
-        matches!(self.sent, Sent::Full(walked) if walked != [Walk::All; 2])
+        matches!(self.position.sent, Sent::Full(walked) if walked != [Walk::All; 2])
     }
 
     /// Whether a change after the cursor has a type that the subscription includes.
@@ -349,15 +370,16 @@ impl Stream {
                     && !sent.iter().copied().eq(levels_in(book, side).take(wants.depth))
             })
         };
-        let mut changes = (self.cursor..listed.end()).filter_map(|number| listed.change(number));
-        changes.any(|change| match (&change.what, &self.sent) {
+        let mut changes =
+            (self.position.cursor..listed.end()).filter_map(|number| listed.change(number));
+        changes.any(|change| match (&change.what, &self.position.sent) {
             (ChangeKind::Book(_), Sent::Window(_)) => false,
             (ChangeKind::Book(book), _) => wants.kinds.has_side(book.side),
             (ChangeKind::Trade(_) | ChangeKind::Bust(_), _) => wants.kinds.has_trades(),
             (ChangeKind::Auction(auction), _) => {
                 wants.kinds.has(auction_bit(auction) | Kinds::IMBALANCE)
             }
-        }) || matches!(&self.sent, Sent::Window(sent) if window_differs(sent))
+        }) || matches!(&self.position.sent, Sent::Window(sent) if window_differs(sent))
     }
 
     /// Reads entries from the ring until the message is full. Returns the last change that was
@@ -370,7 +392,7 @@ impl Stream {
         progress: &mut Progress,
     ) -> Option<Change> {
         let mut last = None;
-        progress.cursor = self.cursor;
+        progress.cursor = self.position.cursor;
         while entries.len() < ENTRIES_MAX
             && let Some(change) = listed.change(progress.cursor)
         {
@@ -405,7 +427,7 @@ impl Stream {
     /// Whether the client knows the place of this change; the rest of the side comes with the walk.
     /// A window is compared as a whole.
     fn has_sent(&self, change: &BookChange, wants: &Wants) -> bool {
-        let Sent::Full([bids, asks]) = &self.sent else { return false };
+        let Sent::Full([bids, asks]) = &self.position.sent else { return false };
         let walk = if change.side == Side::Buy { bids } else { asks };
         match walk {
             Walk::All => true,

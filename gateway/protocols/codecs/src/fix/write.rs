@@ -97,6 +97,22 @@ impl<'a> Writer<'a> {
         writer
     }
 
+    /// Writes fields without a message around them, for [`Self::append_fields`]. Returns their
+    /// length.
+    ///
+    /// # Errors
+    /// [`Full`]: there was no room.
+    pub fn fields(buffer: &'a mut [u8], write: impl FnOnce(&mut Self)) -> Result<usize, Full> {
+        let mut writer = Self { buffer, len: 0, full: false, start: 0, stamp: None };
+        write(&mut writer);
+        if writer.full { Err(Full) } else { Ok(writer.len) }
+    }
+
+    /// Appends what [`Self::fields`] has written.
+    pub fn append_fields(&mut self, fields: &[u8]) {
+        self.push(fields);
+    }
+
     /// Writes text. Characters other than printable ASCII become `?`, so client data can neither
     /// end a field nor reach a terminal. FIX has no empty fields: without text, no field is
     /// written.

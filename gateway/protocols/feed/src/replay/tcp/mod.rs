@@ -113,6 +113,39 @@ struct Peer<D: Disk> {
     is_over: bool,
 }
 
+/// The messages that a connection may get in one piece.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct PieceBounds {
+    from: u64,
+    to: u64,
+    bytes_max: usize,
+}
+
+/// The last piece of this turn. All connections that follow the live feed get the same one.
+#[derive(Default)]
+struct LastPiece {
+    bounds: Option<PieceBounds>,
+    bytes: Vec<u8>,
+    next: u64,
+}
+
+impl LastPiece {
+    fn read<D: Disk>(
+        &mut self,
+        bounds: PieceBounds,
+        supply: &mut Supply,
+        reader: &mut HistoryReader<D>,
+    ) -> Result<(), HistoryError> {
+        if self.bounds.take() != Some(bounds) {
+            self.bytes.clear();
+            let push = |packet: &[u8]| push_framed(packet, &mut self.bytes);
+            self.next = supply.give(reader, (bounds.from, bounds.to), bounds.bytes_max, push)?;
+        }
+        self.bounds = Some(bounds);
+        Ok(())
+    }
+}
+
 /// The service; see the top of this file.
 pub struct TcpReplay<D: Disk> {
     settings: Settings,
@@ -124,6 +157,7 @@ pub struct TcpReplay<D: Disk> {
     events: Vec<NetEvent>,
     control: ControlPacket,
     piece: Vec<u8>,
+    last_piece: LastPiece,
     /// The connection that is served first in this turn.
     first: usize,
     counts: Counts,
@@ -148,6 +182,7 @@ impl<D: Disk> TcpReplay<D> {
             events: Vec::with_capacity(256),
             control: ControlPacket::new(settings.epoch),
             piece: Vec::with_capacity(PIECE_ROOM),
+            last_piece: LastPiece::default(),
             first: 0,
             counts: Counts::default(),
         }
@@ -160,6 +195,7 @@ impl<D: Disk> TcpReplay<D> {
         for at in 0..self.events.len() {
             self.on_event(self.events[at], now);
         }
+        self.last_piece.bounds = None;
         let places = self.peers.len();
         self.first = (self.first + 1) % places.max(1);
         for n in 0..places {
@@ -334,15 +370,13 @@ impl<D: Disk> TcpReplay<D> {
             return 0;
         }
         let allowed = run.bucket.take(PIECE_BYTES as u64, now);
-        self.piece.clear();
-        let piece = &mut self.piece;
-        let push = |packet: &[u8]| push_framed(packet, piece);
-        let given = supply.give(&mut run.reader, (run.next, run.to), allowed as usize, push);
-        run.bucket.give_back(allowed.saturating_sub(self.piece.len() as u64));
-        match given {
-            Ok(next) => run.next = next,
-            Err(error) => return self.break_off(peer, &error, utc),
+        let bounds = PieceBounds { from: run.next, to: run.to, bytes_max: allowed as usize };
+        if let Err(error) = self.last_piece.read(bounds, supply, &mut run.reader) {
+            return self.break_off(peer, &error, utc);
         }
+        self.piece.clone_from(&self.last_piece.bytes);
+        run.next = self.last_piece.next;
+        run.bucket.give_back(allowed.saturating_sub(self.piece.len() as u64));
         let (heartbeat, number) = supply.window.heartbeat();
         if Some(run.next) == supply.window.next() && run.heartbeat != number {
             // The client has received everything, so it also gets the heartbeats of the lines.
