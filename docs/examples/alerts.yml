@@ -210,7 +210,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: >-
-            The shadow engine lacks more than 100 000 commands, so resends and a restart take longer.
+            The shadow engine is more than 5 s behind the log, so resends and a restart take longer.
             {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with printf "count by (subject) (portcullis_problem{kind='ShadowEngineBehind',subject!='',job=%q,instance=%q,partition=%q})"

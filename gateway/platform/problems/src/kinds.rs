@@ -129,7 +129,7 @@ kinds! {
         remedy "Lower `fix.rate_soft` and `fix.rate_hard`, give the hot threads free cores, or add \
             a partition.";
     ShadowEngineBehind: Page, EachProcess after 180, [],
-        meaning "The shadow engine lacks more than 100 000 commands, so resends and a restart \
+        meaning "The shadow engine is more than 5 s behind the log, so resends and a restart \
             take longer.",
         remedy "Give it a free core and a faster disk, or lower the load.";
     DiskLow: Page, EachProcess after 0, [],

@@ -141,6 +141,11 @@ impl MessageStoreCheck {
             self.open = 0;
         }
         let begins_segment = event.get::<SequenceSkipped>().is_some();
+        // A running venue may have created that segment since the session was listed.
+        if begins_segment {
+            self.stored.list_session(id.0)?;
+        }
+        self.stored.list_session_once(id.0)?;
         let wants_file = |store: &MessageStore| {
             (store.file.is_none() || begins_segment) && store.missing_from.is_none()
         };

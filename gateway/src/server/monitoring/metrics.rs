@@ -3,6 +3,7 @@
 //! Threads that are in a hurry only add to counters. The shadow engine reports how many orders and
 //! sessions there are; it is a few milliseconds behind the log.
 
+use super::shadow_lag::ShadowLag;
 use super::xdp_metrics;
 use crate::server::config::Config;
 use crate::server::monitoring::cluster_metrics;
@@ -25,7 +26,6 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use storage::derived::report_counts::ReportCounts;
-use storage::journal::JournalReaders;
 use storage::log_stream::consumers::{ConsumerStatus, Consumers};
 use storage::log_stream::server::Followers;
 use storage::membership::Shared;
@@ -45,6 +45,7 @@ pub(crate) struct Known {
     pub(crate) consumers: OnceLock<Arc<Consumers>>,
     pub(crate) has_drift: OnceLock<Arc<AtomicBool>>,
     pub(crate) shadow_engine: OnceLock<QuerySender>,
+    pub(crate) shadow_lag: OnceLock<Arc<ShadowLag>>,
     /// Set by `disk.rs`.
     pub(crate) disk: Mutex<Option<DiskSpace>>,
     /// Set by `watchdog.rs`.
@@ -58,7 +59,6 @@ pub(crate) struct Metrics {
     pub(crate) stages: StageReader,
     pub(crate) health: Arc<Health>,
     pub(crate) reports: Arc<ReportCounts>,
-    pub(crate) log: JournalReaders,
     /// Packets of the feed that could not be sent.
     pub(crate) unsent: Vec<Arc<AtomicU64>>,
     /// The taps on the incremental channel, by the name of the thread that reads each.
@@ -146,6 +146,14 @@ impl Exporter {
             Ok(all) => all.iter().flatten().for_each(|one| write_consumer(&mut scrape, one)),
             Err(error) => tracing::warn!("metrics: cannot read the log consumers: {error}"),
         }
+        // Read before the state, which is therefore current if there is no lag.
+        if let Some(lag) = known.shadow_lag.get().map(|lag| lag.read()) {
+            let help =
+                "Commands that the snapshots, message stores and feed history do not have yet";
+            scrape.gauge("derived_data_behind_commands", help, lag.commands);
+            let help = "How long the oldest of those commands has waited";
+            scrape.gauge("derived_data_behind_seconds", help, lag.ns as f64 / 1e9);
+        }
         if let Some(state) = State::request(known, self.connections_max) {
             self.last_state.replace(Some(state));
         }
@@ -218,11 +226,6 @@ fn write_consumer(scrape: &mut Scrape, consumer: &ConsumerStatus) {
 
 impl Metrics {
     fn write(&self, scrape: &mut Scrape, state: Option<&State>) {
-        // A shadow engine that is too busy to report its state must still show its lag.
-        let applied = state.map_or_else(|| self.reports.applied_seq(), |state| state.commands);
-        let behind = (self.log.committed_seq() - 1).saturating_sub(applied);
-        let help = "Commands that the snapshots, message stores and feed history do not have yet";
-        scrape.gauge("derived_data_behind_commands", help, behind);
         if let Some(state) = state {
             let help = "Commands in the log, from clients, timers and the operator";
             scrape.counter("commands_total", help, state.commands);

@@ -10,6 +10,7 @@ pub(crate) mod metrics;
 pub mod monitor;
 pub(crate) mod observer;
 pub(crate) mod ready;
+pub(crate) mod shadow_lag;
 pub mod systemd;
 pub(crate) mod traces;
 pub(crate) mod watchdog;

@@ -96,6 +96,7 @@ impl Observer {
                 .has_drift
                 .get()
                 .is_some_and(|has_drift| has_drift.load(Ordering::Relaxed)),
+            shadow_lag: known.shadow_lag.get().map(|lag| lag.read()).unwrap_or_default(),
             disk,
             consumers,
             is_order_interface_down: xdp.as_ref().is_some_and(|status| !status.is_up),
@@ -106,7 +107,6 @@ impl Observer {
     }
 
     fn observe_serving(&mut self, metrics: &Metrics) -> Serving {
-        let committed_seq = metrics.log.committed_seq() - 1;
         if let Some(state) = State::request(&self.known, self.config.fix.connections_max.into()) {
             self.trading = state.trading;
         }
@@ -118,7 +118,6 @@ impl Observer {
             log_ahead_ns,
             lasting_wait_ns: metrics.health.lasting_wait_ns(),
             is_journal_stalled: metrics.health.is_stalled(),
-            shadow_lag_commands: committed_seq.saturating_sub(metrics.reports.applied_seq()),
             unsent_packets: sum(&metrics.unsent),
             missed_packets: metrics.taps.values().map(|tap| tap.dropped()).sum(),
             feed_lag_ns: metrics

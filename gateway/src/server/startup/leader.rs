@@ -110,7 +110,6 @@ impl Leader {
             stages: entry.stages,
             health: Arc::clone(&health),
             reports: shadow.reports,
-            log: log.readers,
             unsent: feed.unsent.counts(),
             taps: feed.taps,
             evicted: feed.evicted.counts(),

@@ -3,6 +3,7 @@
 //! thread serves queries. The third serves resends at any time.
 
 use crate::server::monitoring::monitor::Monitor;
+use crate::server::monitoring::shadow_lag::ShadowLag;
 use crate::server::operator::Question;
 use crate::server::startup::placement::pin;
 use feed::snapshot_sender::SnapshotSender;
@@ -17,6 +18,7 @@ use storage::derived::shadow_engine::{ShadowEngine, Stop};
 use storage::journal::{Durability, JournalReader};
 use sys::threads::background::{Bursts, pause_point};
 use sys::threads::clock::monotonic_ns;
+use sys::threads::lag::LagMeter;
 use sys::threads::thread::{give_way, spawn};
 use sys::{Doorbell, Sleeper};
 
@@ -56,6 +58,7 @@ pub(super) struct ShadowSettings {
     /// It gives way to other threads.
     pub(super) is_background: bool,
     pub(super) core: Option<usize>,
+    pub(super) lag: Arc<ShadowLag>,
 }
 
 /// Runs until `stop` is set and all work is done. Ends the process if acknowledged data cannot be
@@ -68,7 +71,7 @@ pub(super) fn spawn_shadow_engine(
     settings: ShadowSettings,
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
-    let ShadowSettings { snapshot_interval, durability, is_background, core } = settings;
+    let ShadowSettings { snapshot_interval, durability, is_background, core, lag } = settings;
     let Doorbells { own, resends, gateways } = doorbells;
     spawn_resends(
         shadow_engine.resender(),
@@ -90,6 +93,7 @@ pub(super) fn spawn_shadow_engine(
         let mut pause = SLEEP_MAX;
         let mut bursts = Bursts::default();
         let mut is_behind = false;
+        let mut lag_meter = LagMeter::default();
         loop {
             if feed.is_none() {
                 feed = to_come.try_recv().ok();
@@ -103,6 +107,7 @@ pub(super) fn spawn_shadow_engine(
             // Read before the turn, which then sees every batch committed before the stop.
             let is_stopping = stop.load(Ordering::Acquire);
             let done = shared.lock().turn().unwrap_or_else(|stop| fail(&stop));
+            lag.on_turn(&mut lag_meter);
             is_behind = done.is_behind();
             if done.pieces > 0 {
                 gateways.iter().for_each(Doorbell::ring);

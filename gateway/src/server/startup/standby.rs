@@ -10,6 +10,7 @@ use super::shadow_thread::{Doorbells, SnapshotFeed, spawn_shadow_engine};
 use super::{cluster, consumers, lock_memory};
 use crate::server::administration::{Admin, AdminInputs, Elected, Responses, ThisHost, socket};
 use crate::server::config::{Config, Placement};
+use crate::server::monitoring::shadow_lag::ShadowLag;
 use crate::server::operator::{Question, questions};
 use crate::server::startup::shadow_thread::ShadowSettings;
 use crate::server::threads::{EnginePart, Flags, Released};
@@ -86,9 +87,8 @@ pub(super) struct RunningShadow {
     pub(super) feed: SyncSender<SnapshotFeed>,
 }
 
-/// How to read the log, and what its recovery has found.
+/// Where the log is served, and what its recovery has found.
 pub(super) struct OpenLog {
-    pub(super) readers: JournalReaders,
     pub(super) stream: Option<SocketAddr>,
     pub(super) recovered: Recovered,
     /// Sequence of the snapshot that the start uses; 0: none.
@@ -190,7 +190,7 @@ impl Standby {
             cluster,
             edge: EdgeEnds { rings, message_stores, responses },
             shadow: RunningShadow { reports, feed },
-            log: OpenLog { readers, stream, recovered, snapshot_seq },
+            log: OpenLog { stream, recovered, snapshot_seq },
             waiting,
         })
     }
@@ -272,6 +272,7 @@ impl Process {
         questions: Receiver<Question>,
         is_background: bool,
     ) -> SyncSender<SnapshotFeed> {
+        let _ = self.known.shadow_lag.set(Arc::clone(&shadow.lag));
         let (feed, to_come) = sync_channel(1);
         let thread = spawn_shadow_engine(
             shadow.engine,
@@ -287,6 +288,7 @@ impl Process {
                 durability: config.host.durability,
                 is_background,
                 core: self.layout.shadow_core(),
+                lag: shadow.lag,
             },
             Arc::clone(&self.cold.stop),
         );
@@ -314,6 +316,7 @@ struct Shadow {
     engine: ShadowEngine<JournalReader>,
     sleeper: Sleeper,
     resends: Sleeper,
+    lag: Arc<ShadowLag>,
 }
 
 /// Channels between the hot engine and the shadow engine.
@@ -392,12 +395,13 @@ fn recover(
         .with_snapshot_interval(interval)
         .with_snapshot_thread(budget)
         .with_messages_kept(config.host.messages_kept);
+    let lag = Arc::new(ShadowLag::new(engine.counts(), readers.clone()));
     Ok(Recovery {
         log,
         recovered,
         readers,
         cluster,
-        shadow: Shadow { engine, sleeper, resends },
+        shadow: Shadow { engine, sleeper, resends, lag },
         message_stores: to_shadow,
         links: ShadowLinks { checkpoints, released },
         snapshot_seq: begun_seq,

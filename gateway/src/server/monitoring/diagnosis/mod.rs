@@ -1,6 +1,7 @@
 //! Decides which problems a host has, from what `observer.rs` has read.
 
 use super::cluster_metrics::{failure_tolerance, is_up, participates};
+use super::shadow_lag::Lag;
 use admin::current_problems::{TradingHealth, is_nearly_full};
 use problems::{Increase, Problem, ProblemKind as Kind};
 use sbe_schemas::internal::NS_PER_MS;
@@ -11,7 +12,8 @@ use storage::log_stream::consumers::ConsumerStatus;
 use storage::membership::Shared;
 use storage::membership::internal::DiskSpace;
 
-const SHADOW_LAG_COMMANDS_MAX: u64 = 100_000;
+/// Above the time that it takes to encode an ordinary snapshot.
+const SHADOW_LAG_NS_MAX: u64 = 5000 * NS_PER_MS;
 const FEED_LAG_NS_MAX: u64 = 1000 * NS_PER_MS;
 const CLOCK_STEP_NS_MAX: u64 = 100 * NS_PER_MS;
 const CLOCK_SKEW_MS_MAX: u64 = 250;
@@ -20,6 +22,7 @@ const CLOCK_SKEW_MS_MAX: u64 = 250;
 pub(super) struct Observation {
     pub(super) is_engine_stalled: bool,
     pub(super) has_drift: bool,
+    pub(super) shadow_lag: Lag,
     pub(super) disk: Option<DiskSpace>,
     pub(super) consumers: Vec<ConsumerStatus>,
     pub(super) is_order_interface_down: bool,
@@ -38,7 +41,6 @@ pub(super) struct Serving {
     /// How long requests wait in a lasting queue.
     pub(super) lasting_wait_ns: Option<u64>,
     pub(super) is_journal_stalled: bool,
-    pub(super) shadow_lag_commands: u64,
     pub(super) unsent_packets: u64,
     pub(super) missed_packets: u64,
     /// By the name of the thread.
@@ -73,6 +75,14 @@ impl Diagnosis {
         if seen.is_engine_stalled {
             found.push(Kind::EngineStalled.of("", "the engine's thread does not turn"));
         }
+        if seen.shadow_lag.ns > SHADOW_LAG_NS_MAX {
+            let seconds = seen.shadow_lag.ns as f64 / 1e9;
+            let commands = seen.shadow_lag.commands;
+            let text = format!(
+                "the shadow engine lacks {commands} commands, and is {seconds:.0} s behind"
+            );
+            found.push(Kind::ShadowEngineBehind.of("", text));
+        }
         if seen.has_drift {
             found.push(
                 Kind::ConfigurationDrift
@@ -105,10 +115,6 @@ impl Diagnosis {
         if let Some(wait_ns) = seen.lasting_wait_ns {
             let text = format!("requests wait {} ms before they are decoded", wait_ns / NS_PER_MS);
             found.push(Kind::RequestsWait.of("", text));
-        }
-        if seen.shadow_lag_commands > SHADOW_LAG_COMMANDS_MAX {
-            let text = format!("the shadow engine lacks {} commands", seen.shadow_lag_commands);
-            found.push(Kind::ShadowEngineBehind.of("", text));
         }
         if seen.log_ahead_ns.unsigned_abs() > CLOCK_STEP_NS_MAX {
             let seconds = seen.log_ahead_ns as f64 / 1e9;

@@ -83,6 +83,7 @@ fn each_problem_of_a_host_is_raised_and_clears() {
     check(&[(Kind::DiskNearlyFull, "")], |seen| seen.disk.as_mut().unwrap().used_bytes += 1);
     check(&[(Kind::LogConsumerLost, "records")], |seen| seen.consumers[0].lost = true);
     check(&[(Kind::LogRetentionHalfFull, "records")], |seen| seen.consumers[0].retained_bytes += 1);
+    check(&[(Kind::ShadowEngineBehind, "")], |seen| seen.shadow_lag.ns = 5_000_000_001);
     check(&[(Kind::LogConsumerIsAbsent, "records")], |seen| seen.consumers[0].connected = false);
 }
 
@@ -93,7 +94,6 @@ fn each_problem_of_a_leader_is_raised_and_clears() {
     };
     check(Kind::JournalStalled, "", |seen| seen.is_journal_stalled = true);
     check(Kind::RequestsWait, "", |seen| seen.lasting_wait_ns = Some(60_000_000));
-    check(Kind::ShadowEngineBehind, "", |seen| seen.shadow_lag_commands = 100_001);
     check(Kind::ClockStepped, "", |seen| seen.log_ahead_ns = -200_000_000);
     check(Kind::FeedPacketsUnsent, "", |seen| seen.unsent_packets = 1);
     check(Kind::FeedReaderTooSlow, "", |seen| seen.missed_packets = 1);

@@ -8,6 +8,7 @@
 //! `retention.rs`.
 
 mod details;
+mod index;
 mod messages;
 mod packed;
 mod retention;
@@ -22,7 +23,7 @@ use engine::Event;
 use engine::log::event::UNSTORED;
 use messages::Place;
 use packed::{BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -80,6 +81,8 @@ impl MessageStoreId {
 pub struct MessageStores<D: Disk = RealDisk> {
     disk: D,
     directory: PathBuf,
+    /// The segments of the sessions that were listed.
+    index: BTreeMap<u32, BTreeSet<Segment>>,
     /// Segments that were written but not synced.
     dirty: BTreeSet<Segment>,
     /// By session, its reports and then their details. A run is written when its block is full, when
@@ -104,6 +107,7 @@ impl<D: Disk> MessageStores<D> {
         Self {
             disk,
             directory: data.join("sessions"),
+            index: BTreeMap::new(),
             dirty: BTreeSet::new(),
             runs: Vec::new(),
             details: None,
@@ -246,9 +250,8 @@ impl<D: Disk> MessageStores<D> {
     /// # Errors
     /// An error of the kernel.
     pub fn locate(&self, id: MessageStoreId, number: u64) -> io::Result<(Segment, Vec<Segment>)> {
-        let mut segments = self.segments_of_session(id)?;
-        segments.retain(|segment| segment.id == id && !segment.is_details);
-        segments.sort_unstable();
+        let mut segments = self.segments_of(id.session, id.generation..=id.generation)?;
+        segments.retain(|segment| !segment.is_details);
         let later = segments.split_off(segments.partition_point(|s| s.skipped_from <= number));
         Ok((segments.pop().unwrap_or(Segment::first(id)), later))
     }
@@ -281,28 +284,21 @@ impl<D: Disk> MessageStores<D> {
         if id.generation <= GENERATIONS_KEPT {
             return Ok(());
         }
-        let is_old = |segment: &Segment| segment.id.generation <= id.generation - GENERATIONS_KEPT;
-        self.segments_of_session(id)?
-            .into_iter()
-            .filter(is_old)
-            .try_for_each(|old| self.remove(old))
+        let old = self.segments_of(id.session, 0..=id.generation - GENERATIONS_KEPT)?;
+        old.into_iter().try_for_each(|old| self.remove(old))
     }
 
     /// Prepares to write from `number` on, and returns the segment of the message before. Later
     /// segments are deleted: the log either writes them again or has lost their commands.
     fn rewind(&mut self, id: MessageStoreId, number: u64) -> io::Result<Segment> {
+        self.list_session_once(id.session)?;
         let (segment, later) = self.locate(id, number.saturating_sub(1))?;
         later.into_iter().rev().try_for_each(|later| self.remove(later))?;
         Ok(segment)
     }
 
-    fn segments_of_session(&self, id: MessageStoreId) -> io::Result<Vec<Segment>> {
-        let paths = self.disk.list(&self.directory_of(id), ".out")?;
-        Ok(paths.iter().filter_map(|path| Segment::of_file(id.session, path)).collect())
-    }
-
     fn remove(&mut self, segment: Segment) -> io::Result<()> {
-        self.dirty.remove(&segment);
+        self.forget_segment(segment);
         match self.disk.remove(&self.path_of(segment)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
             _ => Ok(()),
@@ -325,6 +321,7 @@ impl<D: Disk> MessageStores<D> {
         self.write_run(2 * id.session as usize + 1);
         // After a failed write, the missing messages would look like damage.
         self.outcome()?;
+        self.list_session_once(id.session)?;
         let (segment, later) = self.locate(id, number)?;
         let end = match later.first() {
             _ if number <= segment.skipped_to => segment.skipped_to + 1,
@@ -409,7 +406,7 @@ impl<D: Disk> MessageStores<D> {
         }
         let segment = run.segment;
         pause_point();
-        self.dirty.insert(segment);
+        self.on_segment_written(segment);
         if let Err(error) = self.open(segment).and_then(|file| file.write_at(&bytes, from)) {
             self.error.get_or_insert(error);
         }
@@ -422,19 +419,19 @@ impl<D: Disk> MessageStores<D> {
         let path = self.path_of(segment);
         match self.disk.open(&path, Access::WriteOrCreate) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                self.disk.make_unsynced_dir(&self.directory_of(segment.id))?;
+                self.disk.make_unsynced_dir(&self.directory_of(segment.id.session))?;
                 self.disk.open(&path, Access::WriteOrCreate)
             }
             opened => opened,
         }
     }
 
-    fn directory_of(&self, id: MessageStoreId) -> PathBuf {
-        self.directory.join(id.session.to_string())
+    fn directory_of(&self, session: u32) -> PathBuf {
+        self.directory.join(session.to_string())
     }
 
     fn path_of(&self, segment: Segment) -> PathBuf {
-        self.directory_of(segment.id).join(segment.file_name())
+        self.directory_of(segment.id.session).join(segment.file_name())
     }
 }
 

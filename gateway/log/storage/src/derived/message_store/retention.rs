@@ -91,14 +91,13 @@ impl<D: Disk> MessageStores<D> {
             return Ok(Vec::new());
         }
         let first = block * BLOCK_MESSAGES;
-        let mut segments = self.segments_of_session(id)?;
-        segments.retain(|s| s.id == id && s.skipped_to / BLOCK_MESSAGES < block);
-        // Reports expire before their details, which a reader of reports needs.
-        segments.sort_unstable();
+        let mut segments = self.segments_of(id.session, id.generation..=id.generation)?;
+        segments.retain(|s| s.skipped_to / BLOCK_MESSAGES < block);
         let head: [u8; 16] = zerocopy::transmute!([EXPIRED_HEAD, first.to_le_bytes()]);
         let mut chores = Vec::new();
         // After a crash, details may lag behind a head of their reports that is not synced yet.
         let mut has_advanced = false;
+        // Reports expire before their details, which a reader of reports needs.
         for segment in segments {
             let file = self.open(segment)?;
             let first_kept = first_kept_in(&file)?;
