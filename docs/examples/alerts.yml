@@ -262,6 +262,17 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Check the disk's space, speed and permissions."
+      - alert: MessageStoreDamaged
+        expr: >-
+          count without (kind, severity, subject) (label_replace(portcullis_problem{kind="MessageStoreDamaged"}, "session", "$1", "subject", "(.*?)"))
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Stored reports of a session are damaged or missing. Those that the log no longer has are replaced by a notice and a gap fill.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.session }} Session: {{ . }}.{{ end }}
+          remedy: "Check the disk. Stop the host and copy the session's files from another host or a later backup, or have the member reconcile its trades and reset its sequence numbers."
       - alert: ClockStepped
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="ClockStepped"})

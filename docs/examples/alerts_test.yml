@@ -291,6 +291,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="DiskLow",kind="DiskLow",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="DiskNearlyFull",kind="DiskNearlyFull",severity="warning",subject="x"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="FileAccessFails",kind="FileAccessFails",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="MessageStoreDamaged",kind="MessageStoreDamaged",severity="warning",subject="session 1"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ClockStepped",kind="ClockStepped",severity="warning",subject="x"}', values: 1x6 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ConfigurationDrift",kind="ConfigurationDrift",severity="warning",subject="x"}', values: 1x16 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="FeedPacketsUnsent",kind="FeedPacketsUnsent",severity="warning",subject="x"}', values: 1x1 stale }
@@ -385,6 +386,9 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="FileAccessFails"}', eval_time: 6m,
           exp_samples: [{ labels: 'ALERTS{alertname="FileAccessFails",job="j",instance="a",partition="FileAccessFails",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="FileAccessFails"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="MessageStoreDamaged"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="MessageStoreDamaged",job="j",instance="a",partition="MessageStoreDamaged",session="session 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="MessageStoreDamaged"}', eval_time: 2m }
       - { expr: 'ALERTS{alertstate="firing",partition="ClockStepped"}', eval_time: 299s }
       - { expr: 'ALERTS{alertstate="firing",partition="ClockStepped"}', eval_time: 6m,
           exp_samples: [{ labels: 'ALERTS{alertname="ClockStepped",job="j",instance="a",partition="ClockStepped",severity="warning",alertstate="firing"}', value: 1 }] }

@@ -4,6 +4,7 @@
 //! the restored state, the messages it needs in the message stores, and the log after it. A running
 //! venue takes and deletes snapshots meanwhile, so a snapshot that disappears is ignored.
 
+use crate::cli::damaged_reports::{self, DamagedReports};
 use crate::cli::journal::message_stores::missing_behind;
 use crate::cli::journal::reading::progress::Progress;
 use crate::cli::journal::reading::snapshots::{Whole, hash_text, of_data};
@@ -44,8 +45,8 @@ enum SnapshotCommand {
     List(ListArgs),
     /// Check the header, section CRCs and state hash of every snapshot.
     ///
-    /// Given a data directory, also checks that the message stores contain the required messages
-    /// and that the log continues from the snapshot. Exits with 1 if a snapshot is unusable.
+    /// Given a data directory, also reads the whole message stores, and checks that the log
+    /// continues from the snapshot. Exits with 1 if a snapshot is unusable or a message is damaged.
     Verify(ListArgs),
 }
 
@@ -65,6 +66,9 @@ struct Checked {
     /// Its header, if the CRCs are correct.
     header: Option<(Tail, Header)>,
     wrong: Option<String>,
+    /// Only a message store is wrong. A start uses it if the log cannot rebuild that.
+    lacks_reports: bool,
+    damaged_reports: Vec<DamagedReports>,
 }
 
 /// The directory of the snapshots, and the files around it.
@@ -98,7 +102,7 @@ fn report(args: &SnapshotArgs, out: &mut impl Write) -> anyhow::Result<ExitCode>
     } else {
         print(&place, &checked, begun_from, out)?;
     }
-    let fine = checked.iter().all(|snapshot| snapshot.wrong.is_none());
+    let fine = checked.iter().all(|it| it.wrong.is_none() && it.damaged_reports.is_empty());
     Ok(if fine { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -112,14 +116,21 @@ fn check(place: &Place, verify: bool) -> anyhow::Result<(Vec<Checked>, Option<us
     for path in &place.paths {
         let bytes = file_bytes(path);
         let Some(whole) = Whole::read(path) else { continue };
-        let mut snapshot =
-            Checked { path: path.clone(), file_bytes: bytes, header: None, wrong: None };
+        let mut snapshot = Checked {
+            path: path.clone(),
+            file_bytes: bytes,
+            header: None,
+            wrong: None,
+            lacks_reports: false,
+            damaged_reports: Vec::new(),
+        };
         match whole {
             Err(why) => snapshot.wrong = Some(why.to_string()),
             Ok(whole) => {
                 snapshot.header = Some((whole.tail, whole.header));
                 if verify || begun_from.is_none() {
-                    snapshot.wrong = place.wrong(&whole, partition)?;
+                    let reads_stores = verify && !checked.iter().any(Checked::has_intact_state);
+                    place.examine(&whole, partition, reads_stores, &mut snapshot)?;
                 }
             }
         }
@@ -128,6 +139,12 @@ fn check(place: &Place, verify: bool) -> anyhow::Result<(Vec<Checked>, Option<us
         }
         progress.add(bytes);
         checked.push(snapshot);
+    }
+    if let Some(data) = &place.data
+        && begun_from.is_none()
+        && JournalFiles::open(data).is_ok_and(|files| files.first_seq() > 1)
+    {
+        begun_from = checked.iter().position(Checked::has_intact_state);
     }
     Ok((checked, begun_from))
 }
@@ -163,24 +180,36 @@ impl Place {
         Some(files.partition())
     }
 
-    /// Why a start cannot use the snapshot.
-    fn wrong(&self, whole: &Whole, partition: Option<u32>) -> anyhow::Result<Option<String>> {
+    /// Notes why a start cannot use the snapshot.
+    fn examine(
+        &self,
+        whole: &Whole,
+        partition: Option<u32>,
+        reads_stores: bool,
+        checked: &mut Checked,
+    ) -> anyhow::Result<()> {
         if let Some(expected) = partition.filter(|partition| *partition != whole.tail.partition) {
             let seen = whole.tail.partition;
-            return Ok(Some(format!(
-                "it belongs to partition {seen}, the log to partition {expected}"
-            )));
+            checked.wrong =
+                Some(format!("it belongs to partition {seen}, the log to partition {expected}"));
+            return Ok(());
         }
-        let engine = match restore(whole.header.limits(0), &whole.bytes) {
-            Ok(engine) => engine,
-            Err(why) => return Ok(Some(why.to_string())),
-        };
-        let Some(data) = &self.data else { return Ok(None) };
-        if let Some((session, generation, number)) = missing_behind(data, &engine)?.first().copied()
+        let engine = restore(whole.header.limits(0), &whole.bytes);
+        checked.wrong = engine.as_ref().err().map(ToString::to_string);
+        let (Some(data), Ok(engine)) = (&self.data, engine) else { return Ok(()) };
+        checked.wrong = log_does_not_carry_on(data, whole)?;
+        if checked.wrong.is_some() {
+            return Ok(());
+        }
+        if let Some((session, generation, number)) = missing_behind(data, &engine).first().copied()
         {
-            return Ok(Some(Unusable::Outbox { session, generation, number }.to_string()));
+            checked.wrong = Some(Unusable::Outbox { session, generation, number }.to_string());
+            checked.lacks_reports = true;
         }
-        log_does_not_carry_on(data, whole)
+        if reads_stores {
+            checked.damaged_reports = damaged_reports::find(data, &engine)?;
+        }
+        Ok(())
     }
 }
 
@@ -206,11 +235,19 @@ fn file_bytes(path: &Path) -> u64 {
 }
 
 impl Checked {
+    fn has_intact_state(&self) -> bool {
+        self.wrong.is_none() || self.lacks_reports
+    }
+
     fn json(&self) -> Value {
         let mut report = json!({
             "file": self.path.display().to_string(), "bytes": self.file_bytes,
             "ok": self.wrong.is_none(), "wrong": self.wrong,
         });
+        if !self.damaged_reports.is_empty() {
+            report["ok"] = false.into();
+            report["damagedReports"] = json!(self.damaged_reports);
+        }
         if let Some((tail, header)) = &self.header {
             report["seq"] = header.seq.get().into();
             report["time"] = time_text(header.time.get()).into();
@@ -233,6 +270,7 @@ fn print(
 ) -> anyhow::Result<()> {
     for (at, snapshot) in checked.iter().enumerate() {
         let word = match (begun_from == Some(at), &snapshot.wrong) {
+            (true, Some(_)) => "LACKS REPORTS, but the next start uses it",
             (true, _) if place.data.is_some() => "fine, the next start uses it",
             (_, None) => "fine",
             _ => "NOT USABLE",
@@ -256,6 +294,9 @@ fn print(
         if let Some(wrong) = &snapshot.wrong {
             writeln!(out, "  WRONG      {wrong}")?;
         }
+    }
+    for damaged in checked.iter().flat_map(|snapshot| &snapshot.damaged_reports) {
+        writeln!(out, "{damaged}")?;
     }
     match (&place.data, begun_from) {
         (Some(_), None) if checked.is_empty() => writeln!(out, "no snapshot yet")?,

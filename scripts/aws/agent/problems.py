@@ -21,6 +21,7 @@ DELAYS_S: dict[str, int | None] = {
     "DiskLow": None,  # The alarm DiskLow.
     "DiskNearlyFull": None,  # The alarm DiskFilling.
     "FileAccessFails": 300,
+    "MessageStoreDamaged": 0,
     "ClockStepped": 300,
     "ConfigurationDrift": None,  # The alarm ConfigurationDrift.
     "FeedPacketsUnsent": 0,

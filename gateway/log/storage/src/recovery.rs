@@ -12,6 +12,7 @@ use engine::log::BatchRef;
 use engine::{Engine, Limits};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::VenueDefine;
+use std::cell::Cell;
 use std::io;
 use std::path::Path;
 use sys::Disk;
@@ -72,18 +73,39 @@ pub fn start<D: Disk>(
     settings: Settings,
     of_feed: history::Settings,
 ) -> Result<Start<D>, StartError> {
-    let message_stores = MessageStores::on(disk.clone(), data);
+    let mut message_stores = MessageStores::on(disk.clone(), data);
     let snapshots = Snapshots::on(disk.clone(), data);
-    let begun_from = newest(&snapshots, &message_stores, limits, settings.partition);
-    let (begin, begun_batch, shadow) = match begun_from.map_err(StartError::Snapshots)? {
-        Some(Usable { tail, batch, bytes, engine, .. }) => {
-            (Some(Begin { tail, snapshot: bytes }), batch, engine)
+    let open = |check: &dyn Fn(&Engine) -> Result<(), Unusable>| {
+        let newest = snapshots.newest(settings.partition, limits, check, warn_of_skipped);
+        let (begin, begun_batch, shadow) = match newest.map_err(StartError::Snapshots)? {
+            Some(Usable { tail, batch, bytes, engine, .. }) => {
+                (Some(Begin { tail, snapshot: bytes }), batch, engine)
+            }
+            None => (None, None, Engine::new(limits)),
+        };
+        let journal = Journal::open(disk.clone(), data, settings, begin);
+        Ok((journal.map_err(StartError::Journal)?, begun_batch, shadow))
+    };
+
+    // A start before the missing reports writes them again.
+    let lacks_reports = Cell::new(false);
+    let has_reports = |engine: &Engine| match message_stores.lacking(engine).first() {
+        None => Ok(()),
+        Some(&(MessageStoreId { session, generation }, number)) => {
+            lacks_reports.set(true);
+            Err(Unusable::Outbox { session, generation, number })
         }
-        None => (None, None, Engine::new(limits)),
+    };
+    let (journal, begun_batch, shadow) = match open(&has_reports) {
+        Err(StartError::Journal(_)) if lacks_reports.get() => {
+            tracing::warn!("the log cannot rebuild the missing reports: starting without them");
+            let (journal, begun_batch, shadow) = open(&|_| Ok(()))?;
+            message_stores.lacking_at_start = message_stores.lacking(&shadow);
+            (journal, begun_batch, shadow)
+        }
+        opened => opened?,
     };
     let begun_seq = shadow.seq();
-    let journal =
-        Journal::open(disk.clone(), data, settings, begin).map_err(StartError::Journal)?;
     let source = journal.reader(None);
     let history = go_on(disk, data, of_feed, shadow.feed_seq())?;
     Ok(Start {
@@ -118,30 +140,11 @@ fn go_on<D: Disk>(
     Ok(history)
 }
 
-/// The newest snapshot that this start can use.
-fn newest<D: Disk>(
-    snapshots: &Snapshots<D>,
-    message_stores: &MessageStores<D>,
-    limits: Limits,
-    partition: u32,
-) -> io::Result<Option<Usable>> {
-    let has_messages = |engine: &Engine| {
-        for (session, s) in (1..).zip(engine.sessions()) {
-            let id = MessageStoreId { session, generation: s.generation };
-            let number = s.next_out - 1;
-            if number > 0 && s.has_message_store() && !message_stores.has(id, number)? {
-                return Err(Unusable::Outbox { session, generation: s.generation, number });
-            }
-        }
-        Ok(())
-    };
-    let pass_over = |path: &Path, why| {
-        tracing::warn!(
-            "{}: snapshot skipped: {why}. Trying an older snapshot, then a full replay",
-            path.display()
-        );
-    };
-    snapshots.newest(partition, limits, has_messages, pass_over)
+fn warn_of_skipped(path: &Path, why: Unusable) {
+    tracing::warn!(
+        "{}: snapshot skipped: {why}. Trying an older snapshot, then a full replay",
+        path.display()
+    );
 }
 
 /// The limits that the first batch of a log defines.

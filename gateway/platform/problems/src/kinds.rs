@@ -142,6 +142,11 @@ kinds! {
         meaning "Snapshots, the message log or other files beside the log cannot be written or \
             read.",
         remedy "Check the disk's space, speed and permissions.";
+    MessageStoreDamaged: Warning, EachProcess after 0, ["session"],
+        meaning "Stored reports of a session are damaged or missing. Those that the log no longer \
+            has are replaced by a notice and a gap fill.",
+        remedy "Check the disk. Stop the host and copy the session's files from another host or a \
+            later backup, or have the member reconcile its trades and reset its sequence numbers.";
     ClockStepped: Warning, EachProcess after 300, [],
         meaning "The host's clock was set, and differs from the log's time by more than 0.1 s.",
         remedy "Check the time synchronisation. The log's time converges by 1 s every 16 s.";

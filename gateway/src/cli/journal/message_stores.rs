@@ -66,24 +66,10 @@ pub(super) struct MessageStoreCheck {
 pub(super) type Message = (u32, u32, u64);
 
 /// The messages that a start from the state of `engine` needs, but that are missing. It needs the
-/// last message of every session, and so all before it.
-///
-/// # Errors
-/// A file could not be read.
-pub(in crate::cli) fn missing_behind(data: &Path, engine: &Engine) -> io::Result<Vec<Message>> {
-    let message_stores = MessageStores::new(data);
-    let mut missing = Vec::new();
-    for (session, s) in (1..).zip(engine.sessions()) {
-        let generation = s.generation;
-        let number = s.next_out - 1;
-        if number > 0
-            && s.has_message_store()
-            && !message_stores.has(MessageStoreId { session, generation }, number)?
-        {
-            missing.push((session, generation, number));
-        }
-    }
-    Ok(missing)
+/// last message of every session.
+pub(in crate::cli) fn missing_behind(data: &Path, engine: &Engine) -> Vec<Message> {
+    let lacking = MessageStores::new(data).lacking(engine).into_iter();
+    lacking.map(|(id, number)| (id.session, id.generation, number)).collect()
 }
 
 impl MessageStoreCheck {
@@ -146,6 +132,9 @@ impl MessageStoreCheck {
             self.stored.list_session(id.0)?;
         }
         self.stored.list_session_once(id.0)?;
+        let store_id = MessageStoreId { session: id.0, generation: id.1 };
+        let begins_segment =
+            begins_segment || self.stored.locate(store_id, number)?.0.skipped_to == number;
         let wants_file = |store: &MessageStore| {
             (store.file.is_none() || begins_segment) && store.missing_from.is_none()
         };
@@ -275,12 +264,12 @@ impl MessageStoreCheck {
                 "Stop the venue, delete DATA/sessions and DATA/snapshots, and start it: it \
                  rebuilds both"
             }
-            _ => "Restore DATA/sessions from a backup: docs/backup.md",
+            _ => "Restore DATA/sessions from a backup, or start without them: docs/backup.md",
         };
         for (session, generation, number) in &self.behind {
             text += &format!(
                 "\n  MISSING    session {session}, generation {generation}: message {number}, \
-                 which the snapshot needs: a start skips this snapshot. {help}"
+                 which the snapshot needs. {help}"
             );
         }
         for (session, generation, number) in &self.different {

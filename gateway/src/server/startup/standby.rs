@@ -32,6 +32,7 @@ use std::sync::atomic::AtomicU64;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::Duration;
 use storage::derived::feed_history as history;
+use storage::derived::internal::ReportSource;
 use storage::derived::report_counts::ReportCounts;
 use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
@@ -395,6 +396,12 @@ fn recover(
         .with_snapshot_interval(interval)
         .with_snapshot_thread(budget)
         .with_messages_kept(config.host.messages_kept);
+    engine.resender().rebuild_from(ReportSource {
+        data: data.path().into(),
+        partition: settings.partition,
+        limits,
+        log: readers.clone(),
+    });
     let lag = Arc::new(ShadowLag::new(engine.counts(), readers.clone()));
     Ok(Recovery {
         log,

@@ -14,7 +14,7 @@ pub(super) enum Chore {
     /// Puts a new head of a message store on the device, and then releases the expired bytes.
     Expire {
         path: PathBuf,
-        head: [u8; 16],
+        head: [u8; 32],
         bytes: Range<u64>,
     },
 }

@@ -26,5 +26,6 @@ pub use crate::compat::in_derived::*;
 /// What the server needs of this module. It is not a part of the public API.
 #[doc(hidden)]
 pub mod internal {
+    pub use super::resends::rebuild::ReportSource;
     pub use super::resends::{Served, SharedResender};
 }

@@ -478,6 +478,16 @@ impl Gateway {
     }
 
     fn write_piece(&mut self, now: u64, conn: ConnId, piece: &Piece) {
+        // Over FIX, only a resend can skip messages. The client requests one after its next logon.
+        let skips_unsent =
+            piece.messages[0].get::<sbe_schemas::journal::SequenceSkipped>().is_some()
+                && self.client(conn).is_some_and(|client| {
+                    client.cursor.again.is_none()
+                        && !matches!(client.connection.protocol(), WireProtocol::Sbe(_))
+                });
+        if piece.count == 0 || skips_unsent {
+            return self.disconnect_client(conn, DisconnectReason::TransportError);
+        }
         if let Some(client) = self.client(conn)
             && let (WireProtocol::Sbe(width), Some(range)) =
                 (client.connection.protocol(), client.cursor.again)

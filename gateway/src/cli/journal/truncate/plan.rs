@@ -4,7 +4,6 @@
 //! and yields the end of each message store. Dropped commands are only counted, never applied.
 
 use super::preview::Dropped;
-use crate::cli::journal::message_stores::missing_behind;
 use crate::cli::journal::reading::snapshots::{Whole, of_data};
 use crate::cli::journal::replay::hash_seed;
 use crate::cli::journal::{JournalFiles, end_text, ends_well, newer_rules};
@@ -92,7 +91,6 @@ fn recover_before(
         if snapshot.tail.partition == files.partition()
             && files.segments().contains(&files.path())
             && let Ok(engine) = restore(snapshot.header.limits(hash_seed()), &snapshot.bytes)
-            && missing_behind(data, &engine)?.is_empty()
         {
             return Ok(Some(engine));
         }

@@ -72,7 +72,8 @@ impl<D: Disk> MessageStores<D> {
         };
         let number = events[first].head.number.get();
         let segment = Segment { is_details: true, ..self.locate(id, number)?.0 };
-        let mut details = Messages::in_segment(self.open(segment)?, segment, number);
+        let mut details =
+            self.messages_in(segment, number)?.ok_or_else(|| self.damaged(segment, number))?;
         let reports = events[first..count].to_vec();
         let mut count = first;
         for report in reports {

@@ -5,8 +5,9 @@
 //! the device. A message is stored with a checksum, so a resent one equals the original or is not
 //! sent. The shadow engine writes message stores from the log, on a cold thread. Next: `packed.rs`
 //! (how messages are stored), `messages.rs` (reading), `segment.rs` (skipped numbers),
-//! `retention.rs`.
+//! `retention.rs`, `damage.rs`.
 
+mod damage;
 mod details;
 mod index;
 mod messages;
@@ -56,6 +57,26 @@ struct Run {
     packed: Option<Packed>,
 }
 
+impl Run {
+    /// Continues a block at `place`, or begins one.
+    fn new(segment: Segment, next: u64, place: Option<Place>, mut bytes: Vec<u8>) -> Self {
+        let block = next / BLOCK_MESSAGES;
+        match place {
+            None => {
+                bytes.extend_from_slice(&BLOCK_HEAD);
+                let packed = Some(Packed::begin(segment.id, block));
+                Self { segment, next, bytes, from: segment.offset_of(block), packed }
+            }
+            Some(Place::Packed(from, last)) => {
+                Self { segment, next, bytes, from, packed: Some(*last) }
+            }
+            Some(Place::Slots) => {
+                Self { segment, next, bytes, from: segment.offset_of_slot(next), packed: None }
+            }
+        }
+    }
+}
+
 /// An event with its checksum, as it is stored in the older form.
 fn stored(event: &Event) -> Event {
     let mut slot = *event;
@@ -90,6 +111,8 @@ pub struct MessageStores<D: Disk = RealDisk> {
     runs: Vec<Option<Box<Run>>>,
     /// Details of the next report.
     details: Option<Event>,
+    /// What [`Self::lacking`] has found at a start that could not rebuild it.
+    pub(crate) lacking_at_start: Vec<(MessageStoreId, u64)>,
     has_unwritten: bool,
     error: Option<io::Error>,
 }
@@ -111,6 +134,7 @@ impl<D: Disk> MessageStores<D> {
             dirty: BTreeSet::new(),
             runs: Vec::new(),
             details: None,
+            lacking_at_start: Vec::new(),
             has_unwritten: false,
             error: None,
         }
@@ -140,12 +164,16 @@ impl<D: Disk> MessageStores<D> {
             let buffer = self.write_run(at);
             self.write_run(at + 1);
             self.runs[at + 1] = None;
-            let segment = match (continued, begun) {
-                (Some(segment), _) => Ok(segment),
-                (None, Some(begun)) => self.rewind(id, begun.skipped_from).map(|_| begun),
-                (None, None) => self.rewind(id, number),
+            let run = match (continued, begun) {
+                (Some(segment), _) => Ok(Run::new(segment, number, None, buffer)),
+                (None, Some(begun)) => self
+                    .rewind(id, begun.skipped_from)
+                    .map(|_| Run::new(begun, number, None, buffer)),
+                (None, None) => {
+                    self.rewind(id, number).map(|segment| self.resume_run(segment, number, buffer))
+                }
             };
-            match segment.and_then(|segment| self.begin_run(segment, number, buffer)) {
+            match run {
                 Ok(run) => self.runs[at] = Some(Box::new(run)),
                 Err(error) => {
                     self.error.get_or_insert(error);
@@ -181,6 +209,13 @@ impl<D: Disk> MessageStores<D> {
         if std::mem::take(&mut self.has_unwritten) {
             (0..self.runs.len()).for_each(|at| drop(self.write_run(at)));
         }
+        self.outcome()
+    }
+
+    /// [`Self::flush`] for one session.
+    pub(super) fn flush_session(&mut self, session: u32) -> io::Result<()> {
+        self.write_run(2 * session as usize);
+        self.write_run(2 * session as usize + 1);
         self.outcome()
     }
 
@@ -238,7 +273,10 @@ impl<D: Disk> MessageStores<D> {
         id: MessageStoreId,
         number: u64,
     ) -> io::Result<Option<Messages<D::File>>> {
-        let (segment, _) = self.locate(id, number)?;
+        self.messages_in(self.locate(id, number)?.0, number)
+    }
+
+    fn messages_in(&self, segment: Segment, number: u64) -> io::Result<Option<Messages<D::File>>> {
         match self.disk.open(&self.path_of(segment), Access::Read) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             opened => Ok(Some(Messages::in_segment(opened?, segment, number))),
@@ -317,10 +355,8 @@ impl<D: Disk> MessageStores<D> {
         number: u64,
         into: &mut [Event],
     ) -> io::Result<usize> {
-        self.write_run(2 * id.session as usize);
-        self.write_run(2 * id.session as usize + 1);
         // After a failed write, the missing messages would look like damage.
-        self.outcome()?;
+        self.flush_session(id.session)?;
         self.list_session_once(id.session)?;
         let (segment, later) = self.locate(id, number)?;
         let end = match later.first() {
@@ -328,7 +364,7 @@ impl<D: Disk> MessageStores<D> {
             Some(next) => next.skipped_from,
             None => u64::MAX,
         };
-        let mut messages = Messages::in_segment(self.open(segment)?, segment, number);
+        let Some(mut messages) = self.messages_in(segment, number)? else { return Ok(0) };
         for (count, place) in into.iter_mut().enumerate() {
             if messages.number() == end {
                 return Ok(count);
@@ -354,44 +390,37 @@ impl<D: Disk> MessageStores<D> {
     }
 
     fn damaged(&self, segment: Segment, number: u64) -> io::Error {
-        let path = self.path_of(segment);
-        io::Error::new(
-            io::ErrorKind::InvalidData,
-            format!(
-                "{}: message {number} is damaged. Restore the file from a backup. Or, if the log \
-                 begins at sequence 1, stop the venue, delete the directories sessions and \
-                 snapshots, and start it: it rebuilds both",
-                path.display()
-            ),
-        )
+        let text = format!("{}: message {number} is damaged", self.path_of(segment).display());
+        io::Error::new(io::ErrorKind::InvalidData, text)
     }
 
-    /// Begins a block, or continues one that an earlier process has begun.
-    fn begin_run(&self, segment: Segment, number: u64, mut bytes: Vec<u8>) -> io::Result<Run> {
-        let block = number / BLOCK_MESSAGES;
-        let mut from = segment.offset_of(block);
-        let mut packed = Some(Packed::begin(segment.id, block));
-        let mut place = None;
-        if number > segment.skipped_to.max(1) && !number.is_multiple_of(BLOCK_MESSAGES) {
-            let mut before = Messages::in_segment(self.open(segment)?, segment, number - 1);
-            match before.read(&mut Event::new_zeroed())? {
-                Found::Message => place = before.into_place(),
-                Found::Nothing => {}
-                Found::Damaged => return Err(self.damaged(segment, number - 1)),
+    /// Continues what an earlier process has written. If the message before cannot be read, its
+    /// file stays as it is, and a new segment begins.
+    fn resume_run(&self, segment: Segment, number: u64, bytes: Vec<u8>) -> Run {
+        if number <= 1 {
+            return Run::new(segment, number, None, bytes);
+        }
+        match self.place_after(segment, number - 1) {
+            Ok(Some(_)) if number.is_multiple_of(BLOCK_MESSAGES) => {
+                Run::new(segment, number, None, bytes)
+            }
+            Ok(place @ Some(_)) => Run::new(segment, number, place, bytes),
+            Ok(None) | Err(_) => {
+                let segment = Segment { skipped_from: number, skipped_to: number, ..segment };
+                Run::new(segment, number, None, bytes)
             }
         }
-        match place {
-            None => bytes.extend_from_slice(&BLOCK_HEAD),
-            Some(Place::Packed(at, last)) => {
-                from = at;
-                packed = Some(*last);
-            }
-            Some(Place::Slots) => {
-                from = segment.offset_of_slot(number);
-                packed = None;
-            }
+    }
+
+    /// `None`: that message is damaged, missing or expired.
+    fn place_after(&self, segment: Segment, number: u64) -> io::Result<Option<Place>> {
+        let Some(mut messages) = self.messages_in(segment, number)? else { return Ok(None) };
+        if messages.first_kept()? > number
+            || messages.read(&mut Event::new_zeroed())? != Found::Message
+        {
+            return Ok(None);
         }
-        Ok(Run { segment, next: number, bytes, from, packed })
+        Ok(messages.into_place())
     }
 
     /// Writes what a run has gathered. Returns its empty buffer.

@@ -20,14 +20,18 @@ pub const MESSAGES_KEPT_MIN: u64 = 4 * BLOCK_MESSAGES;
 
 /// Replaces the head of the first block. The first kept number follows.
 const EXPIRED_HEAD: [u8; 8] = *b"PRGX\x01\0\0\0";
+/// Follows that number, and precedes its complement. Releases up to 0.4.0 wrote neither.
+const CHECK_HEAD: [u8; 8] = *b"PRGC\x01\0\0\0";
 /// The page with that head stays.
 const HEAD_PAGE_BYTES: u64 = 4096;
 
-/// The first number that a file still has; 0: nothing has expired.
+/// The first number that a file still has; 0: nothing has expired, or the number is damaged.
 pub(super) fn first_kept_in(file: &impl DiskFile) -> io::Result<u64> {
-    let mut head = [[0; 8]; 2];
+    let mut head = [[0; 8]; 4];
     file.read_at(head.as_flattened_mut(), 0)?;
-    Ok(if head[0] == EXPIRED_HEAD { u64::from_le_bytes(head[1]) } else { 0 })
+    let first = u64::from_le_bytes(head[1]);
+    let is_damaged = head[2] == CHECK_HEAD && head[3] != (!first).to_le_bytes();
+    Ok(if head[0] == EXPIRED_HEAD && !is_damaged { first } else { 0 })
 }
 
 impl<D: Disk> MessageStores<D> {
@@ -93,7 +97,12 @@ impl<D: Disk> MessageStores<D> {
         let first = block * BLOCK_MESSAGES;
         let mut segments = self.segments_of(id.session, id.generation..=id.generation)?;
         segments.retain(|s| s.skipped_to / BLOCK_MESSAGES < block);
-        let head: [u8; 16] = zerocopy::transmute!([EXPIRED_HEAD, first.to_le_bytes()]);
+        let head: [u8; 32] = zerocopy::transmute!([
+            EXPIRED_HEAD,
+            first.to_le_bytes(),
+            CHECK_HEAD,
+            (!first).to_le_bytes()
+        ]);
         let mut chores = Vec::new();
         // After a crash, details may lag behind a head of their reports that is not synced yet.
         let mut has_advanced = false;

@@ -7,6 +7,7 @@
 //! ```text
 //! 1.out          generation 1, messages 1 to 41
 //! 1.42-999.out   42 to 999 were skipped; the report of that has number 999, and 1000 follows
+//! 1.77-77.out    can also begin with an ordinary message 77: the file before it lacks message 76
 //! ```
 
 use crate::derived::message_store::MessageStoreId;

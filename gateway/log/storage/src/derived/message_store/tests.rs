@@ -349,3 +349,35 @@ fn a_block_that_is_written_between_two_reads_is_not_damaged() {
     );
     assert_eq!(event.as_bytes(), message(ID, number).as_bytes());
 }
+
+#[test]
+fn damage_ends_with_its_block_and_a_new_process_leaves_the_file_as_it_is() {
+    let disk = SimDisk::new(1);
+    let mut stores = on(&disk);
+    put(&mut stores, ID, 1..=1000);
+    stores.flush().unwrap();
+    let file = disk.open(&stores.path_of(Segment::first(ID)), Access::Write).unwrap();
+    for block in [1, 3] {
+        file.write_at(&[0xFF; 8], Segment::first(ID).offset_of(block) + 16).unwrap();
+    }
+    let length = file.bytes().unwrap();
+    for _ in 0..2 {
+        let mut stores = on(&disk);
+        put(&mut stores, ID, 1001..=1500);
+        assert_eq!(stores.damaged_ranges(ID, 1500).unwrap(), [256..=511, 768..=1000]);
+        assert_has(&mut stores, ID, 1002, 1500);
+        assert_eq!(file.bytes().unwrap(), length);
+    }
+}
+
+#[test]
+fn a_damaged_mark_of_expiry_hides_no_message() {
+    let disk = SimDisk::new(1);
+    let mut stores = on(&disk);
+    put(&mut stores, ID, 1..=2000);
+    stores.keep_last(ID, 2001, 1700).unwrap();
+    assert_eq!(stores.damaged_ranges(ID, 2000).unwrap(), []);
+    let file = disk.open(&stores.path_of(Segment::first(ID)), Access::Write).unwrap();
+    file.write_at(&[5], 9).unwrap();
+    assert_eq!(stores.expired_until(ID, 256).unwrap(), None);
+}

@@ -1,10 +1,12 @@
 //! The rings between a gateway and the resender: requests and missed reports in, pieces out.
 
+use super::missed::MissedReport;
 use crate::derived::message_store::MessageStoreId;
 use engine::Event;
 use engine::log::event::UNSTORED;
 use std::collections::VecDeque;
 use sys::Doorbell;
+use zerocopy::FromZeros;
 
 /// Messages in one piece of a message store.
 pub const PIECE_MESSAGES: usize = 64;
@@ -40,13 +42,32 @@ impl PieceRequest {
 pub struct Piece {
     /// Ticket of the request.
     pub ticket: u64,
-    /// Valid entries of `messages`, at least 1.
+    /// Valid entries of `messages`; 0: the message store cannot be read, and the connection ends.
     pub count: usize,
     /// The messages, each behind its details if it has any.
     pub messages: [Event; PIECE_MESSAGES],
 }
 
 impl Piece {
+    pub(super) fn empty(ticket: u64) -> Self {
+        Self { ticket, count: 0, messages: [Event::new_zeroed(); PIECE_MESSAGES] }
+    }
+
+    /// Appends as many reports as fit.
+    pub(super) fn extend<'a>(&mut self, reports: impl Iterator<Item = &'a MissedReport>) {
+        for MissedReport { report, details } in reports {
+            let place = self.count + usize::from(details.is_some());
+            if place >= PIECE_MESSAGES {
+                break;
+            }
+            if let Some(details) = details {
+                self.messages[self.count] = **details;
+            }
+            self.messages[place] = *report;
+            self.count = place + 1;
+        }
+    }
+
     /// The reports with their details.
     pub fn reports(&self) -> impl Iterator<Item = (&Event, Option<&Event>)> {
         let mut events = self.messages.iter().take(self.count);

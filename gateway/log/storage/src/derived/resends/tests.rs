@@ -61,3 +61,28 @@ fn missed_reports_give_the_same_piece_as_stored_ones() {
 fn a_request_waits_for_a_report_that_is_neither_stored_nor_missed() {
     assert!(piece(30, 32).is_none());
 }
+
+#[test]
+fn a_missing_file_gives_one_notice_and_then_a_skip() {
+    let disk = SimDisk::new(1);
+    let mut stores = MessageStores::on(disk.clone(), Path::new("data"));
+    for (report, details) in (1..=1000).map(report) {
+        details.iter().chain([&report]).for_each(|event| stores.put(event));
+    }
+    stores.flush().unwrap();
+    disk.remove(Path::new("data/sessions/1/1.out")).unwrap();
+    let (mut gateway, server) = message_store_channel(1);
+    let engine = Engine::new(Limits { orders_max: 16, ..Limits::default() });
+    let resender = SharedResender::new(&engine, stores, vec![server]);
+    let [notice, skip] = [5, 6].map(|from| {
+        assert!(gateway.request(PieceRequest { ticket: 1, id: ID, from, to: 900 }));
+        resender.serve().unwrap();
+        let piece = gateway.pieces.pop().unwrap();
+        assert_eq!(piece.count, 1);
+        piece.messages[0]
+    });
+    assert_eq!(notice.get::<sbe_schemas::order_entry::BusinessReject>().unwrap().reason, 109);
+    assert_eq!(skip.get::<SequenceSkipped>().unwrap().begin_seq_no, 6);
+    assert_eq!([notice.head.number, skip.head.number], [5, 900]);
+    assert!(problems::current().iter().any(|problem| problem.text.contains("5 to 1000")));
+}
