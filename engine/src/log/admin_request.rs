@@ -59,6 +59,12 @@ impl Change {
         Commands::new(&self.commands)
     }
 
+    /// Whether it has a catalog entry with this key.
+    pub fn writes(&self, key: &[u8]) -> bool {
+        let mut data = &self.data[..];
+        std::iter::from_fn(|| next_entry(&mut data)).any(|(written, _)| written == key)
+    }
+
     fn has_commit(&self) -> bool {
         !self.data.is_empty() || self.rejection.is_some()
     }

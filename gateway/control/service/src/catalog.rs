@@ -84,6 +84,8 @@ pub(crate) struct View {
     pub(crate) generation: u64,
     /// Of the catalog.
     pub(crate) version: u64,
+    /// It has the changes up to this sequence.
+    pub(crate) seq: u64,
     pub(crate) rules: Rules,
     pub(crate) names: Arc<Names>,
     pub(crate) admin_keys: Arc<[AdminKey]>,
@@ -128,6 +130,7 @@ pub struct Catalog {
     names: Arc<Names>,
     admin_keys: Arc<[AdminKey]>,
     views: u64,
+    followed_seq: u64,
 }
 
 impl Catalog {
@@ -146,6 +149,7 @@ impl Catalog {
             names: Arc::default(),
             admin_keys: Arc::default(),
             views: 0,
+            followed_seq: 0,
         }
     }
 
@@ -224,6 +228,7 @@ impl Catalog {
     /// Catches up with an engine. One that is behind changes nothing.
     pub(crate) fn follow(&mut self, engine: &Engine) {
         self.rules = self.rules.max(engine.active_rules());
+        self.followed_seq = self.followed_seq.max(engine.seq());
         if self.store.is_current(engine) {
             return;
         }
@@ -257,6 +262,7 @@ impl Catalog {
         View {
             generation: self.views,
             version: self.store.version(),
+            seq: self.followed_seq,
             rules: self.rules,
             names: Arc::clone(&self.names),
             admin_keys: Arc::clone(&self.admin_keys),

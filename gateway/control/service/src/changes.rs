@@ -1,7 +1,7 @@
 //! Executes a change of reference data: drafts, plans, logs and publishes it.
 
 use crate::catalog::{Catalog, Fixed};
-use crate::commands::{Header, UPGRADE_FIRST};
+use crate::commands::{Header, LOGGED_BUT_BEHIND, UPGRADE_FIRST};
 use crate::queries::CHANGES_MAX;
 use crate::{Core, Handled, bounds};
 use admin::command::Command;
@@ -60,6 +60,7 @@ impl Core {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
         let _exclusive = self.io.exclusive().await;
+        self.state.borrow_mut().revocations.overtaking.clear();
         self.barrier().await?;
         let id = header.request.request_id;
         let has_partitions = !self.further_partitions().is_empty();
@@ -115,10 +116,10 @@ impl Core {
             self.state.borrow_mut().withheld.sessions = true;
             self.io.on_catalog(|catalog| catalog.withhold(plan.revoked)).await;
         }
-        let response = match (self.log(header, plan.steps).await?, plan.summary) {
+        let response = match (self.log_change(header, plan.steps).await?, plan.summary) {
             (response, Some(summary)) if response.ok => {
                 let published = self.on_engine(|_, _| ()).await;
-                published.map_err(|_| Response::unknown("the venue is still catching up"))?;
+                published.map_err(|_| Response::unknown(LOGGED_BUT_BEHIND))?;
                 let data = Some(self.io.work(move || json!(summary)).await);
                 Response { data, ..response }
             }
@@ -126,6 +127,16 @@ impl Core {
         };
         self.restore().await;
         Ok(Response { warnings: plan.warnings, ..response })
+    }
+
+    /// Logs a plan, unless a revocation has overtaken it that it would undo.
+    async fn log_change(&self, header: Header, steps: Vec<Change>) -> Handled<Response> {
+        let _logging = self.io.turn_to_log_change().await;
+        if let Some(key) = self.state.borrow().revocations.undone_by(&steps) {
+            let error = format!("{key} was suspended or closed meanwhile; send the command again");
+            return Err(Response::unavailable(error).into());
+        }
+        self.log(header, steps).await
     }
 
     /// Restores what a request with an unknown outcome has left withheld.

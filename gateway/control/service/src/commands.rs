@@ -35,6 +35,8 @@ use std::time::Duration;
 
 pub(crate) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; this command and --request-id need the new one on all hosts";
 
+pub(crate) const LOGGED_BUT_BEHIND: &str = "the command is logged, but its result waits for the shadow engine, which is still catching up with the log";
+
 /// The audit entry of a request with more notes is decoded in a job.
 const LIGHT_NOTES_MAX: usize = 4;
 
@@ -169,6 +171,15 @@ impl Core {
         &self,
         header: Header,
         result: AdminResult,
+        problems: Vec<Problem>,
+    ) -> Handled<Response> {
+        self.with_details(self.log_rejection(header, result, problems).await?).await
+    }
+
+    pub(crate) async fn log_rejection(
+        &self,
+        header: Header,
+        result: AdminResult,
         mut problems: Vec<Problem>,
     ) -> Handled<Response> {
         problems.iter_mut().for_each(bounds::shorten_problem);
@@ -177,8 +188,7 @@ impl Core {
             let error = Some(format!("{OVER_BUDGET}; correct it, or try again later"));
             return Err(Response { problems, error, ..Response::unavailable("") }.into());
         };
-        let response = self.log(header, vec![rejection(result, problems, unlogged)]).await?;
-        self.with_details(response).await
+        self.log(header, vec![rejection(result, problems, unlogged)]).await
     }
 
     fn spend(&self, author: &str, cost_ns: u64) -> Option<u64> {
@@ -197,6 +207,7 @@ impl Core {
         if let Command::Disconnect(Disconnect { session })
         | Command::Sequence(SetSequence { session, .. }) = &command
             && header.sharing.is_none()
+            && self.fixed.config.is_further_partition()
             && let Ok(comp_id) = padded(session, "a CompID")
             && self.on_engine(move |_, engine| is_remote(engine, &comp_id)).await?
         {
@@ -346,7 +357,7 @@ impl Core {
             let request = engine.admin().requests.at(seq?)?;
             Some((request.clone(), state_of(engine, request)))
         };
-        let behind = || Response::unknown("the venue is still catching up with its log");
+        let behind = || Response::unknown(LOGGED_BUT_BEHIND);
         let deadline = self.io.deadline(ENGINE_TIMEOUT);
         // A debit that has waited ends in a later command than its request.
         let (stored, approval) = loop {

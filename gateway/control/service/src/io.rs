@@ -135,19 +135,31 @@ pub(crate) struct Io {
     /// What is awaited, by call and by the ticket of a submission.
     results: RefCell<BTreeMap<u64, Option<Erased>>>,
     responses: RefCell<BTreeMap<u32, Option<OperatorResponse>>>,
-    /// Changes of reference data that have queued, and that have ended.
-    changes: Cell<(u64, u64)>,
+    /// Changes of reference data, from their plan to their response.
+    changes: Queue,
+    /// The same and revocations, while they are being logged.
+    logging: Queue,
     /// See [`Service::lengthen_timeouts`](crate::Service::lengthen_timeouts).
     pub(crate) timeout_slack: Cell<Duration>,
 }
 
-/// The right to change reference data.
-pub(crate) struct Exclusive<'a>(&'a Io);
+/// Tasks that take turns.
+#[derive(Default)]
+struct Queue {
+    joined: Cell<u64>,
+    ended: Cell<u64>,
+}
+
+/// The turn of one task.
+pub(crate) struct Exclusive<'a> {
+    io: &'a Io,
+    queue: &'a Queue,
+}
 
 impl Drop for Exclusive<'_> {
     fn drop(&mut self) {
-        self.0.changes.update(|(queued, ended)| (queued, ended + 1));
-        self.0.wake();
+        self.queue.ended.update(|ended| ended + 1);
+        self.io.wake();
     }
 }
 
@@ -227,10 +239,18 @@ impl Io {
 
     /// Waits for the changes of reference data that have queued before.
     pub(crate) async fn exclusive(&self) -> Exclusive<'_> {
-        let (place, ended) = self.changes.get();
-        self.changes.set((place + 1, ended));
-        self.until(NEVER, || (self.changes.get().1 == place).then_some(())).await;
-        Exclusive(self)
+        self.take_turn(&self.changes).await
+    }
+
+    /// Waits only for a change that is being logged, and so never for the shadow engine.
+    pub(crate) async fn turn_to_log_change(&self) -> Exclusive<'_> {
+        self.take_turn(&self.logging).await
+    }
+
+    async fn take_turn<'a>(&'a self, queue: &'a Queue) -> Exclusive<'a> {
+        let place = queue.joined.replace(queue.joined.get() + 1);
+        self.until(NEVER, || (queue.ended.get() == place).then_some(())).await;
+        Exclusive { io: self, queue }
     }
 
     pub(crate) async fn call<T: Any>(
@@ -273,8 +293,15 @@ impl Io {
         timeout: Duration,
         job: impl FnOnce(&mut Catalog, &Engine) -> T + Send + 'static,
     ) -> Option<T> {
+        self.on_engine_until(self.deadline(timeout), job).await
+    }
+
+    pub(crate) async fn on_engine_until<T: Send + 'static>(
+        &self,
+        deadline: u64,
+        job: impl FnOnce(&mut Catalog, &Engine) -> T + Send + 'static,
+    ) -> Option<T> {
         let job: OnEngine = Box::new(|catalog, engine| Box::new(job(catalog, engine)));
-        let deadline = self.deadline(timeout);
         self.call(deadline, |call| Output::Engine(EngineJob { call, deadline, job })).await
     }
 

@@ -52,7 +52,7 @@
 //!
 //! **Revocation.** The leader withdraws a credential from its gateways before it logs the change.
 //! The engine then logs the session out, and rejects logons that were received earlier, since their
-//! check may have used the old credential.
+//! check may have used the old credential. `revocations.rs` works without the shadow engine.
 //!
 //! **Reads.** In a cluster a read first commits an empty command, so a deposed leader cannot
 //! respond with stale state.
@@ -92,6 +92,7 @@ mod reconcile;
 mod recovery;
 mod reply;
 mod request;
+mod revocations;
 mod routing;
 mod search;
 mod status;
@@ -154,6 +155,7 @@ struct State {
     /// Reloads that the log may have, but the catalog's file does not yet.
     reloads_under_way: usize,
     withheld: changes::Withheld,
+    revocations: revocations::Revocations,
     exports: Vec<exports::OpenExport>,
     budgets: RejectionBudgets,
     has_drift: bool,
@@ -177,6 +179,7 @@ impl Service {
             reloads_under_way: 0,
             debited_accounts: Vec::new(),
             withheld: changes::Withheld::default(),
+            revocations: Default::default(),
             exports: Vec::new(),
             budgets: RejectionBudgets::default(),
             has_drift: false,
@@ -337,8 +340,9 @@ impl Core {
                 Some(Ok(result)) => return Ok(result),
                 Some(Err(unused)) if self.io.now() <= deadline => read = unused,
                 Some(Err(_)) => {
-                    let error = "the venue is still catching up with its log; try again";
-                    return Err(Response::unavailable(error).into());
+                    let cause =
+                        "the venue is still catching up with its log: the shadow engine is behind";
+                    return Err(awaits_shadow_engine(cause).into());
                 }
                 None => return Err(busy().into()),
             }
@@ -348,5 +352,14 @@ impl Core {
 }
 
 fn busy() -> Response {
-    Response::unavailable("the venue is busy; try again")
+    awaits_shadow_engine("the venue is busy")
+}
+
+fn awaits_shadow_engine(cause: &str) -> Response {
+    let explanation = "this command waits for the shadow engine. `kill`, a halt, and `suspend` of a \
+        session or key do not";
+    Response {
+        warnings: vec![explanation.into()],
+        ..Response::unavailable(format!("{cause}; try again"))
+    }
 }

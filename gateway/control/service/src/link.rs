@@ -4,17 +4,18 @@
 //! gateway, and find their request by its ticket.
 
 use crate::io::{Completion, NEVER, Output};
-use crate::{Core, Handled};
+use crate::{CATCH_UP_INTERVAL, Core, Handled};
 use acceptors::operator_responses::{OPERATOR, OperatorResponse, RESPONSES_MAX};
-use admin::Response;
+use admin::{Key, Response};
 use app::operator::COMMAND_TIMEOUT;
+use config::planning::revocation::EntityFacts;
 use engine::log::admin_request::{Change, encode};
 use engine::state::sessions::hours::Calendar;
 use engine::{Log, Partition};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CommandHead;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// Time that a long request gets for each run, on top of [`COMMAND_TIMEOUT`].
@@ -33,6 +34,14 @@ enum Input {
     Runs(Vec<Vec<u8>>),
     Timetable(Timetable),
     FirstPartitionContact,
+    Lookup(Arc<Lookup>),
+}
+
+/// A question to the hot engine about one entity.
+struct Lookup {
+    catalog_key: String,
+    name: String,
+    facts: OnceLock<EntityFacts>,
 }
 
 /// An input for the partition.
@@ -52,6 +61,15 @@ impl AdminInputs {
             match input {
                 Input::Runs(runs) => partition.submit(runs),
                 Input::FirstPartitionContact => partition.note_first_partition_contact(),
+                Input::Lookup(lookup) => {
+                    let Lookup { catalog_key, name, facts } = &*lookup;
+                    let engine = partition.engine();
+                    let _ = facts.set(EntityFacts::read(
+                        engine,
+                        catalog_key.as_bytes(),
+                        name.as_bytes(),
+                    ));
+                }
                 Input::Timetable((calendar, lines)) => partition.set_calendar(calendar, &lines),
             }
         }
@@ -121,6 +139,21 @@ impl Core {
         })?;
         self.confirm(response.seq);
         Ok(())
+    }
+
+    pub(crate) async fn read_hot_engine(&self, key: &Key) -> Handled<EntityFacts> {
+        let lookup = Arc::new(Lookup {
+            catalog_key: key.in_catalog(),
+            name: key.id.clone(),
+            facts: OnceLock::new(),
+        });
+        self.send(Input::Lookup(Arc::clone(&lookup))).await?;
+        let deadline = self.io.deadline(COMMAND_TIMEOUT);
+        while lookup.facts.get().is_none() && self.io.now() < deadline {
+            self.io.pause(CATCH_UP_INTERVAL).await;
+        }
+        let silent = || Response::unavailable("no response from the engine").into();
+        lookup.facts.get().cloned().ok_or_else(silent)
     }
 
     pub(crate) async fn set_timetable(&self, timetable: Timetable) -> Handled<()> {

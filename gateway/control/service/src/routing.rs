@@ -274,8 +274,11 @@ impl Core {
             Caller::Local(name) => return Ok((author(name, host), Role::Administrator)),
             Caller::Token(token) => Some(token_hash(token)),
         };
-        let keys = self.view().admin_keys;
-        let key = keys.iter().find(|key| key.token == hash).ok_or_else(Response::unauthorized)?;
+        let view = self.view();
+        let key = view.admin_keys.iter().find(|key| key.token == hash);
+        let key =
+            key.filter(|key| !self.state.borrow().revocations.has_admin_key(&key.name, view.seq));
+        let key = key.ok_or_else(Response::unauthorized)?;
         Ok((format!("{KEY_PREFIX}{}", key.name), key.role))
     }
 }

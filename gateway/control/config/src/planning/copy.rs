@@ -33,6 +33,12 @@ pub fn number_of(key: &Key, store: &Store) -> Option<u32> {
 }
 
 impl Copied {
+    /// The command that gives the entity its status; `None`: it is active.
+    pub fn status_command(&self) -> Option<admin::command::Command> {
+        let status = ("status".into(), self.fields.get("status")?.clone());
+        Some(admin::command::Command::Set(self.key.clone(), Fields::from_iter([status])))
+    }
+
     /// In partition 1.
     pub fn of(key: Key, stored: &[u8], store: &Store, engine: &Engine) -> Self {
         let mut fields = entity(key.kind, &key.id, stored);

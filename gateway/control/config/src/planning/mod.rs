@@ -33,4 +33,5 @@ pub mod memory;
 pub mod phases;
 pub mod plan;
 mod rename;
+pub mod revocation;
 pub mod store;

@@ -166,6 +166,11 @@ pub struct Store {
 }
 
 impl Store {
+    /// A part of a catalog, without its indexes.
+    pub(super) fn of_entries(entries: impl IntoIterator<Item = Entry>) -> Self {
+        Self { entries: entries.into_iter().collect(), ..Self::default() }
+    }
+
     pub fn is_current(&self, engine: &Engine) -> bool {
         self.version >= engine.admin().catalog.version()
             && self.names.instruments.len() >= engine.instruments().len()

@@ -19,6 +19,7 @@ use admin::tables::Role;
 use admin::{Fields, Response};
 use config::planning::copy::Copied;
 use config::planning::draft::Draft;
+use config::planning::revocation::revoked_by;
 use engine::Engine;
 use engine::log::admin_request::Change;
 use engine::state::partitions::incarnation::{epoch_of, last_linked};
@@ -217,6 +218,7 @@ impl Core {
         if !entities.is_empty() || !actions.is_empty() {
             self.note_first_partition_contact().await?;
         }
+        self.revoke_delivered(&entities).await?;
         let keys = BTreeSet::from_iter(entities.iter().map(|(_, it)| &it.key));
         copier.entities.retain(|held| !keys.contains(&held.it.key));
         let has_news = !entities.is_empty();
@@ -405,6 +407,9 @@ impl Core {
 
     async fn do_job(&self, job: Job) -> Body {
         let result = match job {
+            Job::Execute(it) if !it.dry_run && revoked_by(&it.command).is_some() => {
+                self.revoke_for_first(&it).await
+            }
             Job::Execute(it) => {
                 self.command_for_venue(&Parsed::new(it.request(), 0), it.author, it.role).await
             }

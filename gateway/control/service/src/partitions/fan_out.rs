@@ -15,6 +15,7 @@ use admin::partitions::PartitionOutcome;
 use admin::request::{LedgerKind, SetPosition};
 use admin::tables::Role;
 use admin::{Outcome, Response};
+use config::planning::revocation::revoked_by;
 use sbe_schemas::types::AdminResult;
 use serde::Deserialize;
 use std::sync::Arc;
@@ -33,6 +34,22 @@ impl Core {
     ) -> Handled<Body> {
         let request = &parsed.request;
         let command = parsed.command().expect("it is a command");
+        let forwarded = || Forwarded {
+            id: request.id.clone(),
+            dry_run: request.dry_run,
+            command: command.clone(),
+            author: author.clone(),
+            role,
+        };
+        if revoked_by(command).is_some()
+            && command.is_permitted(role)
+            && !request.dry_run
+            && self.partitions().is_none_or(|(own, _)| own == FIRST)
+            && self.is_shadow_behind().await
+            && let Some(response) = self.revoke_at_once(&request.id, &author, command).await?
+        {
+            return Ok(self.revoke_elsewhere(response, forwarded()).await);
+        }
         let partitions = self.partitions().filter(|_| command.is_permitted(role));
         let Some((own, count)) = partitions else {
             let response = self.command(parsed, author, role, None).await?;
@@ -44,13 +61,6 @@ impl Core {
                 Reach::Local
             }
             reach => reach,
-        };
-        let forwarded = || Forwarded {
-            id: request.id.clone(),
-            dry_run: request.dry_run,
-            command: command.clone(),
-            author: author.clone(),
-            role,
         };
         let mut turn = None;
         if reach == Reach::Local && moves_money(command) {

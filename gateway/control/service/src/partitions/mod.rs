@@ -25,6 +25,7 @@ mod references;
 mod relay;
 pub(crate) mod restores;
 mod restrictions;
+mod revocations;
 pub(crate) mod source;
 mod sums;
 mod survey;

@@ -13,6 +13,7 @@ use admin::request::{PAGE_MAX, Paging};
 use admin::response::Table;
 use admin::state_table::StateTable;
 use admin::tables::Role;
+use config::planning::revocation::revoked_by;
 use std::sync::Arc;
 
 impl Core {
@@ -43,6 +44,10 @@ impl Core {
         let parsed = Parsed::new(request, 0);
         let request = &parsed.request;
         let job = match (parsed.command(), &request.operation, &parsed.line) {
+            // As a job, it would count as one that partition 1 has logged.
+            (Some(command), ..) if revoked_by(command).is_some() => {
+                return Err(self.owned_by_first());
+            }
             (Some(command), ..) => Job::Execute(Box::new(Forwarded {
                 id: request.id.clone(),
                 dry_run: request.dry_run,

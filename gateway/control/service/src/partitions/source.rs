@@ -273,24 +273,39 @@ impl Core {
             able
         });
         let able = able.await.unwrap_or_default();
+        let job = || Job::Read(Read::Problems.into());
+        let results = self.run_jobs_briefly(&able, job, PROBLEMS_TIMEOUT).await;
+        for (partition, problems) in partitions.iter().zip(&mut all) {
+            let response = results.get(partition);
+            *problems = response.and_then(|it| serde::Deserialize::deserialize(&it["data"]).ok());
+        }
+        all
+    }
+
+    /// Gives these partitions a job at the same time. Returns the results that come in time.
+    pub(super) async fn run_jobs_briefly(
+        &self,
+        partitions: &[u8],
+        job: impl Fn() -> Job,
+        timeout: Duration,
+    ) -> BTreeMap<u8, Value> {
         let number = self.io.next_number();
-        for partition in &able {
-            self.peer(*partition).jobs.push((number, Job::Read(Read::Problems.into())));
+        for partition in partitions {
+            self.peer(*partition).jobs.push((number, job()));
             self.peer(*partition).results.insert(number, None);
         }
         self.io.wake();
 
         let is_open = |partition: &u8| self.peer(*partition).results.get(&number) == Some(&None);
         self.io
-            .until(self.io.deadline(PROBLEMS_TIMEOUT), || (!able.iter().any(is_open)).then_some(()))
+            .until(self.io.deadline(timeout), || (!partitions.iter().any(is_open)).then_some(()))
             .await;
-        for (partition, problems) in partitions.iter().zip(&mut all) {
+        let take_result = |partition: &u8| {
             let mut peer = self.peer(*partition);
             peer.jobs.retain(|(other, _)| *other != number);
-            let response = peer.results.remove(&number).flatten().unwrap_or_default();
-            *problems = serde::Deserialize::deserialize(&response["data"]).ok();
-        }
-        all
+            Some((*partition, peer.results.remove(&number)??))
+        };
+        partitions.iter().filter_map(take_result).collect()
     }
 
     /// What each further partition lacks.

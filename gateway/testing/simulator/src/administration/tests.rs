@@ -121,6 +121,74 @@ fn a_kill_switch_and_a_ledger_entry_wait_for_no_plan_and_no_shadow_engine() {
     assert_eq!(venue.wait(change)["error"], "the venue is busy; try again");
 }
 
+fn venue_with_a_session() -> Venue {
+    let mut venue = Venue::with_key("administrator");
+    let hash = password_hash(&password(0));
+    let session = json!({"comp_id": ROTATED, "firm": 1, "account": "A", "password_hash": hash});
+    venue.call(&local(json!({"command": {"create": ["session", session]}})));
+    assert!(venue.node.accepts(0));
+    venue
+}
+
+fn set(kind: &str, id: &str, fields: Value) -> String {
+    local(json!({"command": {"set": [{"kind": kind, "id": id}, fields]}}))
+}
+
+#[test]
+fn a_revocation_has_the_same_effect_without_the_shadow_engine() {
+    for status in ["suspended", "closed"] {
+        let [usual, urgent] = [false, true].map(|is_busy| {
+            let mut venue = venue_with_a_session();
+            venue.node.is_busy = is_busy;
+            venue.send(&local(json!({"command": {"create": ["firm", {"number": 9}]}})));
+            let since = venue.now;
+            let outcomes = [("session", ROTATED), ("admin-key", "k"), ("session", "NOBODY")].map(
+                |(kind, id)| {
+                    let response = venue.call(&set(kind, id, json!({"status": status})));
+                    let entry = venue
+                        .partition
+                        .engine()
+                        .admin()
+                        .catalog
+                        .get(format!("{kind}/{id}").as_bytes());
+                    (
+                        response["result"].clone(),
+                        response["changes"].clone(),
+                        entry.map(|it| it.value().to_vec()),
+                    )
+                },
+            );
+            assert!(venue.now - since < 1000 * MS);
+            assert!(!venue.node.accepts(0));
+            assert_eq!(venue.call(&by_key(deposit("r")))["ok"], false);
+            let session = venue.partition.engine().sessions().last().unwrap();
+            (outcomes, session.blocks.status())
+        });
+        assert_eq!(urgent, usual);
+        assert_eq!(usual.0.map(|(result, ..)| result), ["Done", "Done", "NotFound"]);
+    }
+}
+
+#[test]
+fn a_change_that_a_revocation_overtakes_does_not_undo_it() {
+    let mut venue = venue_with_a_session();
+    venue.node.is_busy = true;
+    let change = venue.send(&set("session", ROTATED, json!({"message_log": true})));
+    for (kind, id) in [("session", ROTATED), ("admin-key", "k")] {
+        assert_eq!(venue.call(&set(kind, id, json!({"status": "suspended"})))["ok"], true);
+    }
+    venue.node.is_busy = false;
+    assert!(
+        venue.wait(change)["error"].as_str().unwrap().contains("suspended or closed meanwhile")
+    );
+    assert!(!venue.node.accepts(0));
+    for (kind, id) in [("session", ROTATED), ("admin-key", "k")] {
+        assert_eq!(venue.call(&set(kind, id, json!({"status": "active"})))["ok"], true);
+    }
+    assert!(venue.node.accepts(0));
+    assert_eq!(venue.call(&by_key(deposit("r")))["ok"], true);
+}
+
 #[test]
 fn the_status_needs_neither_the_log_nor_the_shadow_engine() {
     let mut venue = Venue::start();
