@@ -231,7 +231,7 @@ groups:
             $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
-          remedy: "Free disk space, but delete nothing in the data directory."
+          remedy: "Free disk space, but delete nothing in the data directory. Or lower `host.messages_kept` and `feed.history_mib`, and restart."
       - alert: DiskNearlyFull
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="DiskNearlyFull"})
@@ -246,7 +246,7 @@ groups:
             $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
-          remedy: "Enlarge the disk, or keep less history."
+          remedy: "Enlarge the disk, or keep less history: lower `host.messages_kept` and `feed.history_mib`, and restart."
       - alert: FileAccessFails
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="FileAccessFails"})

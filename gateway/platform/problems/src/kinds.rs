@@ -134,10 +134,12 @@ kinds! {
         remedy "Give it a free core and a faster disk, or lower the load.";
     DiskLow: Page, EachProcess after 0, [],
         meaning "Less than `host.disk_reserve_mib` is free. A leader rejects new orders.",
-        remedy "Free disk space, but delete nothing in the data directory.";
+        remedy "Free disk space, but delete nothing in the data directory. Or lower \
+            `host.messages_kept` and `feed.history_mib`, and restart.";
     DiskNearlyFull: Warning, EachProcess after 60, [],
         meaning "More than 80 % of the disk outside the reserve is used.",
-        remedy "Enlarge the disk, or keep less history.";
+        remedy "Enlarge the disk, or keep less history: lower `host.messages_kept` and \
+            `feed.history_mib`, and restart.";
     FileAccessFails: Warning, EachProcess after 300, [],
         meaning "Snapshots, the message log or other files beside the log cannot be written or \
             read.",

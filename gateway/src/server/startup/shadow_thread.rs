@@ -6,6 +6,7 @@ use crate::server::monitoring::monitor::Monitor;
 use crate::server::monitoring::shadow_lag::ShadowLag;
 use crate::server::operator::Question;
 use crate::server::startup::placement::pin;
+use acceptors::back_pressure::Health;
 use feed::snapshot_sender::SnapshotSender;
 use parking_lot::FairMutex;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -37,6 +38,9 @@ const BURST_SLEEP: Duration = Duration::from_millis(1);
 /// Interval at which the idle thread `resends` checks for a stop.
 const RESENDS_SLEEP: Duration = Duration::from_secs(1);
 
+/// Interval at which retention is applied while the disk is low.
+const LOW_DISK_RETENTION_NS: u64 = 1_000_000_000;
+
 /// The doorbells of these threads, and those of the gateways.
 pub(super) struct Doorbells {
     pub(super) own: Sleeper,
@@ -59,6 +63,7 @@ pub(super) struct ShadowSettings {
     pub(super) is_background: bool,
     pub(super) core: Option<usize>,
     pub(super) lag: Arc<ShadowLag>,
+    pub(super) health: Arc<Health>,
 }
 
 /// Runs until `stop` is set and all work is done. Ends the process if acknowledged data cannot be
@@ -71,7 +76,8 @@ pub(super) fn spawn_shadow_engine(
     settings: ShadowSettings,
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
-    let ShadowSettings { snapshot_interval, durability, is_background, core, lag } = settings;
+    let ShadowSettings { snapshot_interval, durability, is_background, core, lag, health } =
+        settings;
     let Doorbells { own, resends, gateways } = doorbells;
     spawn_resends(
         shadow_engine.resender(),
@@ -94,7 +100,15 @@ pub(super) fn spawn_shadow_engine(
         let mut bursts = Bursts::default();
         let mut is_behind = false;
         let mut lag_meter = LagMeter::default();
+        let apply_retention = || {
+            shared.lock().apply_retention().unwrap_or_else(|error| fail(&Stop::Io(error)));
+            monotonic_ns() + LOW_DISK_RETENTION_NS
+        };
+        let mut retention_due = apply_retention();
         loop {
+            if health.disk_is_low() && monotonic_ns() >= retention_due {
+                retention_due = apply_retention();
+            }
             if feed.is_none() {
                 feed = to_come.try_recv().ok();
             }

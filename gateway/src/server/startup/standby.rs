@@ -290,6 +290,7 @@ impl Process {
                 is_background,
                 core: self.layout.shadow_core(),
                 lag: shadow.lag,
+                health: Arc::clone(&self.health),
             },
             Arc::clone(&self.cold.stop),
         );

@@ -195,7 +195,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     pub fn new(
         engine: Engine,
         source: S,
-        message_stores: MessageStores<D>,
+        mut message_stores: MessageStores<D>,
         mut keeping: DerivedStores<D>,
         servers: Vec<MessageStoreServer>,
         checkpoints: rtrb::Consumer<(u64, u64)>,
@@ -203,6 +203,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         // A later start may use a snapshot that this one has skipped, and needs the history before it.
         if keeping.snapshots.has_none_after(engine.seq()) {
             keeping.history.defer_syncs();
+            message_stores.snapshot_generations = Some(generations_of(&engine));
         }
         let counts = ReportCounts::default();
         counts.on_snapshot(engine.seq(), engine.now());
@@ -386,6 +387,9 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         let mut syncs = self.resender.lock().message_stores.take_unsynced()?;
         syncs.extend(self.keeping.history.take_unsynced()?);
         self.flushed_at = self.engine.now();
+        let is_newest = self.keeping.snapshots.has_none_after(self.engine.seq());
+        self.resender.lock().message_stores.snapshot_generations =
+            is_newest.then(|| generations_of(&self.engine));
         let job = SnapshotJob::new(&self.engine, self.source.tail(), batch, syncs);
         self.writing = Some(SnapshotPoint::of(&self.engine, self.source.tail(), job.bytes()));
         self.events_since_snapshot = 0;
@@ -440,26 +444,46 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         }
         let previous = std::mem::replace(&mut self.kept, written);
         self.resender.lock().sessions = SessionEnd::all_of(&self.engine);
-        let mut chores = self.keeping.history.release_old(previous.feed_seq);
-        for (session, end) in (1..).zip(previous.sessions) {
+        for (session, end) in (1..).zip(&previous.sessions) {
             let id = MessageStoreId { session, generation: end.generation };
-            let message_stores = &mut self.resender.lock().message_stores;
-            message_stores.forget_old(id)?;
-            if self.messages_kept != 0 {
-                chores.extend(message_stores.hide_all_but_last(
-                    id,
-                    end.next,
-                    self.messages_kept,
-                )?);
+            self.resender.lock().message_stores.forget_old(id)?;
+        }
+        self.expire_before(&previous)?;
+        self.keeping.released.store(released, Ordering::Release);
+        self.counts.on_snapshot(self.kept.seq, self.kept.time);
+        tracing::debug!("snapshot: the state after {} commands is written", self.kept.seq);
+        Ok(())
+    }
+
+    /// Deletes the reports and the feed history beyond their limits, counted back from now. It needs
+    /// no snapshot and no space, and leaves the log as it is. For a start, and for a low disk.
+    ///
+    /// # Errors
+    /// An error of the file system. The process must stop.
+    #[doc(hidden)]
+    pub fn apply_retention(&mut self) -> io::Result<()> {
+        self.resender.lock().message_stores.flush()?;
+        self.expire_before(&SnapshotPoint::of(&self.engine, self.source.tail(), 0))
+    }
+
+    fn expire_before(&mut self, point: &SnapshotPoint) -> io::Result<()> {
+        let mut chores = self.keeping.history.release_old(point.feed_seq);
+        for (session, end) in (1..).zip(&point.sessions).filter(|_| self.messages_kept != 0) {
+            let id = MessageStoreId { session, generation: end.generation };
+            let message_stores = &self.resender.lock().message_stores;
+            match message_stores.hide_all_but_last(id, end.next, self.messages_kept) {
+                Ok(more) => chores.extend(more),
+                Err(error) => {
+                    let text =
+                        format!("old reports in sessions/{session} are not deleted: {error}");
+                    ProblemKind::FileAccessFails.raise_briefly("message stores", text);
+                }
             }
         }
         match &self.writer {
             Some(writer) => writer.clean_up(chores),
             None => run_chores(self.keeping.snapshots.disk(), &chores)?,
         }
-        self.keeping.released.store(released, Ordering::Release);
-        self.counts.on_snapshot(self.kept.seq, self.kept.time);
-        tracing::debug!("snapshot: the state after {} commands is written", self.kept.seq);
         Ok(())
     }
 
@@ -474,6 +498,10 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         }
         Ok(())
     }
+}
+
+fn generations_of(engine: &Engine) -> Vec<u32> {
+    engine.sessions().iter().map(|session| session.generation).collect()
 }
 
 #[doc(hidden)]

@@ -89,7 +89,7 @@ impl SnapshotWriter {
                 let pace = |bytes| budget.spend(bytes, || is_urgent.load(Ordering::Relaxed));
                 match task {
                     Task::Cleanup(chores) => {
-                        cleanup = run_chores(snapshots.disk(), &chores);
+                        cleanup = cleanup.and_then(|()| run_chores(snapshots.disk(), &chores));
                         if let Err(error) = &cleanup {
                             ProblemKind::FileAccessFails.raise(
                                 "cleanup",

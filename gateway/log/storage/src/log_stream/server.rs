@@ -470,7 +470,11 @@ impl Stored {
             self.send_file(to, &segment, Access::ReadDirect, Some(bytes))?;
             for directory in RealDisk.list(&self.data.join("sessions"), "")? {
                 for message_store in RealDisk.list(&directory, ".out")? {
-                    self.send_file(to, &message_store, Access::Read, None)?;
+                    // A generation that is deleted meanwhile is one that no client can request.
+                    match self.send_file(to, &message_store, Access::Read, None) {
+                        Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                        sent => sent?,
+                    }
                 }
             }
             // Retention deletes the oldest, so the newest come first and the rest may be missing.

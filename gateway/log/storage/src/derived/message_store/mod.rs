@@ -113,6 +113,8 @@ pub struct MessageStores<D: Disk = RealDisk> {
     details: Option<Event>,
     /// What [`Self::lacking`] has found at a start that could not rebuild it.
     pub(crate) lacking_at_start: Vec<(MessageStoreId, u64)>,
+    /// By session, the newest generation that a snapshot needs. `None`: that is not known.
+    pub(super) snapshot_generations: Option<Vec<u32>>,
     has_unwritten: bool,
     error: Option<io::Error>,
 }
@@ -135,6 +137,7 @@ impl<D: Disk> MessageStores<D> {
             runs: Vec::new(),
             details: None,
             lacking_at_start: Vec::new(),
+            snapshot_generations: None,
             has_unwritten: false,
             error: None,
         }
@@ -254,12 +257,15 @@ impl<D: Disk> MessageStores<D> {
         Some((run.segment.id.generation, run.next))
     }
 
-    /// Whether message `number` and all before it exist.
+    /// Whether message `number` is intact, or has expired.
     ///
     /// # Errors
     /// An error of the kernel. A missing file is not an error.
     pub fn has(&self, id: MessageStoreId, number: u64) -> io::Result<bool> {
         let Some(mut messages) = self.messages(id, number)? else { return Ok(false) };
+        if messages.first_kept()? > number {
+            return Ok(true);
+        }
         Ok(messages.read(&mut Event::new_zeroed())? == Found::Message
             && self.has_recent_details(id, number)?)
     }
@@ -330,6 +336,7 @@ impl<D: Disk> MessageStores<D> {
     /// segments are deleted: the log either writes them again or has lost their commands.
     fn rewind(&mut self, id: MessageStoreId, number: u64) -> io::Result<Segment> {
         self.list_session_once(id.session)?;
+        self.delete_superseded(id)?;
         let (segment, later) = self.locate(id, number.saturating_sub(1))?;
         later.into_iter().rev().try_for_each(|later| self.remove(later))?;
         Ok(segment)

@@ -4,7 +4,7 @@
 //! Offsets do not change, so readers and writers of later messages are not affected.
 
 use super::packed::BLOCK_MESSAGES;
-use super::{MessageStoreId, MessageStores};
+use super::{GENERATIONS_KEPT, MessageStoreId, MessageStores};
 use crate::derived::chores::{Chore, run_chores};
 use engine::{Engine, Event};
 use sbe_schemas::journal::SequenceSkipped;
@@ -58,6 +58,15 @@ impl<D: Disk> MessageStores<D> {
             }
         }
         self.sync()
+    }
+
+    /// Deletes the generations before `id` that no client can request and no snapshot needs. So a
+    /// session that resets at each logon has few files, however rare the snapshots are.
+    pub(super) fn delete_superseded(&mut self, id: MessageStoreId) -> io::Result<()> {
+        let Some(needed) = &self.snapshot_generations else { return Ok(()) };
+        let needed = needed.get(id.session as usize - 1).copied().unwrap_or(0);
+        let superseded = needed + 1..=id.generation.saturating_sub(GENERATIONS_KEPT);
+        self.segments_of(id.session, superseded)?.into_iter().try_for_each(|old| self.remove(old))
     }
 
     /// Deletes the whole blocks before the last `count` messages below `next`. Skipped numbers do not
@@ -127,7 +136,10 @@ impl<D: Disk> MessageStores<D> {
     /// # Errors
     /// An error of the kernel.
     pub fn expired_until(&self, id: MessageStoreId, number: u64) -> io::Result<Option<u64>> {
-        let first = self.messages(id, number)?.map_or(Ok(0), |messages| messages.first_kept())?;
-        Ok((number < first).then_some(first))
+        let (segment, later) = self.locate(id, number)?;
+        let first = self.messages_in(segment, number)?.map_or(Ok(0), |it| it.first_kept())?;
+        // After a loss of commands, a later segment can have new messages with expired numbers.
+        let next_segment = later.first().map_or(u64::MAX, |next| next.skipped_from);
+        Ok((number < first).then_some(first.min(next_segment)))
     }
 }

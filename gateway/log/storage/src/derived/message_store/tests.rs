@@ -381,3 +381,28 @@ fn a_damaged_mark_of_expiry_hides_no_message() {
     file.write_at(&[5], 9).unwrap();
     assert_eq!(stores.expired_until(ID, 256).unwrap(), None);
 }
+
+#[test]
+fn resets_leave_the_generation_of_the_snapshot_and_the_last_two() {
+    let disk = SimDisk::new(1);
+    let mut stores = on(&disk);
+    stores.snapshot_generations = Some(vec![1]);
+    (1..=2000).for_each(|generation| put(&mut stores, MessageStoreId { generation, ..ID }, 1..=2));
+    stores.flush().unwrap();
+    let directory = stores.directory_of(1);
+    let expected = ["1.out", "1999.out", "2000.out"].map(|name| directory.join(name));
+    assert_eq!(disk.list(&directory, ".out").unwrap(), expected);
+}
+
+#[test]
+fn new_messages_with_expired_numbers_are_served() {
+    let disk = SimDisk::new(1);
+    let mut stores = on(&disk);
+    put(&mut stores, ID, 1..=3000);
+    stores.keep_last(ID, 3001, 300).unwrap();
+    let mut stores = on(&disk);
+    assert!(stores.has(ID, 600).unwrap());
+    put(&mut stores, ID, 601..=700);
+    assert_has(&mut stores, ID, 602, 700);
+    assert_eq!([1, 601].map(|number| stores.expired_until(ID, number).unwrap()), [Some(601), None]);
+}
