@@ -81,7 +81,8 @@ fn kept<D: Disk>(disk: &D, directory: &Path, name: &str) -> io::Result<Option<u3
     let length = disk.open(&file, Access::Read)?.read_at(&mut text, 0)?;
     let text = String::from_utf8_lossy(&text[..length]);
     text.trim().parse().map(Some).map_err(|_| {
-        let problem = format!("{}: {text:?} is not an epoch", file.display());
+        let problem = format!(
+"{}: {text:?} is not an epoch\n  fix: copy it from another host. On a single host, write the output of `date +%s` into it", file.display());
         io::Error::new(io::ErrorKind::InvalidData, problem)
     })
 }

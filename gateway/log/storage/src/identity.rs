@@ -32,8 +32,12 @@ impl Identity {
         };
         let mut json = [0; 128];
         let length = disk.open(&path, Access::Read)?.read_at(&mut json, 0)?;
-        let damaged =
-            |_| io::Error::other(format!("{}: damaged; copy it from another host", path.display()));
+        let damaged = |_| {
+            io::Error::other(format!(
+                "{}: damaged; copy it from another host or a backup. A single host without standbys, records or partitions can delete it",
+                path.display()
+            ))
+        };
         serde_json::from_slice(&json[..length]).map(Some).map_err(damaged)
     }
 

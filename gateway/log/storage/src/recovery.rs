@@ -7,6 +7,7 @@
 use crate::derived::feed_history::{self as history, History, HistoryError};
 use crate::derived::message_store::{MessageStoreId, MessageStores};
 use crate::derived::snapshots::{Snapshots, Unusable, Usable};
+use crate::journal::end_check::ExpectedEnd;
 use crate::journal::{Begin, Journal, JournalReader, OpenError, Settings};
 use engine::log::BatchRef;
 use engine::{Engine, Limits};
@@ -73,6 +74,22 @@ pub fn start<D: Disk>(
     settings: Settings,
     of_feed: history::Settings,
 ) -> Result<Start<D>, StartError> {
+    start_expecting(disk, data, limits, settings, of_feed, None)
+}
+
+/// [`start`], which also checks the end of a log that no other host has.
+///
+/// # Errors
+/// See [`start`].
+#[doc(hidden)]
+pub fn start_expecting<D: Disk>(
+    disk: &D,
+    data: &Path,
+    limits: Limits,
+    settings: Settings,
+    of_feed: history::Settings,
+    expected: Option<ExpectedEnd>,
+) -> Result<Start<D>, StartError> {
     let mut message_stores = MessageStores::on(disk.clone(), data);
     let snapshots = Snapshots::on(disk.clone(), data);
     let open = |check: &dyn Fn(&Engine) -> Result<(), Unusable>| {
@@ -83,7 +100,13 @@ pub fn start<D: Disk>(
             }
             None => (None, None, Engine::new(limits)),
         };
-        let journal = Journal::open(disk.clone(), data, settings, begin);
+        // The log before any snapshot was on the device, also before one that is skipped.
+        let snapshot_seq = snapshots.newest_seq().map_err(StartError::Snapshots)?;
+        let expected = expected.map(|it| ExpectedEnd {
+            synced_seq: it.synced_seq.map(|seq| seq.max(snapshot_seq)),
+            ..it
+        });
+        let journal = Journal::open_expecting(disk.clone(), data, settings, begin, expected);
         Ok((journal.map_err(StartError::Journal)?, begun_batch, shadow))
     };
 

@@ -4,6 +4,7 @@
 //! seen is used again. `storage::lost_end` has the files.
 
 use super::Start;
+use super::log_sync::LogSync;
 use crate::server::config::Config;
 use anyhow::Context;
 use cluster::venue_log::VenueLog;
@@ -11,6 +12,8 @@ use std::io;
 use std::path::Path;
 use storage::feed_epoch::raise_epoch;
 use storage::identity::Identity;
+use storage::journal::end_check::ExpectedEnd;
+use storage::journal::synced::SyncedPosition;
 use storage::lost_end::LossMarks;
 use storage::truncation::Membership;
 use sys::RealDisk;
@@ -26,6 +29,9 @@ pub(super) struct LogEnd {
     cause: Option<&'static str>,
     /// See `OutagePolicy::shortened_timeline`.
     pub(super) shortened_timeline: Option<u32>,
+    /// `None`: other hosts have the log too.
+    pub(super) expected: Option<ExpectedEnd>,
+    sync: Option<LogSync>,
 }
 
 impl LogEnd {
@@ -54,11 +60,24 @@ impl LogEnd {
         if marks.is_skip_required().context(MARKS_FAILED)? {
             shortened_timeline = Some(Identity::read(&RealDisk, data)?.map_or(1, |it| it.timeline));
         }
-        Ok(Self { marks, cause, shortened_timeline })
+        if start.is_restored || may_await_epoch && cause.is_none() {
+            SyncedPosition::remove(&RealDisk, data).context(MARKS_FAILED)?;
+        }
+        let expected = ExpectedEnd {
+            synced_seq: SyncedPosition::read(&RealDisk, data)?.map(|synced| synced.seq),
+            is_boot_unclean: marks.is_boot_unclean(&boot()).context(MARKS_FAILED)?,
+        };
+        let expected = is_sole_copy.then_some(expected);
+        Ok(Self { marks, cause, shortened_timeline, expected, sync: None })
     }
 
     /// The journal ends at `last_seq`, and nothing has been appended yet.
-    pub(super) fn begin_run(&self, config: &Config, last_seq: u64) -> anyhow::Result<()> {
+    pub(super) fn begin_run(
+        &mut self,
+        config: &Config,
+        log: &VenueLog,
+        last_seq: u64,
+    ) -> anyhow::Result<()> {
         if let Some(cause) = self.cause {
             tracing::warn!(
                 "{cause}: acknowledged orders, cancels, trades and admin commands after sequence \
@@ -67,6 +86,15 @@ impl LogEnd {
             );
         } else if self.shortened_timeline.is_some() {
             tracing::info!("the log has lost its end: trade ids and ExecIDs are skipped");
+        }
+        let data = &config.host.data;
+        match log {
+            VenueLog::Alone(journal) => {
+                self.sync = Some(LogSync::start(journal.syncer(data), config.host.durability));
+            }
+            VenueLog::Replicated(_) => {
+                SyncedPosition::remove(&RealDisk, data).context(MARKS_FAILED)?
+            }
         }
         match config.cluster {
             None => self.marks.begin_run(&boot(), config.host.durability),
@@ -88,6 +116,7 @@ impl LogEnd {
 
     /// The journal has been synced for the last time.
     pub(super) fn end_run(&self) -> anyhow::Result<()> {
+        self.sync.iter().for_each(LogSync::record);
         self.marks.end_run().context(MARKS_FAILED)
     }
 }

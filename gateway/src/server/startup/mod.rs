@@ -20,6 +20,7 @@ mod leader;
 mod line_b;
 mod link_dialer;
 mod log_stream;
+mod log_sync;
 mod lost_end;
 pub mod open_feed;
 mod placement;
@@ -108,16 +109,21 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
             "--halted takes effect only if this host is the first to lead, so give it to all hosts. {HALT_INSTEAD}"
         );
     }
-    let log_end = LogEnd::examine(config, data, &start)?;
+    let mut log_end = LogEnd::examine(config, data, &start)?;
     if let Some(warning) = config.fixed_epoch_warning()
         && simulated.is_none()
     {
         ProblemKind::SetupIsLimited.raise("feed.epoch", warning);
     }
     let config = &process.complete(&loaded.config)?;
-    let mut standby = Standby::open(&mut process, config, loaded, cluster, &start)?;
+    let mut standby =
+        Standby::open(&mut process, config, loaded, cluster, &start, log_end.expected)?;
     if simulated.is_none() {
-        log_end.begin_run(config, standby.log.recovered.commands)?;
+        log_end.begin_run(
+            config,
+            standby.engine.partition.log(),
+            standby.log.recovered.commands,
+        )?;
         let policy = OutagePolicy {
             starts_halted: is_halted,
             shortened_timeline: log_end.shortened_timeline,

@@ -38,12 +38,13 @@ use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
 use storage::derived::snapshot_interval::SnapshotInterval;
+use storage::journal::end_check::ExpectedEnd;
 use storage::journal::{self, JournalReader, JournalReaders, Recovered};
 use storage::log_stream::LogStreamServer;
 use storage::log_stream::consumers::Consumers;
 use storage::log_stream::messages::LINK;
 use storage::membership::Shared;
-use storage::recovery::{Start, start};
+use storage::recovery::{Start, start_expecting};
 use sys::fs::budget::WriteBudget;
 use sys::fs::file::DataDir;
 use sys::populate::{self, allocations_of};
@@ -103,6 +104,7 @@ impl Standby {
         loaded: Loaded,
         cluster: Option<cluster::Host>,
         start: &super::Start,
+        expected_end: Option<ExpectedEnd>,
     ) -> anyhow::Result<Self> {
         let limits = config.engine_limits(hash_seed());
         if start.simulated.is_none() {
@@ -128,7 +130,15 @@ impl Standby {
             message_stores,
             links,
             snapshot_seq,
-        } = recover(config, &process.data, limits, cluster, Arc::clone(&consumers), &host)?;
+        } = recover(
+            config,
+            &process.data,
+            limits,
+            cluster,
+            Arc::clone(&consumers),
+            &host,
+            expected_end,
+        )?;
         let (entrance, cluster) = cluster.map(|links| (links.entrance, links.shared)).unzip();
         let (server, stream) = open_log_stream(config, readers.clone(), limits, entrance)?.unzip();
 
@@ -337,6 +347,7 @@ fn recover(
     cluster: Option<cluster::Host>,
     consumers: Arc<Consumers>,
     host: &Host,
+    expected_end: Option<ExpectedEnd>,
 ) -> anyhow::Result<Recovery> {
     let mut settings = journal::Settings::new(config.venue.partition, config.host.durability);
     if cluster.as_ref().is_none_or(cluster::Host::is_founder) {
@@ -348,7 +359,7 @@ fn recover(
         kept_bytes: config.feed.history_mib.saturating_mul(1 << 20),
         ..history::Settings::new(config.venue.partition, config.feed.epoch)
     };
-    let begun = start(&RealDisk, data.path(), limits, settings, of_feed)?;
+    let begun = start_expecting(&RealDisk, data.path(), limits, settings, of_feed, expected_end)?;
     let Start { mut journal, source, shadow, begun_seq, begun_batch, .. } = begun;
     let Start { outboxes: message_stores, snapshots, history, .. } = begun;
     let budget = WriteBudget::new(u64::from(config.host.background_mib_per_s) << 20);

@@ -6,7 +6,7 @@
 //! `to_files.rs`, `snapshot_interval.rs`, `snapshot_writer.rs` and `resends/`.
 
 use crate::applying::apply_batch;
-use crate::derived::chores::run_chores;
+use crate::derived::chores::{Chore, run_chores};
 use crate::derived::feed_history::History;
 use crate::derived::message_store::{MESSAGES_KEPT_DEFAULT, MessageStoreId, MessageStores};
 use crate::derived::report_counts::ReportCounts;
@@ -25,6 +25,7 @@ use problems::ProblemKind;
 use sbe_schemas::internal::NS_PER_S;
 use std::collections::VecDeque;
 use std::io;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use sys::fs::budget::WriteBudget;
@@ -54,6 +55,12 @@ pub trait Source {
 
     /// Position after the last returned batch.
     fn tail(&self) -> Tail;
+
+    /// The files with the batches from `position` on, unless the device has them.
+    #[doc(hidden)]
+    fn unsynced_files(&self, _position: u64) -> Vec<PathBuf> {
+        Vec::new()
+    }
 }
 
 impl<D: Disk> Source for JournalReader<D> {
@@ -63,6 +70,10 @@ impl<D: Disk> Source for JournalReader<D> {
 
     fn tail(&self) -> Tail {
         Self::tail(self)
+    }
+
+    fn unsynced_files(&self, position: u64) -> Vec<PathBuf> {
+        self.unsynced_segments(position)
     }
 }
 
@@ -358,7 +369,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         self.interval.is_due(self.keeping.every_commands, work, last.bytes)
     }
 
-    /// All messages before a snapshot must be in the message stores and the feed history.
+    /// The log, the message stores and the feed history reach the device before the snapshot does.
     fn take_snapshot(&mut self) -> io::Result<()> {
         if self.is_write_overdue {
             return Ok(());
@@ -386,6 +397,9 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         }
         let mut syncs = self.resender.lock().message_stores.take_unsynced()?;
         syncs.extend(self.keeping.history.take_unsynced()?);
+        syncs.extend(
+            self.source.unsynced_files(self.kept.position).into_iter().map(Chore::SyncFile),
+        );
         self.flushed_at = self.engine.now();
         let is_newest = self.keeping.snapshots.has_none_after(self.engine.seq());
         self.resender.lock().message_stores.snapshot_generations =

@@ -224,6 +224,12 @@ impl<D: Disk> Snapshots<D> {
         file.sync()
     }
 
+    /// The last command in the newest snapshot whose header is intact; 0: there is none.
+    pub(crate) fn newest_seq(&self) -> io::Result<u64> {
+        let newest = self.list()?.iter().find_map(|path| self.position(path).ok());
+        Ok(newest.map_or(0, |tail| tail.next_seq - 1))
+    }
+
     pub(super) fn has_none_after(&self, seq: u64) -> bool {
         self.list().is_ok_and(|paths| paths.iter().all(|path| seq_of(path) <= Some(seq)))
     }

@@ -100,10 +100,10 @@ impl std::fmt::Display for OpenError {
             Self::Rot { path, at, seq, after_snapshot } => write!(
                 f,
                 "{}: the batch at byte {at} (sequence {seq}) had been acknowledged and is \
-                 damaged{}. Nothing was changed. Restore this file from a backup, or move the \
-                 data directory away and start empty",
+                 damaged{}. Nothing was changed. {}. A host of a cluster starts empty instead",
                 path.display(),
-                if *after_snapshot { ", or the snapshot belongs to another log" } else { "" }
+                if *after_snapshot { ", or the snapshot belongs to another log" } else { "" },
+                super::end_check::remedy(path, *seq)
             ),
             Self::Version { path, seen } => write!(
                 f,
@@ -123,8 +123,9 @@ impl std::fmt::Display for OpenError {
             Self::Missing { path } => write!(
                 f,
                 "{}: this segment is missing, and the log cannot be read without it. Nothing was \
-                 changed. Restore it from a backup (not in a cluster), or move the data directory away and start \
-                 empty",
+                 changed. Restore it from a backup (not in a cluster), or move the data \
+                 directory away and start empty. `portcullis journal verify` shows where the log \
+                 can be truncated",
                 path.display()
             ),
             Self::BeginsLater { path, needed, seq } => write!(

@@ -16,11 +16,15 @@
 
 mod beginning;
 mod copying;
+#[doc(hidden)]
+pub mod end_check;
 mod errors;
 mod reader;
 mod recent;
 mod recovery;
 mod segments;
+#[doc(hidden)]
+pub mod synced;
 mod walk;
 mod writer;
 
@@ -35,6 +39,7 @@ pub use recovery::{check_files, judge};
 pub use segments::Layout;
 pub use walk::{Found, Walk};
 
+use end_check::ExpectedEnd;
 use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, BatchRef, Tail, encoded_bytes};
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use reader::CommitPoint;
@@ -45,6 +50,7 @@ use std::io;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
+use synced::{LogSyncer, SyncedPosition};
 use sys::fs::budget::WriteBudget;
 use sys::fs::disk::DISK_BLOCK;
 use sys::threads::signal::Signal;
@@ -137,7 +143,12 @@ impl Settings {
         for number in layout.numbers(disk)? {
             largest = disk.open(&layout.path(number), sys::Access::Read)?.bytes()?.max(largest);
         }
-        // Any other size is damage, which recovery reports.
+        if largest > 0
+            && let Some(synced) = SyncedPosition::read(disk, data)?
+        {
+            largest = largest.max(synced.segment_bytes);
+        }
+        // Any other size is damage (`end_check.rs`).
         Ok(if Self::is_segment_size(largest) {
             Self { segment_bytes: largest, ..self }
         } else {
@@ -238,12 +249,27 @@ impl<D: Disk> Journal<D> {
         settings: Settings,
         begin: Option<Begin>,
     ) -> Result<Self, OpenError> {
+        Self::open_expecting(disk, data, settings, begin, None)
+    }
+
+    /// [`Self::open`], which also checks the end of a log that no other host has.
+    ///
+    /// # Errors
+    /// See [`OpenError`].
+    #[doc(hidden)]
+    pub fn open_expecting(
+        disk: D,
+        data: &Path,
+        settings: Settings,
+        begin: Option<Begin>,
+        expected: Option<ExpectedEnd>,
+    ) -> Result<Self, OpenError> {
         let layout = Layout::new(data, settings.segment_bytes);
         let begin = begin.unwrap_or_else(|| Begin {
             tail: Tail::genesis(settings.partition),
             snapshot: Vec::new(),
         });
-        let end = recovery::recover(&disk, &layout, &settings, begin.tail)?;
+        let end = recovery::recover(&disk, &layout, &settings, begin.tail, expected)?;
         let tail = end.tail;
         let (segments, segment_allocator) =
             segments::open(&disk, &layout, &settings, tail.position, &end.numbers, end.known)
@@ -376,6 +402,22 @@ impl<D: Disk> Journal<D> {
         let disk = self.disk.clone();
         let layout = self.layout.clone();
         JournalReaders::new(disk, layout, self.durability, Arc::clone(&self.commit_point))
+    }
+
+    /// For the thread that records how far the device has this log.
+    #[doc(hidden)]
+    pub fn syncer(&self, data: &Path) -> LogSyncer<D> {
+        LogSyncer {
+            disk: self.disk.clone(),
+            data: data.into(),
+            layout: self.layout.clone(),
+            durability: self.durability,
+            length: self.segments.length(),
+            commit_point: Arc::clone(&self.commit_point),
+            first_unsynced: 0,
+            recorded_seq: None,
+            has_failed: false,
+        }
     }
 
     /// Writes everything to the device: the last step of a planned stop.

@@ -55,6 +55,7 @@ impl<D: Disk> JournalReaders<D> {
             walk,
             committed: Arc::clone(&self.committed),
             final_seq: 0,
+            cached: (self.durability != Durability::Disk).then(|| self.layout.clone()),
             at_batch: false,
         }
     }
@@ -131,6 +132,8 @@ pub struct JournalReader<D: Disk = RealDisk> {
     final_seq: u64,
     /// The last returned batch is still at the tail.
     at_batch: bool,
+    /// `None`: what is committed is on the device.
+    cached: Option<Layout>,
 }
 
 impl<D: Disk> JournalReader<D> {
@@ -162,6 +165,13 @@ impl<D: Disk> JournalReader<D> {
             }
         }
         Ok(Some(self.walk.batch()))
+    }
+
+    /// The segments from `position` to here, unless the device is known to have them.
+    pub(crate) fn unsynced_segments(&self, position: u64) -> Vec<PathBuf> {
+        let Some(layout) = &self.cached else { return Vec::new() };
+        let numbers = layout.number(position)..=layout.number(self.tail().position);
+        numbers.map(|number| layout.path(number)).collect()
     }
 
     /// Sleeps until the journal announces a further batch, or `timeout`. It may return early.

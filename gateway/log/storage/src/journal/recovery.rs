@@ -8,6 +8,7 @@
 //! again: a kernel that has not yet written a block, or failed to, returns the same bytes as a
 //! device that has them.
 
+use crate::journal::end_check::{ExpectedEnd, cut_at_hole};
 use crate::journal::segments::Layout;
 use crate::journal::walk::{Found, Walk};
 use crate::journal::{Durability, OpenError, Settings};
@@ -55,6 +56,7 @@ pub(super) fn recover<D: Disk>(
     layout: &Layout,
     settings: &Settings,
     begin: Tail,
+    expected: Option<ExpectedEnd>,
 ) -> Result<End, OpenError> {
     let in_directory = |error| OpenError::io(&layout.directory, error);
     disk.make_dir(&layout.directory).map_err(in_directory)?;
@@ -80,7 +82,17 @@ pub(super) fn recover<D: Disk>(
         break why;
     };
     let tail = walk.tail;
-    let torn_bytes = judge(disk, layout, &numbers, begin, tail, why)?;
+    let check_end = || expected.map_or(Ok(()), |expected| expected.check(disk, layout, tail));
+    let torn_bytes = match judge(disk, layout, &numbers, begin, tail, why) {
+        Err(OpenError::Rot { seq, .. }) if expected.is_some_and(|it| it.permits_hole_at(seq)) => {
+            check_end()?;
+            let last = numbers.last().copied().unwrap_or(0);
+            cut_at_hole(disk, layout, last, tail).map_err(in_directory)?;
+            0
+        }
+        Err(error) => return Err(error),
+        Ok(torn_bytes) => check_end().map(|()| torn_bytes)?,
+    };
     if settings.durability == Durability::Disk {
         make_durable(disk, layout, begin, tail, &unproven)?;
     }

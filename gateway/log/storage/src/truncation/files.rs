@@ -38,7 +38,7 @@ pub(crate) fn remove<D: Disk>(disk: &D, path: &Path) -> io::Result<()> {
 }
 
 /// Makes a sparse copy of a file.
-pub(super) fn copy<D: Disk>(disk: &D, from: &Path, to: &Path) -> io::Result<()> {
+pub(crate) fn copy<D: Disk>(disk: &D, from: &Path, to: &Path) -> io::Result<()> {
     let source = disk.open(from, Access::Read)?;
     disk.make_dir(directory_of(to))?;
     disk.create(to, source.bytes()?)?;

@@ -8,7 +8,12 @@
 use engine::log::{BATCH_ALIGN, BatchError, BatchRef, Tail};
 use std::io;
 use std::path::{Path, PathBuf};
-use storage::journal::{Found, Layout, OpenError, Walk, check_files, judge};
+use storage::journal::end_check::ExpectedEnd;
+use storage::journal::synced::SyncedPosition;
+use storage::journal::{
+    Found, Layout, OpenError, SEGMENT_BYTES, Settings, Walk, check_files, judge,
+};
+use storage::lost_end::LossMarks;
 use sys::Access;
 use sys::fs::disk::DISK_BLOCK;
 use sys::fs::file::RealDisk;
@@ -83,6 +88,8 @@ pub struct JournalFiles {
     /// The log has grown while its end was being judged.
     is_growing: bool,
     end: Option<End>,
+    /// Read before the log, which a running venue only extends.
+    synced: Option<SyncedPosition>,
 }
 
 impl JournalFiles {
@@ -97,7 +104,9 @@ impl JournalFiles {
             if numbers.is_empty() {
                 continue;
             }
-            layout.segment_bytes = segment_bytes(&layout, &numbers)?;
+            let data = layout.directory.parent().filter(|_| layout.directory.ends_with("journal"));
+            let synced = data.map_or(Ok(None), |data| SyncedPosition::read(&RealDisk, data))?;
+            layout.segment_bytes = segment_bytes(&layout, &numbers, synced)?;
             let (numbers, beginning) = find_beginning(&layout, numbers)?;
             let segments = numbers.iter().map(|number| layout.path(*number)).collect();
             let walk = walk_from(&layout, beginning);
@@ -112,6 +121,7 @@ impl JournalFiles {
                 any: false,
                 is_growing: false,
                 end: None,
+                synced,
             });
         }
         let subject =
@@ -155,6 +165,23 @@ impl JournalFiles {
     /// How the log ends. Valid once there is no next batch.
     pub fn end(&self) -> End {
         self.end.clone().unwrap_or(End::Clean)
+    }
+
+    /// What a start of a single host knows about the end of this log.
+    pub(in crate::cli) fn expected_end(&self) -> io::Result<ExpectedEnd> {
+        let is_boot_unclean =
+            LossMarks::on(RealDisk, &self.data()).is_boot_unclean(&sys::host::boot())?;
+        Ok(ExpectedEnd { synced_seq: self.synced.map(|synced| synced.seq), is_boot_unclean })
+    }
+
+    /// Why commands may be missing after an end that looks normal.
+    pub(in crate::cli) fn shortfall(&self) -> io::Result<Option<String>> {
+        let checked = self.expected_end()?.check(&RealDisk, &self.layout, self.stands());
+        Ok(checked.err().map(|error| error.to_string()))
+    }
+
+    pub(in crate::cli) fn layout(&self) -> &Layout {
+        &self.layout
     }
 
     /// Position after the last batch; `None`: there was none.
@@ -297,8 +324,16 @@ fn walk_from(layout: &Layout, tail: Tail) -> Walk<RealDisk> {
 }
 
 /// Size of the log's segments. It never changes within a log; a truncated copy is smaller.
-fn segment_bytes(layout: &Layout, numbers: &[u64]) -> io::Result<u64> {
-    let largest = lengths(layout, numbers)?.into_iter().max().unwrap_or(0);
+fn segment_bytes(
+    layout: &Layout,
+    numbers: &[u64],
+    synced: Option<SyncedPosition>,
+) -> io::Result<u64> {
+    let lengths = lengths(layout, numbers)?.into_iter().chain(synced.map(|it| it.segment_bytes));
+    let largest = lengths.max().unwrap_or(0);
+    if numbers == [0] && !Settings::is_segment_size(largest) {
+        return Ok(SEGMENT_BYTES);
+    }
     Ok(largest.max(1).next_multiple_of(DISK_BLOCK as u64))
 }
 

@@ -1,4 +1,4 @@
-//! `journal truncate`: drops the end of the log, to remove a command that stops the engine.
+//! `journal truncate`: drops the end of the log, at damage or at a command that stops the engine.
 //!
 //! `plan.rs` decides what changes, `preview.rs` describes it, and `storage/src/truncation/` changes
 //! the files. The operator confirms with the log's checksum, so repeating the command line never

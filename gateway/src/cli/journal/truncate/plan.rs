@@ -6,7 +6,7 @@
 use super::preview::Dropped;
 use crate::cli::journal::reading::snapshots::{Whole, of_data};
 use crate::cli::journal::replay::hash_seed;
-use crate::cli::journal::{JournalFiles, end_text, ends_well, newer_rules};
+use crate::cli::journal::{End, JournalFiles, end_text, newer_rules};
 use anyhow::{Context, bail, ensure};
 use engine::{Engine, NoSink};
 use std::cmp::Ordering;
@@ -37,11 +37,9 @@ impl Plan {
         let mut files = JournalFiles::open(data)?;
         let mut engine = recover_before(data, from, &mut files)?;
         let mut end = files.stands();
-        let mut cut = None;
         let mut dropped = Dropped::default();
-        while let Some((place, batch)) = files.next_batch()? {
+        while let Some((_, batch)) = files.next_batch()? {
             if batch.end_seq() > from {
-                cut.get_or_insert(place);
                 dropped.add(&batch);
                 continue;
             }
@@ -53,15 +51,26 @@ impl Plan {
             apply_batch(engine.get_or_insert_with(new), &batch, &mut NoSink::default());
             end = files.stands();
         }
-        ensure!(ends_well(&files), "{}", end_text(&files).unwrap_or_default());
         let last = end.next_seq - 1;
-        let cut =
-            cut.with_context(|| format!("nothing to drop: the log ends at sequence {last}"))?;
+        dropped.ends_in_damage = match files.end() {
+            End::Clean | End::Torn { .. } => files.shortfall()?.is_some(),
+            End::Rot { .. } | End::Missing { .. } => true,
+            End::Version { .. } | End::Recycled { .. } => {
+                bail!("{}", end_text(&files).unwrap_or_default())
+            }
+        };
+        if dropped.ends_in_damage {
+            let first = files.stands().next_seq;
+            ensure!(from <= first, "the log is damaged before that\n  fix: use --from {first}");
+        } else {
+            ensure!(
+                files.stands().next_seq > end.next_seq,
+                "nothing to drop: the log ends at sequence {last}"
+            );
+        }
         let engine = engine.context("this drops the whole log; use an empty data directory")?;
 
-        let segments = &files.segments()[cut.segment..];
-        let mut changes = vec![(segments[0].clone(), FileChange::ZeroFrom(cut.at as u64))];
-        changes.extend(segments[1..].iter().cloned().map(remove));
+        let mut changes = cut_segments(&files, end.position);
         let is_later = |path: &PathBuf| number_of::<u64>(path).is_some_and(|seq| seq > last);
         changes.extend(of_data(data)?.into_iter().filter(is_later).map(remove));
         shorten_message_stores(data, &engine, &mut changes)?;
@@ -89,7 +98,7 @@ fn recover_before(
     for snapshot in snapshots.filter(|snapshot| snapshot.seq() < from) {
         files.begin_at(snapshot.tail);
         if snapshot.tail.partition == files.partition()
-            && files.segments().contains(&files.path())
+            && file_bytes(&files.path()).is_some_and(|bytes| bytes >= files.offset() as u64)
             && let Ok(engine) = restore(snapshot.header.limits(hash_seed()), &snapshot.bytes)
         {
             return Ok(Some(engine));
@@ -135,6 +144,29 @@ fn shorten_message_stores(
         }
     }
     Ok(())
+}
+
+/// Ends the log at a position.
+fn cut_segments(files: &JournalFiles, position: u64) -> Changes {
+    let layout = files.layout();
+    let last = layout.path(layout.number(position));
+    let kept = layout.offset(position);
+    let mut changes = Changes::new();
+    match file_bytes(&last) {
+        None => {}
+        Some(bytes) if bytes < layout.segment_bytes => {
+            changes
+                .push((last.clone(), FileChange::Shorten { kept, length: layout.segment_bytes }));
+        }
+        Some(_) => changes.push((last.clone(), FileChange::ZeroFrom(kept))),
+    }
+    changes.extend(files.segments().iter().filter(|path| **path > last).cloned().map(remove));
+    changes
+}
+
+/// `None`: there is no such file.
+fn file_bytes(path: &Path) -> Option<u64> {
+    path.metadata().ok().map(|metadata| metadata.len())
 }
 
 fn remove(path: PathBuf) -> (PathBuf, FileChange) {

@@ -44,6 +44,8 @@ const ROUTINE: [u16; 26] = [
 /// A summary of the dropped batches.
 #[derive(Default)]
 pub(super) struct Dropped {
+    /// The log cannot be read after these batches.
+    pub(super) ends_in_damage: bool,
     commands: u64,
     first_time: Option<u64>,
     last_time: u64,
@@ -98,6 +100,35 @@ pub(super) fn print(
     out: &mut impl Write,
 ) -> io::Result<()> {
     let first = truncation.last_seq() + 1;
+    if dropped.ends_in_damage {
+        let damaged = first + dropped.commands;
+        writeln!(
+            out,
+            "Drops the damaged end of the log: all commands from sequence {damaged} on."
+        )?;
+        writeln!(out, "They cannot be listed. The records or a standby may have them.")?;
+    }
+    if dropped.commands > 0 {
+        print_commands(first, dropped, engine, out)?;
+    }
+    writeln!(out, "\nFiles:")?;
+    for (path, change) in &truncation.changes {
+        let action = match change {
+            FileChange::Remove => "remove",
+            FileChange::ZeroFrom(_) | FileChange::Shorten { .. } => "shorten",
+            FileChange::Replace(_) | FileChange::Create(_) => "write",
+        };
+        writeln!(out, "  {action:<8} {}", path.display())?;
+    }
+    print_next_steps(truncation, out)
+}
+
+fn print_commands(
+    first: u64,
+    dropped: &Dropped,
+    engine: &Engine,
+    out: &mut impl Write,
+) -> io::Result<()> {
     let count = dropped.commands;
     writeln!(out, "Drops {} commands, sequence {first} to {}", grouped(count), first + count - 1)?;
     let [since, until] = [dropped.first_time.unwrap_or(0), dropped.last_time].map(time_text);
@@ -132,19 +163,7 @@ pub(super) fn print(
         }
     }
     writeln!(out, "\nAudit trail of the dropped admin requests, whose changes are undone:")?;
-    for line in &dropped.audit {
-        writeln!(out, "  {line}")?;
-    }
-    writeln!(out, "\nFiles:")?;
-    for (path, change) in &truncation.changes {
-        let action = match change {
-            FileChange::Remove => "remove",
-            FileChange::ZeroFrom(_) | FileChange::Shorten { .. } => "shorten",
-            FileChange::Replace(_) | FileChange::Create(_) => "write",
-        };
-        writeln!(out, "  {action:<8} {}", path.display())?;
-    }
-    print_next_steps(truncation, out)
+    dropped.audit.iter().try_for_each(|line| writeln!(out, "  {line}"))
 }
 
 /// Prints what the truncation leaves to the operator.

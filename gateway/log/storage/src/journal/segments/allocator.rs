@@ -60,6 +60,12 @@ pub(in crate::journal) fn open<D: Disk>(
 ) -> io::Result<(Segments<D::File>, SegmentAllocator<D>)> {
     let number = layout.number(position);
     let current = if numbers.contains(&number) && layout.offset(position) > 0 {
+        // A copy gets the rest of a shortened segment from its source again.
+        let file = disk.open(&layout.path(number), Access::Write)?;
+        if file.bytes()? < layout.segment_bytes {
+            file.write_at(&[0], layout.segment_bytes - 1)?;
+            file.sync()?;
+        }
         let file = disk.open(&layout.path(number), access(settings.durability))?;
         Some(Fresh { number, file })
     } else {

@@ -25,7 +25,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use sys::{Access, Disk, DiskFile};
 
 /// Old segments that are always kept for reuse.
@@ -104,6 +104,16 @@ struct Shared {
     first_bytes: AtomicU64,
     /// Why the next segment cannot be created, as long as that is so.
     trouble: Mutex<Option<String>>,
+}
+
+/// The length of the log, for another thread.
+pub(super) struct LogLength(Weak<Shared>);
+
+impl LogLength {
+    /// `None`: the journal is closed.
+    pub(super) fn bytes(&self) -> Option<u64> {
+        Some(self.0.upgrade()?.log_bytes.load(Ordering::Relaxed))
+    }
 }
 
 /// The current segment, and the channel from the allocator.
@@ -228,6 +238,10 @@ impl<F: DiskFile> Segments<F> {
             self.known.retain(|(known, _)| *known <= before);
         }
         Ok(())
+    }
+
+    pub(super) fn length(&self) -> LogLength {
+        LogLength(Arc::downgrade(&self.shared))
     }
 
     /// The segment that is being written.

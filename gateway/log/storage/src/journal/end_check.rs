@@ -1,0 +1,148 @@
+//! Checks that the only copy of a log ends where it should, and cuts it at the hole of a power loss.
+//!
+//! Zeros, a short file and a missing one all read like the end of the log. A host that can get the
+//! rest from another one needs no such check. Used by `recovery.rs` and by `journal verify`.
+
+use super::segments::Layout;
+use super::walk::Walk;
+use super::{OpenError, SEGMENT_BYTES};
+use crate::feed_epoch::RETIRED_EPOCH_FILE;
+use crate::truncation::files;
+use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, Tail};
+use std::io;
+use std::path::Path;
+use sys::{Access, Disk, DiskFile};
+
+const ZEROS_BYTES: u64 = 1 << 20;
+
+/// What is known about the end of a log that no other host has.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ExpectedEnd {
+    /// The device had the log up to this sequence (`synced.rs`).
+    pub synced_seq: Option<u64>,
+    /// The host went down while only its kernel had later commands.
+    pub is_boot_unclean: bool,
+}
+
+impl ExpectedEnd {
+    /// Whether a power loss explains that the batch with this sequence is damaged.
+    pub fn permits_hole_at(self, seq: u64) -> bool {
+        self.is_boot_unclean && self.synced_seq.is_some_and(|synced| seq > synced)
+    }
+
+    /// Checks a log whose last readable batch ends at `tail`.
+    ///
+    /// # Errors
+    /// Acknowledged commands are missing, or may be. The error has the remedy.
+    pub fn check(self, disk: &impl Disk, layout: &Layout, tail: Tail) -> Result<(), OpenError> {
+        let seq = tail.next_seq;
+        let damaged = |number: u64, finding: String| {
+            let path = layout.path(number);
+            let text = format!("{finding}. Nothing was changed. {}", remedy(&path, seq));
+            OpenError::Io { path, error: io::Error::new(io::ErrorKind::InvalidData, text) }
+        };
+        let last = layout.number(tail.position);
+        // The next batch may not have fitted into the last segment.
+        let reachable = layout.number(tail.position + (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64 - 1);
+        let numbers =
+            layout.numbers(disk).map_err(|error| OpenError::io(&layout.directory, error))?;
+        // The size of a lone segment cannot be compared, but a full one would have a successor.
+        let lacks_successor = self.synced_seq.is_none()
+            && numbers == [0]
+            && !was_truncated(disk, layout)
+            && reachable > 0
+            && layout.segment_bytes < SEGMENT_BYTES
+            && tail.position > layout.start(1) / 2;
+        for number in
+            numbers.into_iter().filter(|it| lacks_successor || (last..=reachable).contains(it))
+        {
+            let path = layout.path(number);
+            let bytes = disk.open(&path, Access::Read).and_then(|file| file.bytes());
+            let bytes = bytes.map_err(|error| OpenError::io(&path, error))?;
+            if bytes < layout.segment_bytes || lacks_successor {
+                let finding = format!(
+                    "this file was shortened to {bytes} bytes, so commands from sequence {seq} on may be missing"
+                );
+                return Err(damaged(number, finding));
+            }
+        }
+        match self.synced_seq {
+            Some(synced) if synced >= seq => {
+                let finding = format!(
+                    "the log reached sequence {synced}, but is damaged or missing from {seq} on. If you have restored it, start with --restored"
+                );
+                Err(damaged(last, finding))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// A truncation removes the later segments.
+fn was_truncated(disk: &impl Disk, layout: &Layout) -> bool {
+    disk.open(&layout.directory.join(RETIRED_EPOCH_FILE), Access::Read).is_ok()
+}
+
+/// The ways out, if a segment is damaged from sequence `seq` on.
+pub fn remedy(segment: &Path, seq: u64) -> String {
+    let restore = "Restore this file from a backup";
+    match segment.ancestors().nth(2) {
+        Some(data) if seq > 1 => format!(
+            "{restore}, or give up the rest of the log with `portcullis journal truncate {} --from {seq}`",
+            data.display()
+        ),
+        _ => format!("{restore}, or move the data directory away and start empty"),
+    }
+}
+
+/// Ends the log at the hole after `tail`. The segments with later batches are first copied to
+/// `truncated/`. A start that is interrupted here repeats it.
+pub(super) fn cut_at_hole<D: Disk>(
+    disk: &D,
+    layout: &Layout,
+    last_segment: u64,
+    tail: Tail,
+) -> io::Result<()> {
+    let mut end = tail.position;
+    let mut last_seq = tail.next_seq;
+    Walk::new(disk.clone(), layout.clone(), Access::Read, tail).search(
+        last_segment,
+        |batch, position| {
+            end = position + (batch.encoded_bytes() / BATCH_ALIGN) as u64;
+            last_seq = last_seq.max(batch.end_seq() - 1);
+            false
+        },
+    )?;
+    let aside = layout
+        .directory
+        .with_file_name("truncated")
+        .join(format!("power-loss-{}-{last_seq}", tail.next_seq));
+    let aside = Layout { directory: aside, ..layout.clone() };
+    let numbers = layout.number(tail.position)..=layout.number(end - 1);
+    let copied = aside.numbers(disk)?;
+    for number in numbers.clone().filter(|number| !copied.contains(number)) {
+        let unfinished = aside.directory.join("new.tmp");
+        files::copy(disk, &layout.path(number), &unfinished)?;
+        disk.rename(&unfinished, &aside.path(number))?;
+        disk.sync_dir(&aside.directory)?;
+    }
+    tracing::warn!(
+        "the power loss has left a hole in the log: commands {} to {last_seq} are lost. What \
+         remains of them is in {}",
+        tail.next_seq,
+        aside.directory.display()
+    );
+
+    let zeros = vec![0; ZEROS_BYTES as usize];
+    for number in numbers {
+        let file = disk.open(&layout.path(number), Access::Write)?;
+        let start = layout.start(number);
+        let from = tail.position.saturating_sub(start) * BATCH_ALIGN as u64;
+        let to = layout.segment_bytes.min((end - start) * BATCH_ALIGN as u64);
+        for offset in (from..to).step_by(ZEROS_BYTES as usize) {
+            file.write_at(&zeros[..ZEROS_BYTES.min(to - offset) as usize], offset)?;
+        }
+        file.sync()?;
+    }
+    Ok(())
+}
