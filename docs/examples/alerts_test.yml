@@ -283,6 +283,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="RecoveryLasts",kind="RecoveryLasts",severity="page",subject="cause 1"}', values: 1x3 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="AuctionExtended",kind="AuctionExtended",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ApprovalOverdue",kind="ApprovalOverdue",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="CommandsMayBeLost",kind="CommandsMayBeLost",severity="advice",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="CapacityNearlyFull",kind="CapacityNearlyFull",severity="warning",subject="capacity 1"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="JournalStalled",kind="JournalStalled",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="EngineStalled",kind="EngineStalled",severity="page",subject="x"}', values: 1x1 stale }
@@ -358,6 +359,7 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="ApprovalOverdue"}', eval_time: 1m,
           exp_samples: [{ labels: 'ALERTS{alertname="ApprovalOverdue",job="j",partition="ApprovalOverdue",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="ApprovalOverdue"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="CommandsMayBeLost"}', eval_time: 1m }
       - { expr: 'ALERTS{alertstate="firing",partition="CapacityNearlyFull"}', eval_time: 59s }
       - { expr: 'ALERTS{alertstate="firing",partition="CapacityNearlyFull"}', eval_time: 2m,
           exp_samples: [{ labels: 'ALERTS{alertname="CapacityNearlyFull",job="j",partition="CapacityNearlyFull",capacity="capacity 1",severity="warning",alertstate="firing"}', value: 1 }] }

@@ -327,4 +327,6 @@ conditions! {
     reduces_quotes_in_place: 19,
     /// In a call, market orders trade by age, within a collar that follows the limit orders.
     has_auction_collars: 19,
+    /// After a loss of commands, OrderIDs are skipped too.
+    skips_lost_order_ids: 19,
 }

@@ -1,8 +1,9 @@
-//! Skips the ExecIDs and trade ids that a lost end of the log may have used.
+//! Skips the ExecIDs, trade ids and OrderIDs that a lost end of the log may have used.
 //!
 //! Clients drop a report whose id they know. A skip follows a new link epoch
 //! (`partitions/epochs.rs`), and a start on a log that may have gone back (`IdsSkip`).
 
+use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
 use crate::state::market::trades::ID_BITS;
 use crate::state::partitions::EPOCH_MAX;
@@ -21,10 +22,60 @@ const ID_ORIGIN_SECONDS: u64 = 1_767_225_600;
 /// For a lost end that has used ids faster than [`IDS_PER_SECOND`], or a clock that has gone back.
 const MARGIN_IDS: u64 = 1 << 32;
 
+/// Catalog key of the venue's first `orders_max`.
+pub const FIRST_ORDERS_MAX: &str = "first-orders-max";
+
+/// The last start on a log that may have lost commands.
+#[derive(Clone, Copy, Debug)]
+pub struct PossibleLoss {
+    /// When the venue resumed.
+    pub resumed_at: u64,
+    /// The sequence of the skip. The lost commands came just before it.
+    pub seq: u64,
+}
+
+/// `None`: there was none under rules 19 or later.
+pub fn possible_loss(engine: &Engine) -> Option<PossibleLoss> {
+    engine.possible_loss
+}
+
+/// The `orders_max` with which the venue began.
+pub fn first_orders_max(engine: &Engine) -> u64 {
+    // Logs of earlier rules have no such entry.
+    let entry = engine.admin().catalog.get(FIRST_ORDERS_MAX.as_bytes());
+    let first = entry.and_then(|entry| str::from_utf8(entry.value()).ok()?.parse().ok());
+    first.unwrap_or(engine.limits().orders_max as u64).max(1)
+}
+
 impl Engine {
     pub(crate) fn on_ids_skip(&mut self, skip: &j::IdsSkip) {
         self.counters.exec_id += self.ids_to_skip_for_loss(self.counters.exec_id, skip);
         self.skip_trade_ids(self.ids_to_skip_for_loss(self.trade_id, skip));
+        let resumed_at = skip.resumes_at.get().max(self.now);
+        self.skip_order_ids(resumed_at - self.now);
+        if self.rules.skips_lost_order_ids() {
+            self.possible_loss = Some(PossibleLoss { resumed_at, seq: self.seq() });
+        }
+    }
+
+    pub(crate) fn skip_order_ids(&mut self, outage_ns: u64) {
+        if self.rules.skips_lost_order_ids() {
+            self.books.skip_generations(first_orders_max(self) as u32, outage_ns);
+        }
+    }
+
+    pub(crate) fn save_skips(&self, w: &mut Writer<'_>) {
+        self.books.save_floors(w);
+        w.option(self.possible_loss.map(|loss| loss.resumed_at));
+        self.possible_loss.iter().for_each(|loss| w.u64(loss.seq));
+    }
+
+    pub(crate) fn load_skips(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
+        self.books.load_floors(r)?;
+        if let Some(resumed_at) = r.option()? {
+            self.possible_loss = Some(PossibleLoss { resumed_at, seq: r.u64()? });
+        }
+        Ok(())
     }
 
     /// The lost end may have had skips too. So the next id is that of the time plus whole margins:

@@ -32,6 +32,7 @@ impl Engine {
             venue: _,
             auctions_wait_for_operator: _,
             refused_names: _,
+            possible_loss: _,
             sessions,
             reorder_buffer: _,
             permissions: _,
@@ -151,6 +152,9 @@ impl Engine {
         }
         if self.rules.has_auction_collars() {
             self.save_collars(w);
+        }
+        if self.rules.skips_lost_order_ids() {
+            self.save_skips(w);
         }
     }
 
@@ -390,6 +394,9 @@ impl Engine {
         }
         if self.rules.has_auction_collars() {
             self.load_collars(r)?;
+        }
+        if self.rules.skips_lost_order_ids() {
+            self.load_skips(r)?;
         }
         Ok(())
     }

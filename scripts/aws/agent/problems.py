@@ -13,6 +13,7 @@ DELAYS_S: dict[str, int | None] = {
     "RecoveryLasts": 120,
     "AuctionExtended": 0,
     "ApprovalOverdue": 0,
+    "CommandsMayBeLost": None,
     "CapacityNearlyFull": 60,
     "JournalStalled": None,  # The alarm JournalStalled.
     "EngineStalled": None,  # The alarm EngineStalled.

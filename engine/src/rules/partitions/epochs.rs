@@ -41,6 +41,7 @@ impl Engine {
         let reconciles = self.rules.reconciles_epochs();
         // Clients drop a report whose ExecID they know, and this log may have lost some.
         self.counters.exec_id += self.ids_to_skip_for_epochs(self.counters.exec_id, epochs);
+        self.skip_order_ids(0);
         self.disconnect_links();
         if reconciles {
             self.skip_trade_ids(self.ids_to_skip_for_epochs(self.trade_id, epochs));

@@ -3,6 +3,7 @@
 use crate::inspect::VenueStatus;
 use engine::Engine;
 use engine::rules::market::extension::{is_extended_by_range, waits_for_operator};
+use engine::rules::skipped_ids::{PossibleLoss, possible_loss};
 use engine::state::inspection::{Capacity, capacities};
 use engine::state::partitions::{LinkStatus, links};
 use engine::state::recovery::{Causes, causes_of};
@@ -99,6 +100,8 @@ pub struct TradingHealth {
     pub auctions_wait_for_operator: bool,
     /// When the oldest pending approval began to wait.
     pub approvals_since: Option<u64>,
+    /// The last start that skipped ids.
+    pub possible_loss: Option<PossibleLoss>,
     /// To the other partitions.
     pub links: Vec<LinkStatus>,
     /// Its bounded tables.
@@ -122,6 +125,7 @@ impl TradingHealth {
                 .values()
                 .next()
                 .map(|oldest| oldest.time),
+            possible_loss: possible_loss(engine),
             links: links(engine).collect(),
             capacities: capacities(engine),
         }
@@ -149,6 +153,13 @@ impl TradingHealth {
                 ProblemKind::ApprovalOverdue
                     .of("", "a command has waited for a second key for more than a day"),
             );
+        }
+        if let Some(loss) = self.possible_loss.filter(|loss| now < loss.resumed_at + NS_PER_DAY) {
+            let text = format!(
+                "acknowledged commands may have been lost before sequence {}, where the log resumed",
+                loss.seq
+            );
+            found.push(ProblemKind::CommandsMayBeLost.of("", text));
         }
         for Capacity { name, used, limit } in &self.capacities {
             if is_nearly_full(*used as u64, *limit as u64) {

@@ -21,7 +21,7 @@ pub const CREDENTIALS: [&str; 5] = ["password_hash", "hmac_key", "ed25519_key", 
 pub const REDACTED: &str = "(redacted)";
 
 /// Catalog key of `orders_max` when the catalog began. Order ids of the web gateway derive from it.
-pub const FIRST_ORDERS_MAX: &str = "first-orders-max";
+pub const FIRST_ORDERS_MAX: &str = engine::rules::skipped_ids::FIRST_ORDERS_MAX;
 
 /// Defines [`Kind`] from `variant(table type): name, table in a file, fields of the id`.
 macro_rules! kinds {

@@ -5,8 +5,8 @@
 //! `orders_max`. Slots that were added later have a range of their own: no order is renumbered.
 //! Each further partition adds 2⁴⁸, so that a number names one order in the venue.
 
-use crate::entity::FIRST_ORDERS_MAX;
 use engine::Engine;
+use engine::rules::skipped_ids::first_orders_max;
 use engine::state::book::slot::{first_order_id, slot_of};
 use engine::state::orders::table::OrderId;
 use engine::state::partitions::partition_of;
@@ -31,13 +31,8 @@ impl OrderNumbers {
     /// `None`: the venue is not known yet.
     pub fn of(engine: Option<&Engine>) -> Self {
         let Some(engine) = engine else { return Self { slots: 1, partition_bits: 0 } };
-        // Logs of earlier rules have no such entry.
-        let entry = engine.admin().catalog.get(FIRST_ORDERS_MAX.as_bytes());
-        let first = entry.and_then(|entry| str::from_utf8(entry.value()).ok()?.parse().ok());
         let partition_bits = partition_of(engine).map_or(0, |(number, _)| first_order_id(number));
-        let orders_max = engine.limits().orders_max as u64;
-        let slots = first.unwrap_or(orders_max).max(1);
-        Self { slots, partition_bits }
+        Self { slots: first_orders_max(engine), partition_bits }
     }
 
     /// The `orderId` of an order.

@@ -111,6 +111,10 @@ kinds! {
     ApprovalOverdue: Warning, AnyHost after 0, [],
         meaning "A command has waited for a second key for more than a day.",
         remedy "Approve or reject it before it expires: `portcullis operate show approvals`.";
+    CommandsMayBeLost: Advice, Never after 0, [],
+        meaning "Within the last day, the venue has resumed after a power loss, a restore or a \
+            truncation.",
+        remedy "Have members reconcile their orders and trades, and repeat lost admin commands.";
     CapacityNearlyFull: Warning, AnyHost after 60, ["capacity"],
         meaning "More than 80 % of a capacity is used.",
         remedy "Raise it with `portcullis operate set limits`, or `connections_max` in the file.";

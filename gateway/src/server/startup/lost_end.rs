@@ -81,11 +81,11 @@ impl LogEnd {
         if let Some(cause) = self.cause {
             tracing::warn!(
                 "{cause}: acknowledged orders, cancels, trades and admin commands after sequence \
-                 {last_seq} may be lost. Their trade ids and ExecIDs are skipped\n  fix: have members \
+                 {last_seq} may be lost. Their OrderIDs, trade ids and ExecIDs are skipped\n  fix: have members \
                  reconcile their orders and trades; see \"Lost commands\" in docs/outages.md"
             );
         } else if self.shortened_timeline.is_some() {
-            tracing::info!("the log has lost its end: trade ids and ExecIDs are skipped");
+            tracing::info!("the log has lost its end: OrderIDs, trade ids and ExecIDs are skipped");
         }
         let data = &config.host.data;
         match log {
