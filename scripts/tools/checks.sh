@@ -9,7 +9,7 @@ computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
 program_checks+=(perf-hosts lifecycle-partitions upgrade-users tutorial manual guests guests-oldest-kernel)
-program_checks+=(compare-release)
+program_checks+=(compare-release damage-files)
 full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}" first-run)
 
 # The job installs QEMU, so that a run without these checks never does. Two such jobs start together,
@@ -60,6 +60,7 @@ run_check() { # NAME
         ;;
     lifecycle) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 ;;
     lifecycle-partitions) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 --partitions 2 ;;
+    damage-files) job "$1" gateway/testing/lifecycle/damage-files --bin "$target/debug" ;;
     compare-release) job "$1" gateway/testing/lifecycle/compare-release --bin "$target/debug" ;;
     first-run) job "$1" scripts/tools/test-first-run ;;
     upgrade-users) job "$1" gateway/testing/lifecycle/upgrade-users --bin "$target/debug" ;;
