@@ -192,9 +192,10 @@ impl Stream {
         !matches!(self.position.sent, Sent::Nothing)
     }
 
-    /// Starts again with a snapshot.
+    /// Starts again with a snapshot, after the trades that are due.
     pub fn restart(&mut self) {
-        self.position.sent = Sent::Nothing;
+        // As if the book had been cleared since.
+        self.position.generation = self.position.generation.wrapping_sub(1);
         self.refresh_at = 0;
     }
 

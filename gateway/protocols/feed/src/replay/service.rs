@@ -16,7 +16,10 @@ use sys::Disk;
 const TURN_PACKETS_MAX: usize = 1024;
 /// Packets of the snapshot channel in one turn. Live packets and requests wait for no more.
 const TURN_SNAPSHOT_PACKETS_MAX: usize = 64;
-/// Bytes of packets that are applied to the views in one turn.
+/// For so many live packets, a turn sends one more snapshot packet. New subscribers thus get their
+/// books under any load.
+const LIVE_PER_SNAPSHOT_PACKET: usize = 64;
+/// Bytes of packets by which the views catch up in one turn.
 const TURN_VIEW_BYTES: usize = 64 << 10;
 
 /// The replay service; see the top of this file.
@@ -42,23 +45,26 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
     /// requests do not count, so a flood of them cannot keep the thread from sleeping.
     pub fn turn(&mut self, now: u64, utc: u64) -> usize {
         let mut done = 0;
+        let mut live_bytes = 0;
         while done < TURN_PACKETS_MAX
             && let Some(packet) = self.tap.next_packet()
         {
             self.fanout.send_joined(packet, self.udp.datagrams());
             self.supply.window.push(packet);
+            live_bytes += packet.len();
             done += 1;
         }
         self.fanout.flush(self.udp.datagrams());
         // Each packet is sent to every unicast subscriber.
-        for _ in 0..TURN_SNAPSHOT_PACKETS_MAX.div_ceil(1 + self.fanout.subscribers()) {
+        let snapshot_packets = TURN_SNAPSHOT_PACKETS_MAX.div_ceil(1 + self.fanout.subscribers());
+        for _ in 0..snapshot_packets + done / LIVE_PER_SNAPSHOT_PACKET {
             let Some(packet) = self.snapshots.next_packet() else { break };
             self.fanout.send(packet, self.udp.datagrams());
             self.viewer.views.on_packet(Line::Snapshot, packet, now);
             done += 1;
         }
         self.udp.datagrams().flush();
-        done += self.viewer.turn(&mut self.supply, now, utc);
+        done += self.viewer.turn(&mut self.supply, live_bytes + TURN_VIEW_BYTES, now, utc);
         self.supply.is_whole = self.viewer.next.is_some();
         self.supply.are_views_past = !self.viewer.has_caught_up;
         self.tap.report_progress(self.viewer.next.or(self.supply.window.next()), 0);
@@ -87,7 +93,7 @@ impl<D: Disk> Viewer<D> {
         Self { views, reader, trading_day, next: None, has_caught_up: false }
     }
 
-    fn turn(&mut self, supply: &mut Supply, now: u64, utc: u64) -> usize {
+    fn turn(&mut self, supply: &mut Supply, bytes_max: usize, now: u64, utc: u64) -> usize {
         let Some(newest) = supply.window.first() else { return 0 };
         let from = match self.next {
             Some(next) => next,
@@ -100,7 +106,7 @@ impl<D: Disk> Viewer<D> {
         let take = |packet: &[u8]| views.on_packet(Line::Tcp, packet, now);
         // Messages that are no longer kept are a gap. The next snapshots restore the books.
         let to = supply
-            .give(&mut self.reader, (from, u64::MAX), TURN_VIEW_BYTES, take)
+            .give(&mut self.reader, (from, u64::MAX), bytes_max, take)
             .unwrap_or_else(|_| supply.window.first().unwrap_or(from).max(from));
         self.next = Some(to);
         self.has_caught_up |= self.next >= supply.window.next();
