@@ -7,6 +7,7 @@ use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
 use crate::state::market::trades::ID_BITS;
 use crate::state::partitions::EPOCH_MAX;
+use crate::state::recovery::PossibleLoss;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 
@@ -24,15 +25,6 @@ const MARGIN_IDS: u64 = 1 << 32;
 
 /// Catalog key of the venue's first `orders_max`.
 pub const FIRST_ORDERS_MAX: &str = "first-orders-max";
-
-/// The last start on a log that may have lost commands.
-#[derive(Clone, Copy, Debug)]
-pub struct PossibleLoss {
-    /// When the venue resumed.
-    pub resumed_at: u64,
-    /// The sequence of the skip. The lost commands came just before it.
-    pub seq: u64,
-}
 
 /// `None`: there was none under rules 19 or later.
 pub fn possible_loss(engine: &Engine) -> Option<PossibleLoss> {

@@ -95,6 +95,16 @@ impl Causes {
     }
 }
 
+/// The last start on a log that may have lost commands.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct PossibleLoss {
+    /// When the venue resumed.
+    pub resumed_at: u64,
+    /// The sequence of the skip. The lost commands came just before it.
+    pub seq: u64,
+}
+
 /// The call phase that must precede an instrument's next uncross.
 #[derive(Clone, Copy)]
 pub(crate) struct ReopeningCall {

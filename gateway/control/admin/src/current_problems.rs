@@ -3,9 +3,10 @@
 use crate::inspect::VenueStatus;
 use engine::Engine;
 use engine::rules::market::extension::{is_extended_by_range, waits_for_operator};
-use engine::rules::skipped_ids::{PossibleLoss, possible_loss};
+use engine::rules::skipped_ids::possible_loss;
 use engine::state::inspection::{Capacity, capacities};
 use engine::state::partitions::{LinkStatus, links};
+use engine::state::recovery::PossibleLoss;
 use engine::state::recovery::{Causes, causes_of};
 use problems::{Problem, ProblemKind, Severity};
 use sbe_schemas::header::text;

@@ -15,7 +15,7 @@ use engine::{Log, Partition};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CommandHead;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Time that a long request gets for each run, on top of [`COMMAND_TIMEOUT`].
@@ -34,14 +34,13 @@ enum Input {
     Runs(Vec<Vec<u8>>),
     Timetable(Timetable),
     FirstPartitionContact,
-    Lookup(Arc<Lookup>),
+    Lookup(Arc<Lookup>, rtrb::Producer<EntityFacts>),
 }
 
-/// A question to the hot engine about one entity.
+/// A question to the hot engine about one entity. It is shared, so that the hot thread frees nothing.
 struct Lookup {
     catalog_key: String,
     name: String,
-    facts: OnceLock<EntityFacts>,
 }
 
 /// An input for the partition.
@@ -61,10 +60,10 @@ impl AdminInputs {
             match input {
                 Input::Runs(runs) => partition.submit(runs),
                 Input::FirstPartitionContact => partition.note_first_partition_contact(),
-                Input::Lookup(lookup) => {
-                    let Lookup { catalog_key, name, facts } = &*lookup;
+                Input::Lookup(lookup, mut answer) => {
+                    let Lookup { catalog_key, name } = &*lookup;
                     let engine = partition.engine();
-                    let _ = facts.set(EntityFacts::read(
+                    let _ = answer.push(EntityFacts::read(
                         engine,
                         catalog_key.as_bytes(),
                         name.as_bytes(),
@@ -142,18 +141,15 @@ impl Core {
     }
 
     pub(crate) async fn read_hot_engine(&self, key: &Key) -> Handled<EntityFacts> {
-        let lookup = Arc::new(Lookup {
-            catalog_key: key.in_catalog(),
-            name: key.id.clone(),
-            facts: OnceLock::new(),
-        });
-        self.send(Input::Lookup(Arc::clone(&lookup))).await?;
+        let lookup = Arc::new(Lookup { catalog_key: key.in_catalog(), name: key.id.clone() });
+        let (answer, mut facts) = rtrb::RingBuffer::new(1);
+        self.send(Input::Lookup(Arc::clone(&lookup), answer)).await?;
         let deadline = self.io.deadline(COMMAND_TIMEOUT);
-        while lookup.facts.get().is_none() && self.io.now() < deadline {
+        while facts.is_empty() && self.io.now() < deadline {
             self.io.pause(CATCH_UP_INTERVAL).await;
         }
-        let silent = || Response::unavailable("no response from the engine").into();
-        lookup.facts.get().cloned().ok_or_else(silent)
+        let silent = |_| Response::unavailable("no response from the engine").into();
+        facts.pop().map_err(silent)
     }
 
     pub(crate) async fn set_timetable(&self, timetable: Timetable) -> Handled<()> {

@@ -3,7 +3,7 @@
 //! Subscribers drop their books when the epoch rises, so a new log needs a higher one than every
 //! log before it, in whatever directory they were. The seconds since 1970 are one.
 
-use crate::derived::feed_history::move_to_epoch;
+use crate::derived::feed_history::{highest_epoch, move_to_epoch};
 use std::io;
 use std::path::Path;
 use sys::{Access, Disk, DiskFile};
@@ -64,6 +64,28 @@ pub fn raise_epoch<D: Disk>(disk: &D, data: &Path, now_ns: u64) -> io::Result<()
     let new = epoch_after(old, now_ns)?;
     keep(disk, &data.join("journal"), new)?;
     move_to_epoch(disk, data, old, new)
+}
+
+/// Replaces a damaged or missing file whose epoch would be below that of the feed history.
+/// Subscribers would ignore such a feed.
+///
+/// # Errors
+/// An error of the file system.
+#[doc(hidden)]
+pub fn repair_epoch<D: Disk>(disk: &D, data: &Path, now_ns: u64) -> io::Result<()> {
+    let Some(published) = highest_epoch(disk, data)? else { return Ok(()) };
+    match stored_epoch(disk, data) {
+        Ok(stored) if stored >= published => return Ok(()),
+        Err(error) if error.kind() != io::ErrorKind::InvalidData => return Err(error),
+        _ => {}
+    }
+    let directory = data.join("journal");
+    let new = epoch_after(published, now_ns)?;
+    tracing::warn!(
+        "{}: damaged, missing or older than the feed history. The feed continues with epoch {new}",
+        directory.join(EPOCH_FILE).display()
+    );
+    keep(disk, &directory, new)
 }
 
 /// Another copy of the log may have raised the epoch since, so the time counts too.

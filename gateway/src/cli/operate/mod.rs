@@ -178,6 +178,9 @@ fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
         let reader = vocabulary::Reader::of_standard_output();
         println!("{}", reader.rejection(text("result").unwrap_or_default()));
     }
+    if !args.json {
+        print::warnings(response);
+    }
     if let Some(error) = text("error")
         && (!args.json || text("outcome") != Some("rejected"))
     {

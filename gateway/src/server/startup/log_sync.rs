@@ -1,11 +1,10 @@
-//! Records how far the device has the log of a single host: at its start, at its stop, and with a
-//! cached log also in between. `storage/src/journal/synced.rs` has the file.
+//! Records how far the device has the log of a single host: at its start, at its stop, and in
+//! between. `storage/src/journal/synced.rs` has the file.
 
 use parking_lot::Mutex;
 use problems::ProblemKind;
 use std::sync::Arc;
 use std::time::Duration;
-use storage::journal::Durability;
 use storage::journal::synced::LogSyncer;
 use sys::RealDisk;
 use sys::threads::thread::spawn;
@@ -16,19 +15,17 @@ const INTERVAL: Duration = Duration::from_secs(30);
 pub(super) struct LogSync(Arc<Mutex<LogSyncer<RealDisk>>>);
 
 impl LogSync {
-    pub(super) fn start(syncer: LogSyncer<RealDisk>, durability: Durability) -> Self {
+    pub(super) fn start(syncer: LogSyncer<RealDisk>) -> Self {
         let sync = Self(Arc::new(Mutex::new(syncer)));
         sync.record();
-        if durability != Durability::Disk {
-            let syncer = Arc::downgrade(&sync.0);
-            spawn("log sync", move || {
-                loop {
-                    std::thread::sleep(INTERVAL);
-                    let Some(syncer) = syncer.upgrade() else { return };
-                    Self(syncer).record();
-                }
-            });
-        }
+        let syncer = Arc::downgrade(&sync.0);
+        spawn("log sync", move || {
+            loop {
+                std::thread::sleep(INTERVAL);
+                let Some(syncer) = syncer.upgrade() else { return };
+                Self(syncer).record();
+            }
+        });
         sync
     }
 

@@ -10,7 +10,7 @@ use anyhow::Context;
 use cluster::venue_log::VenueLog;
 use std::io;
 use std::path::Path;
-use storage::feed_epoch::raise_epoch;
+use storage::feed_epoch::{raise_epoch, repair_epoch};
 use storage::identity::Identity;
 use storage::journal::end_check::ExpectedEnd;
 use storage::journal::synced::SyncedPosition;
@@ -51,6 +51,9 @@ impl LogEnd {
         if cause.is_some() {
             marks.require_skip().context(MARKS_FAILED)?;
         }
+        if is_sole_copy && config.feed.epoch == 0 {
+            repair_epoch(&RealDisk, data, utc_now_ns()).context("cannot check the feed epoch")?;
+        }
         // A restored partition starts halted, and publishes before its link epoch declares the restore.
         let may_await_epoch = is_sole_copy && start.is_halted && config.venue.partitions.is_some();
         if (cause.is_some() || may_await_epoch) && config.feed.epoch == 0 {
@@ -90,7 +93,7 @@ impl LogEnd {
         let data = &config.host.data;
         match log {
             VenueLog::Alone(journal) => {
-                self.sync = Some(LogSync::start(journal.syncer(data), config.host.durability));
+                self.sync = Some(LogSync::start(journal.syncer(data)));
             }
             VenueLog::Replicated(_) => {
                 SyncedPosition::remove(&RealDisk, data).context(MARKS_FAILED)?

@@ -105,6 +105,7 @@ pub(super) fn spawn_shadow_engine(
             monotonic_ns() + LOW_DISK_RETENTION_NS
         };
         let mut retention_due = apply_retention();
+        let mut has_replayed = false;
         loop {
             if health.disk_is_low() && monotonic_ns() >= retention_due {
                 retention_due = apply_retention();
@@ -123,6 +124,10 @@ pub(super) fn spawn_shadow_engine(
             let done = shared.lock().turn().unwrap_or_else(|stop| fail(&stop));
             lag.on_turn(&mut lag_meter);
             is_behind = done.is_behind();
+            if !has_replayed && !is_behind {
+                has_replayed = true;
+                retention_due = apply_retention();
+            }
             if done.pieces > 0 {
                 gateways.iter().for_each(Doorbell::ring);
             }

@@ -65,8 +65,7 @@ pub struct Feed {
     ///
     /// Range: 1 or more.
     pub snapshot_ms: u64,
-    /// Approximate size of the history on disk. Whole files are deleted, never one that a snapshot
-    /// needs.
+    /// Approximate size of the history on disk. Whole files are deleted, oldest first.
     ///
     /// Default: 4096.
     #[serde(default = "history_mib")]

@@ -138,7 +138,7 @@ pub struct Host {
     #[serde(default = "background_mib_per_s")]
     pub background_mib_per_s: u32,
     /// Newest messages of each session that can be resent, about 60 bytes each. Older ones are
-    /// deleted after a snapshot; 0: all are kept.
+    /// deleted after a snapshot, at a start and on a low disk; 0: all are kept.
     ///
     /// Default: 10000000.
     /// Range: 0, or 1024 and more.

@@ -13,6 +13,8 @@ use std::io;
 use std::path::Path;
 use sys::{Access, Disk, DiskFile};
 
+const RESTORE_OR_VERIFY: &str =
+    "Restore this file from a backup. Without one, `portcullis journal verify` shows what remains";
 const ZEROS_BYTES: u64 = 1 << 20;
 
 /// What is known about the end of a log that no other host has.
@@ -30,40 +32,53 @@ impl ExpectedEnd {
         self.is_boot_unclean && self.synced_seq.is_some_and(|synced| seq > synced)
     }
 
+    /// Whether the last file is full, and nothing shows that the log ends there. A venue creates its
+    /// segments ahead, unless its disk is full.
+    pub fn lacks_successor(self, disk: &impl Disk, layout: &Layout, tail: Tail) -> bool {
+        let last = layout.number(tail.position.saturating_sub(1));
+        self.synced_seq.is_none()
+            && reachable_segment(layout, tail) > last
+            && tail.position - layout.start(last) > layout.start(1) / 2
+            && disk.open(&layout.path(last + 1), Access::Read).is_err()
+            && !was_truncated(disk, layout)
+    }
+
     /// Checks a log whose last readable batch ends at `tail`.
     ///
     /// # Errors
     /// Acknowledged commands are missing, or may be. The error has the remedy.
     pub fn check(self, disk: &impl Disk, layout: &Layout, tail: Tail) -> Result<(), OpenError> {
         let seq = tail.next_seq;
-        let damaged = |number: u64, finding: String| {
+        let damaged = |number: u64, finding: String, remedy: &str| {
             let path = layout.path(number);
-            let text = format!("{finding}. Nothing was changed. {}", remedy(&path, seq));
+            let text = format!("{finding}. Nothing was changed. {remedy}");
             OpenError::Io { path, error: io::Error::new(io::ErrorKind::InvalidData, text) }
         };
         let last = layout.number(tail.position);
-        // The next batch may not have fitted into the last segment.
-        let reachable = layout.number(tail.position + (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64 - 1);
+        let remedy = remedy(&layout.path(last), seq);
+        let reachable = reachable_segment(layout, tail);
         let numbers =
             layout.numbers(disk).map_err(|error| OpenError::io(&layout.directory, error))?;
         // The size of a lone segment cannot be compared, but a full one would have a successor.
-        let lacks_successor = self.synced_seq.is_none()
-            && numbers == [0]
-            && !was_truncated(disk, layout)
-            && reachable > 0
+        let lacks_successor = numbers == [0]
             && layout.segment_bytes < SEGMENT_BYTES
-            && tail.position > layout.start(1) / 2;
+            && self.lacks_successor(disk, layout, tail);
         for number in
             numbers.into_iter().filter(|it| lacks_successor || (last..=reachable).contains(it))
         {
             let path = layout.path(number);
             let bytes = disk.open(&path, Access::Read).and_then(|file| file.bytes());
             let bytes = bytes.map_err(|error| OpenError::io(&path, error))?;
+            if number == last && bytes < layout.offset(tail.position) {
+                // The tail is that of a snapshot, and the last whole batch is not known.
+                let finding = format!("this file was shortened to {bytes} bytes");
+                return Err(damaged(number, finding, RESTORE_OR_VERIFY));
+            }
             if bytes < layout.segment_bytes || lacks_successor {
                 let finding = format!(
                     "this file was shortened to {bytes} bytes, so commands from sequence {seq} on may be missing"
                 );
-                return Err(damaged(number, finding));
+                return Err(damaged(number, finding, &remedy));
             }
         }
         match self.synced_seq {
@@ -71,11 +86,16 @@ impl ExpectedEnd {
                 let finding = format!(
                     "the log reached sequence {synced}, but is damaged or missing from {seq} on. If you have restored it, start with --restored"
                 );
-                Err(damaged(last, finding))
+                Err(damaged(last, finding, &remedy))
             }
             _ => Ok(()),
         }
     }
+}
+
+/// The next batch may not have fitted into the last segment.
+fn reachable_segment(layout: &Layout, tail: Tail) -> u64 {
+    layout.number(tail.position + (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64 - 1)
 }
 
 /// A truncation removes the later segments.

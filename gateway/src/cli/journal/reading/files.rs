@@ -180,6 +180,15 @@ impl JournalFiles {
         Ok(checked.err().map(|error| error.to_string()))
     }
 
+    /// Why this looks like an interrupted copy. That does not prevent a start.
+    pub(in crate::cli) fn missing_successor(&self) -> io::Result<Option<String>> {
+        let text = "the last segment is full, and the next one is missing. If this is a copy, it \
+                    was interrupted: copy again";
+        let is_missing =
+            self.expected_end()?.lacks_successor(&RealDisk, &self.layout, self.stands());
+        Ok(is_missing.then(|| text.into()))
+    }
+
     pub(in crate::cli) fn layout(&self) -> &Layout {
         &self.layout
     }

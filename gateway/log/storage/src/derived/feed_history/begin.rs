@@ -23,6 +23,22 @@ struct Tail {
     index: Vec<U64>,
 }
 
+/// Of the files with an intact header.
+pub(crate) fn highest_epoch<D: Disk>(disk: &D, data: &Path) -> io::Result<Option<u32>> {
+    let layout = Layout::new(data);
+    let mut highest = None;
+    for first in layout.firsts(disk, Part::Messages)? {
+        let mut header = Header::new_zeroed();
+        let file = disk.open(&layout.path(first, Part::Messages), Access::Read)?;
+        file.read_at(header.as_mut_bytes(), 0)?;
+        let epoch = header.epoch.get();
+        if header.as_bytes() == Header::new(header.partition.get(), epoch, first).as_bytes() {
+            highest = highest.max(Some(epoch));
+        }
+    }
+    Ok(highest)
+}
+
 /// Changes the epoch of each intact file from `old` to `new`. [`History::begin_at`] judges the
 /// others.
 pub(crate) fn move_to_epoch<D: Disk>(disk: &D, data: &Path, old: u32, new: u32) -> io::Result<()> {

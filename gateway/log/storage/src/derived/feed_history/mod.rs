@@ -13,7 +13,7 @@ mod file;
 mod layout;
 mod reader;
 
-pub(crate) use begin::move_to_epoch;
+pub(crate) use begin::{highest_epoch, move_to_epoch};
 pub use errors::HistoryError;
 pub use reader::HistoryReader;
 

@@ -48,9 +48,14 @@ pub(super) struct Rebuilt {
     pub(super) reports: Reports,
 }
 
+struct Running {
+    id: MessageStoreId,
+    result: Receiver<io::Result<Rebuilt>>,
+}
+
 pub(super) struct Rebuilder {
     source: ReportSource,
-    running: Option<Receiver<io::Result<Rebuilt>>>,
+    running: Option<Running>,
     finished: VecDeque<Rebuilt>,
 }
 
@@ -65,9 +70,17 @@ impl Rebuilder {
         id: MessageStoreId,
         numbers: RangeInclusive<u64>,
     ) -> io::Result<Option<&Rebuilt>> {
-        if let Some(rebuilt) = self.running.as_ref().and_then(|running| running.try_recv().ok()) {
+        if let Some(running) = &self.running
+            && let Ok(result) = running.result.try_recv()
+        {
+            let is_own = running.id == id;
             self.running = None;
-            self.finished.push_front(rebuilt?);
+            match result {
+                Ok(rebuilt) => self.finished.push_front(rebuilt),
+                Err(error) if is_own => return Err(error),
+                // The other session asks again.
+                Err(_) => {}
+            }
             self.finished.truncate(REBUILDS_KEPT);
         }
         let found =
@@ -75,7 +88,7 @@ impl Rebuilder {
         if found.is_none() && self.running.is_none() {
             let (result, running) = channel();
             let source = self.source.clone();
-            self.running = Some(running);
+            self.running = Some(Running { id, result: running });
             spawn("rebuild", move || {
                 give_way();
                 let _ = result.send(source.replay(id, numbers));
