@@ -20,6 +20,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use storage::feed_epoch::feed_epoch;
 use storage::log_stream::copy::is_unfinished;
+use storage::log_stream::replacement;
 use storage::truncation::ensure_finished;
 use sys::RealDisk;
 use sys::fs::file::DataDir;
@@ -65,6 +66,7 @@ impl Process {
         }
         let _teardown = Box::new(cluster::defer_teardown(config));
         let data = lock_data_directory(config)?;
+        replacement::complete(data.path())?;
         ensure_finished(&RealDisk, data.path())?;
         // A host of a cluster completes its copy from the others.
         if config.cluster.is_none() && is_unfinished(data.path())? {

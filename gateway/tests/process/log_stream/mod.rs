@@ -5,6 +5,7 @@
 pub mod copy;
 pub mod identity;
 mod keys;
+mod unattended;
 
 use copy::{Copy, KEY, end_of_log, hashes, same_batches, venue, venue_at};
 use marketdata::{Assembled, EventAssembler};

@@ -321,13 +321,21 @@ impl<D: Disk> Journal<D> {
     /// Runs the segment allocator on its own thread, and the writeback of a cached log on another.
     /// `is_replicated`: for the log of a cluster.
     pub fn allocate_segments_on_thread(&mut self, is_replicated: bool) {
+        self.start_segment_allocator(is_replicated);
+    }
+
+    /// The returned thread ends soon after the journal is dropped.
+    pub(crate) fn start_segment_allocator(
+        &mut self,
+        is_replicated: bool,
+    ) -> std::thread::JoinHandle<()> {
         let mut segment_allocator = self.segment_allocator();
         segment_allocator.is_replicated = is_replicated;
         if self.durability != Durability::Disk {
             let writeback = segment_allocator.writeback();
             thread::spawn("writeback", move || writeback.run());
         }
-        thread::spawn("segments", move || segment_allocator.run());
+        thread::spawn("segments", move || segment_allocator.run())
     }
 
     /// Makes the zeros of new segments keep to a budget.

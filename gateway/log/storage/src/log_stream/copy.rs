@@ -31,6 +31,8 @@ use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
 const BATCHES: u32 = 64;
 /// Exists while the first files of a copy arrive.
 const UNFINISHED: &str = "copy.unfinished";
+/// What a copy consists of.
+pub(super) const FOLDERS: [&str; 4] = ["journal", "snapshots", "sessions", "feed"];
 
 /// The copy; see the top of this file.
 pub struct LogCopy {
@@ -215,6 +217,18 @@ impl LogCopy {
     /// # Errors
     /// An error of the file system.
     pub fn finish(mut self) -> anyhow::Result<()> {
+        self.sync()
+    }
+
+    /// The same, after which the files can be moved.
+    pub(super) fn close(mut self) -> anyhow::Result<()> {
+        self.sync()?;
+        drop(self.shadow);
+        self.mirror.close();
+        Ok(())
+    }
+
+    fn sync(&mut self) -> anyhow::Result<()> {
         while self.mirror.write() || self.derive()? {}
         self.mirror.sync()
     }
@@ -352,8 +366,7 @@ pub(super) fn receive_file(data: &Path, subscription: &mut Subscription) -> anyh
 fn inside(data: &Path, file: &File) -> anyhow::Result<PathBuf> {
     let path = Path::new(&file.path);
     let mut parts = path.components();
-    let known =
-        ["journal", "snapshots", "sessions", "feed"].map(|name| Component::Normal(name.as_ref()));
+    let known = FOLDERS.map(|name| Component::Normal(name.as_ref()));
     if !parts.next().is_some_and(|first| known.contains(&first))
         || !parts.all(|part| matches!(part, Component::Normal(_)))
     {

@@ -14,6 +14,7 @@ use anyhow::{Context, bail, ensure};
 use engine::Log;
 use engine::log::{BatchRef, RULES_VERSION, Rules, Tail};
 use std::path::Path;
+use std::thread::JoinHandle;
 use std::time::Duration;
 use sys::RealDisk;
 use sys::threads::clock;
@@ -25,14 +26,21 @@ const WRITING: Duration = Duration::from_micros(100);
 pub struct Mirror {
     journal: Journal,
     committed: Option<Committed>,
+    segment_allocator: JoinHandle<()>,
 }
 
 impl Mirror {
     pub(super) fn of(mut journal: Journal) -> Self {
-        journal.allocate_segments_on_thread(false);
+        let segment_allocator = journal.start_segment_allocator(false);
         journal.write_on_thread();
         journal.begin_copying();
-        Self { journal, committed: None }
+        Self { journal, committed: None, segment_allocator }
+    }
+
+    /// Returns when no thread changes the journal's directory any more.
+    pub(super) fn close(self) {
+        drop(self.journal);
+        self.segment_allocator.join().expect("the segment allocator does not panic");
     }
 
     /// Opens the journal in `data`, and checks it from `start` on.

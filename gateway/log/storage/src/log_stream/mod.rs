@@ -16,6 +16,7 @@
 //! | `follower.rs` | a library: an engine that follows, and passes on every event |
 //! | `mirror.rs` | a journal that is kept equal to the venue's |
 //! | `copy.rs` | `portcullis follow`: a data directory that `serve` can start from |
+//! | `replacement.rs` | replaces such a copy when it is too far behind |
 
 pub mod batches;
 pub mod consumers;
@@ -26,6 +27,8 @@ pub mod lobby;
 pub mod messages;
 pub mod mirror;
 pub mod read_keys;
+#[doc(hidden)]
+pub mod replacement;
 pub mod server;
 pub mod subscription;
 

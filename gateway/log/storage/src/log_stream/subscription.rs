@@ -66,7 +66,8 @@ impl StreamError {
 
     /// Whether the host hung up during the handshake. It does so on a wrong key, but so does a
     /// host that is stopping, or a load balancer without a target.
-    pub(super) fn suggests_wrong_key(&self) -> bool {
+    #[doc(hidden)]
+    pub fn suggests_wrong_key(&self) -> bool {
         matches!(self, Self::Io { error, .. } if error.kind() == io::ErrorKind::PermissionDenied)
     }
 

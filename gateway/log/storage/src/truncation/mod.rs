@@ -191,6 +191,12 @@ impl Truncation {
 /// # Errors
 /// The message has the commands that resolve it.
 pub fn ensure_finished<D: Disk>(disk: &D, data: &Path) -> anyhow::Result<()> {
+    if files::read(disk, &data.join(crate::log_stream::replacement::UNFINISHED))?.is_some() {
+        bail!(
+            "{}: the replacement of this copy was interrupted\n  fix: run `portcullis follow` again",
+            data.display()
+        );
+    }
     if NewTimeline::unfinished(disk, data)?.is_some() {
         bail!(
             "{0}: a recovery was interrupted\n  fix: complete it with `portcullis cluster recover \

@@ -1,0 +1,191 @@
+//! Keeps the copy current through lost connections and a log that has moved on.
+
+use super::FollowArgs;
+use anyhow::{Context, ensure};
+use config::partitions::directory_of;
+use std::io::ErrorKind;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+use storage::log_stream::copy::LogCopy;
+use storage::log_stream::subscription::Subscription;
+use storage::log_stream::{Rejection, Source, StartAt, StreamError, replacement};
+
+/// Longest wait for the next batch; bounds how late a signal is noticed.
+const WAIT: Duration = Duration::from_millis(100);
+/// Pause before the next attempt to connect.
+const RETRY: Duration = Duration::from_secs(1);
+/// With `--once`. A backup that is slower than the venue would never end.
+const REPLACEMENTS_MAX: u32 = 3;
+
+pub(super) struct Copying<'a> {
+    args: &'a FollowArgs,
+    source: &'a Source,
+    stop: &'a AtomicBool,
+    copy: Option<LogCopy>,
+    /// The venue has accepted the key once, so a hang-up means that it is stopping.
+    was_accepted: bool,
+    replacements: u32,
+    /// The last reason for a retry. It is printed once.
+    failure: String,
+}
+
+impl<'a> Copying<'a> {
+    pub(super) fn open(
+        args: &'a FollowArgs,
+        source: &'a Source,
+        stop: &'a AtomicBool,
+    ) -> anyhow::Result<Self> {
+        let copy = LogCopy::existing(&args.data, args.durability)
+            .with_context(|| args.data.display().to_string())?;
+        Ok(Self {
+            args,
+            source,
+            stop,
+            copy,
+            was_accepted: false,
+            replacements: 0,
+            failure: String::new(),
+        })
+    }
+
+    pub(super) fn run(mut self) -> anyhow::Result<()> {
+        while !self.is_stopped() {
+            let mut subscription = match self.connect() {
+                Ok(subscription) => subscription,
+                Err(error) => {
+                    self.await_retry(error)?;
+                    continue;
+                }
+            };
+            match self.follow(&mut subscription) {
+                Ok(()) => break,
+                // Another host may have the batches. Otherwise `connect` replaces the copy.
+                Err(error) if host_ahead(&error).is_some() => {}
+                Err(error) => self.await_retry(error)?,
+            }
+        }
+        if let Some(copy) = self.copy {
+            let seq = copy.seq();
+            copy.finish()?;
+            println!("stopped at sequence {seq}");
+        }
+        Ok(())
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
+    /// Returns the error if only a person can correct it.
+    fn await_retry(&mut self, error: anyhow::Error) -> anyhow::Result<()> {
+        let is_mistake = !self.was_accepted && error.downcast_ref().is_some_and(suggests_mistake);
+        if self.args.once || is_mistake || !StreamError::is_passing(&error) {
+            return Err(error);
+        }
+        let failure = format!("{error:#}");
+        if failure != self.failure {
+            eprintln!("portcullis: {failure}. Retrying");
+            self.failure = failure;
+        }
+        let until = Instant::now() + RETRY;
+        while Instant::now() < until && !self.is_stopped() {
+            std::thread::sleep(WAIT);
+        }
+        Ok(())
+    }
+
+    /// Afterwards there is a copy, which the subscription continues.
+    fn connect(&mut self) -> anyhow::Result<Subscription> {
+        let FollowArgs { data, durability, .. } = self.args;
+        let Some(copy) = &self.copy else {
+            let mut subscription = Subscription::open(self.source, StartAt::Newest, true)?;
+            println!("{}: receiving a snapshot", subscription.host());
+            self.was_accepted = true;
+            self.copy = Some(LogCopy::receive(data, &mut subscription, *durability)?);
+            return Ok(subscription);
+        };
+        let resumed = copy.resume(data, self.source);
+        match resumed.as_ref().err().and_then(host_ahead) {
+            Some(host) => self.replace_copy(host),
+            None => resumed,
+        }
+    }
+
+    fn replace_copy(&mut self, host: &str) -> anyhow::Result<Subscription> {
+        let FollowArgs { data, durability, once, .. } = self.args;
+        self.was_accepted = true;
+        self.replacements += 1;
+        ensure!(
+            !once || self.replacements <= REPLACEMENTS_MAX,
+            "the venue deletes its log faster than this copy receives it\n  fix: use a faster disk \
+             or network, or raise the venue's host.snapshot_commands"
+        );
+        let old = self.copy.as_ref().expect("only a copy can be behind");
+        let source = Source { hosts: vec![host.into()], ..self.source.clone() };
+        let mut subscription = replacement::subscribe(data, old, &source)?;
+        println!(
+            "{host}: the venue no longer has the log after sequence {}; receiving a snapshot",
+            old.seq()
+        );
+        replacement::receive(data, &mut subscription, *durability)?;
+        let old = self.copy.take().expect("only a copy can be behind");
+        let kept = replacement::swap(data, old)?;
+        println!("the previous copy is kept in {}", kept.display());
+        self.copy = LogCopy::existing(data, *durability)?;
+        Ok(subscription)
+    }
+
+    fn follow(&mut self, subscription: &mut Subscription) -> anyhow::Result<()> {
+        let copy = self.copy.as_mut().expect("`connect` has opened it");
+        println!("{}: following from sequence {}", subscription.host(), copy.seq());
+        self.was_accepted = true;
+        self.failure.clear();
+        let mut was_current = false;
+        let mut named = Vec::new();
+        while !self.stop.load(Ordering::Relaxed) {
+            copy.turn(subscription, WAIT)?;
+            let is_current = copy.lag() == Some(0);
+            if is_current && copy.other_partitions() != named {
+                named = copy.other_partitions();
+                warn_of_missing_partitions(&self.args.data, copy.partition(), &named);
+            }
+            if is_current && !was_current {
+                println!("current at sequence {}", copy.seq());
+                was_current = true;
+                if self.args.once {
+                    return Ok(());
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A wrong key, or a text that is no address.
+fn suggests_mistake(error: &StreamError) -> bool {
+    error.suggests_wrong_key()
+        || matches!(error, StreamError::Io { error, .. } if error.kind() == ErrorKind::InvalidInput)
+}
+
+/// The host whose log begins after the end of the copy.
+fn host_ahead(error: &anyhow::Error) -> Option<&str> {
+    match error.downcast_ref()? {
+        StreamError::Refused { host, refusal: Rejection::Behind } => Some(host),
+        _ => None,
+    }
+}
+
+/// A partition is not missing if its copy is where a data directory has it.
+fn warn_of_missing_partitions(data: &Path, own: u32, others: &[u8]) {
+    let first = if own == 1 { data.into() } else { data.join("..") };
+    let is_missing = |other: &&u8| !directory_of(&first, (**other).into()).join("journal").is_dir();
+    let missing = Vec::from_iter(others.iter().filter(is_missing).map(u8::to_string));
+    if !missing.is_empty() {
+        eprintln!(
+            "portcullis: this copy has only partition {own}, and lacks partition {}\n  \
+             fix: run one `follow` for each, into DIR/partition-K for a further one",
+            missing.join(", ")
+        );
+    }
+}
