@@ -98,7 +98,7 @@ def start() -> None:
     if founding == "from-copy":
         unpack_copy(data)
     if founding != "no":
-        write(FIRST_HOST, "[Service]\nEnvironment=OPTIONS=--first-host\n")
+        write(FIRST_HOST, f'[Service]\nEnvironment="OPTIONS={founding_options(founding)}"\n')
     if not is_member:
         run("chown", "-R", "portcullis:portcullis", data)
     try:
@@ -113,6 +113,17 @@ def start() -> None:
     tuning.add_feed_routes()
     if "failed" in run("systemctl", "show", "--property=ActiveState", "portcullis-tune-host"):
         print("warning: this host is not tuned: see `journalctl -u portcullis-tune-host`", file=sys.stderr)
+
+
+def founding_options(founding: str) -> str:
+    """The options of host a, for its first start only."""
+    options = ["--first-host"]
+    if founding == "from-copy":
+        if "--restored" in run("portcullis", "serve", "--help"):
+            options.append("--restored")
+        else:
+            print("warning: this release lacks --restored, and may repeat the ids of lost trades", file=sys.stderr)
+    return " ".join(options)
 
 
 def has_joined(needs_vote: bool) -> bool:

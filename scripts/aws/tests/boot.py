@@ -284,7 +284,9 @@ class Deployment:
         self.deploy("promote", "FirstRegionIsOff=yes", "Zones=three", region=SECOND)
         assert self.orders(SECOND) == orders, f"{self.orders(SECOND)} of {orders} orders have arrived"
         instance, leader = self.leader(SECOND)
-        leader.inside("/usr/local/sbin/portcullis-aws", "trade", self.machines.address(instance), "9001")
+        trade = leader.inside("/usr/local/sbin/portcullis-aws", "trade", self.machines.address(instance), "9001")
+        assert json.loads(trade)["tradeId"] >= 10**12, f"no trade ids were skipped: {trade}"
+        assert "--restored" not in self.hosts(SECOND)["a"][1].inside("systemctl", "show", "-pEnvironment", "portcullis")
         print(f"the second region has all {orders} orders, and trades")
 
     def live(self, member):

@@ -269,6 +269,17 @@ portcullis_capacity_limit{capacity="disk_bytes"} 200
         self.assertEqual(metrics.worst(samples, metrics.RECORDS), {"portcullis_records_up": 0})
 
 
+class Founding(unittest.TestCase):
+    def test_a_copy_is_served_as_restored_if_the_release_has_the_option(self) -> None:
+        for founding, help_text, expected in [
+            ("empty", "--restored", "--first-host"),
+            ("from-copy", "--restored", "--first-host --restored"),
+            ("from-copy", "--halted", "--first-host"),
+        ]:
+            with mock.patch.object(exchange, "run", return_value=help_text), contextlib.redirect_stderr(io.StringIO()):
+                self.assertEqual(exchange.founding_options(founding), expected)
+
+
 class HealthCheck(unittest.TestCase):
     def test_only_a_200_after_the_header_permits_the_proxy_protocol(self):
         for response, expected in {b"HTTP/1.1 200 OK": True, b"HTTP/1.1 400 Bad Request": False, b"": False}.items():
