@@ -1,8 +1,9 @@
-//! Two files that tell a start whether its log may lack commands that clients have seen.
+//! The files that tell a start whether its log may lack commands that clients have seen.
 //!
 //! | file in `journal/` | exists |
 //! | --- | --- |
 //! | `unsynced.boot` | while a single host acknowledges commands that its device does not have |
+//! | `is.copy` | from when `follow` writes the log until it is served |
 //! | `ids.skip` | from a loss until the device has the command that skips the lost ids |
 //!
 //! A member of a cluster has its boot in `cluster.vote` instead, and gets lost commands from the others.
@@ -14,6 +15,7 @@ use std::path::{Path, PathBuf};
 use sys::Disk;
 
 pub(crate) const SKIP_FILE: &str = "ids.skip";
+const COPY_FILE: &str = "is.copy";
 /// Names the boot whose page cache has the log.
 const BOOT_FILE: &str = "unsynced.boot";
 
@@ -46,6 +48,21 @@ impl<D: Disk> LossMarks<D> {
     /// The device has the whole log.
     pub fn end_run(&self) -> io::Result<()> {
         self.remove(BOOT_FILE)
+    }
+
+    /// The log follows another one, which may get further.
+    pub fn mark_as_copy(&self) -> io::Result<()> {
+        self.write(COPY_FILE, "")
+    }
+
+    /// Whether it was not served since it followed.
+    pub fn is_copy(&self) -> io::Result<bool> {
+        self.exists(COPY_FILE)
+    }
+
+    /// The log is served, and any skip has been required.
+    pub fn end_copy(&self) -> io::Result<()> {
+        self.remove(COPY_FILE)
     }
 
     /// Makes each start skip ids, until [`Self::confirm_skip`].

@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 use storage::log_stream::copy::LogCopy;
 use storage::log_stream::subscription::Subscription;
 use storage::log_stream::{Rejection, Source, StartAt, StreamError, replacement};
+use storage::lost_end::LossMarks;
+use sys::RealDisk;
 
 /// Longest wait for the next batch; bounds how late a signal is noticed.
 const WAIT: Duration = Duration::from_millis(100);
@@ -102,6 +104,7 @@ impl<'a> Copying<'a> {
             let mut subscription = Subscription::open(self.source, StartAt::Newest, true)?;
             println!("{}: receiving a snapshot", subscription.host());
             self.was_accepted = true;
+            mark_as_copy(data)?;
             self.copy = Some(LogCopy::receive(data, &mut subscription, *durability)?);
             return Ok(subscription);
         };
@@ -138,6 +141,7 @@ impl<'a> Copying<'a> {
 
     fn follow(&mut self, subscription: &mut Subscription) -> anyhow::Result<()> {
         let copy = self.copy.as_mut().expect("`connect` has opened it");
+        mark_as_copy(&self.args.data)?;
         println!("{}: following from sequence {}", subscription.host(), copy.seq());
         self.was_accepted = true;
         self.failure.clear();
@@ -160,6 +164,12 @@ impl<'a> Copying<'a> {
         }
         Ok(())
     }
+}
+
+/// Makes a promotion skip the ids that the venue may have used since.
+fn mark_as_copy(data: &Path) -> anyhow::Result<()> {
+    let marked = LossMarks::on(RealDisk, data).mark_as_copy();
+    marked.with_context(|| format!("{}: cannot mark it as a copy", data.display()))
 }
 
 /// A wrong key, or a text that is no address.

@@ -1,4 +1,4 @@
-//! A start on a log that may have gone back: after a power loss, a restore or a truncation.
+//! A start on a log that may have gone back: after a power loss, restore, promotion or truncation.
 //!
 //! It says so, raises the feed epoch, and has the engine skip ids, so that nothing that clients have
 //! seen is used again. `storage::lost_end` has the files.
@@ -63,7 +63,8 @@ impl LogEnd {
         if marks.is_skip_required().context(MARKS_FAILED)? {
             shortened_timeline = Some(Identity::read(&RealDisk, data)?.map_or(1, |it| it.timeline));
         }
-        if start.is_restored || may_await_epoch && cause.is_none() {
+        let is_copy = marks.is_copy().context(MARKS_FAILED)?;
+        if start.is_restored || is_copy || may_await_epoch && cause.is_none() {
             SyncedPosition::remove(&RealDisk, data).context(MARKS_FAILED)?;
         }
         let expected = ExpectedEnd {
@@ -90,6 +91,7 @@ impl LogEnd {
         } else if self.shortened_timeline.is_some() {
             tracing::info!("the log has lost its end: OrderIDs, trade ids and ExecIDs are skipped");
         }
+        self.marks.end_copy().context(MARKS_FAILED)?;
         let data = &config.host.data;
         match log {
             VenueLog::Alone(journal) => {
@@ -127,6 +129,9 @@ impl LogEnd {
 fn cause_of_loss(marks: &LossMarks<RealDisk>, start: &Start) -> io::Result<Option<&'static str>> {
     if start.is_restored {
         return Ok(Some("this log was restored"));
+    }
+    if marks.is_copy()? {
+        return Ok(Some("this log is a copy by `follow`"));
     }
     if marks.is_boot_unclean(&boot())? {
         return Ok(Some(

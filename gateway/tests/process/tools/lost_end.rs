@@ -1,7 +1,7 @@
 //! Ids and feed positions after a log has gone back. The guests' tests cut real power.
 
 use super::truncate::{assert_has, epoch, preview, rest_orders, run, stop};
-use crate::log_stream::copy::{end_of_log, venue};
+use crate::log_stream::copy::{Copy, end_of_log, venue};
 use std::process::Command;
 use testkit::Venue;
 
@@ -101,6 +101,22 @@ fn a_kill_a_clean_reboot_and_a_power_loss_with_disk_change_nothing() {
     venue.launch();
     trade(&venue, "c").assert_continues(&second);
     assert!(!venue.log().contains(WARNING));
+}
+
+#[test]
+fn a_promoted_copy_skips_ids_once_without_an_option() {
+    let [mut primary, mut standby] = [0; 2].map(|_| venue("disk", 0));
+    primary.launch();
+    Copy::start(&primary, &standby.data(), &["--once"]).wait();
+    let lost = trade(&primary, "lost");
+    primary.kill_9();
+    standby.launch();
+    standby.await_log(WARNING);
+    let new = trade(&standby, "new");
+    new.assert_repeats_nothing_of(&lost);
+    standby.kill_9();
+    standby.launch();
+    trade(&standby, "next").assert_continues(&new);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::journal::Durability;
 use crate::log_stream::copy::{FOLDERS, LogCopy};
 use crate::log_stream::messages::{Rejection, Request, StartAt, VERSION};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
+use crate::lost_end::LossMarks;
 use crate::truncation::files;
 use anyhow::{Context, bail};
 use std::path::{Path, PathBuf};
@@ -59,6 +60,7 @@ pub fn receive(
     let incoming = data.join(INCOMING);
     remove_tree(&incoming)?;
     RealDisk.make_dir(&incoming)?;
+    LossMarks::on(RealDisk, &incoming).mark_as_copy()?;
     let received = LogCopy::receive(&incoming, subscription, durability).and_then(LogCopy::close);
     if received.is_err() {
         remove_tree(&incoming)?;
