@@ -26,6 +26,7 @@ instructions.py   the recorded instruction counts
 accounts.py       memory and time as accounts and instruments grow
 fan_out/          market data with many subscribers
 web.py            the web gateway; uses http_loop.py
+availability/     REST requests while the leader and a web gateway are killed
 records.py        the recorder with PostgreSQL and SQLite, in both layouts
 records_age.py    readers of a PostgreSQL database that is 400 days old
 fix_open_loop.py  portcullis beside Philadelphia and Artio in an open loop

@@ -48,7 +48,7 @@ run_check() { # NAME
     loom) job "$1" env RUSTFLAGS="--cfg loom" cargo test --quiet -p loom-tests --target-dir "$target/loom" ;;
     lint) job "$1" scripts/lint ;;
     alert-rules) job_with promtool "$1" promtool test rules docs/examples/alerts_test.yml ;;
-    benchmark-rules) job "$1" python3 -B -m unittest scripts.perf.test_rules scripts.perf.test_quick scripts.perf.test_fan_out ;;
+    benchmark-rules) job "$1" python3 -B -m unittest scripts.perf.test_{rules,quick,fan_out,availability} ;;
     test-runner) job "$1" python3 -B -m unittest scripts.tools.test_runner ;;
     instructions-growth) job_with valgrind "$1" scripts/instructions-growth ;;
     instructions)

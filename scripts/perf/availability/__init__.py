@@ -1,0 +1,8 @@
+"""REST requests through a whole deployment, while its leader and then a web gateway are killed.
+
+deployment.py   starts the servers, and kills them
+mix.py          the requests
+load.py         the open loop, which never repeats a request
+audit.py        compares the responses with the journals and the records
+report.py       tables and targets
+"""

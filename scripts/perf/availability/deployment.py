@@ -1,0 +1,195 @@
+"""haproxy, two web gateways, three hosts with `disk`, the recorder, PostgreSQL and PgBouncer, on loopback."""
+
+import csv
+import json
+import os
+import re
+import shutil
+import socket
+import time
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from .. import demo
+from ..bench import ROOT
+from ..postgres import Postgres
+from ..processes import Process, Servers, fail, free_port, free_ports, http_get, run, wait_for
+from .load import CONNECTIONS_MAX
+from .mix import KEYS
+
+POLL_INTERVAL_S = 0.1
+
+
+@dataclass(frozen=True)
+class Host:
+    """Its name, which is also that of its data directory, and its ports."""
+
+    name: str
+    fix: int
+    stream: int
+    http: int
+
+
+@dataclass(frozen=True)
+class Server:
+    name: str
+    process: Process
+    http: int
+
+    def is_ready(self) -> bool:
+        with suppress(OSError):
+            http_get(self.http, "/ready")
+            return True
+        return False
+
+    def count_orders(self) -> int:
+        """Of a web gateway."""
+        metrics = http_get(self.http, "/metrics").decode()
+        return sum(map(int, re.findall(r'(?m)^portcullis_web_requests_total.*"POST".* (\d+)$', metrics)))
+
+
+class Deployment:
+    """`hosts` and `gateways` are those that have not been killed."""
+
+    def __init__(self, servers: Servers, programs: Path) -> None:
+        haproxy = find_daemon("haproxy")
+        pgbouncer = find_daemon("pgbouncer")
+        self.servers = servers
+        self.programs = programs
+        self.postgres = Postgres(servers)
+        self.pooler_port = self.start_pooler(pgbouncer)
+
+        ports = free_ports(9, socket.SOCK_STREAM)
+        self.members = [Host(name, *ports[index::3]) for index, name in enumerate("abc")]
+        self.streams = [f"127.0.0.1:{host.stream}" for host in self.members]
+        self.hosts = [self.start_host(host) for host in self.members]
+        wait_for(self.has_three_voters, *(host.process for host in self.hosts))
+
+        self.recorder = self.start_recorder()
+        self.gateways = [self.start_gateway(name) for name in ("WEB1", "WEB2")]
+        self.proxy = self.start_proxy(haproxy)
+
+    def kill_leader(self) -> str:
+        wait_for(self.find_leader)
+        leader = self.find_leader()
+        assert leader, "the leader has changed without a fault"
+        leader.process.child.kill()
+        self.hosts.remove(leader)
+        return f"the leader, host {leader.name}"
+
+    def kill_gateway(self) -> str:
+        busiest = max(self.gateways, key=Server.count_orders)
+        busiest.process.child.kill()
+        self.gateways.remove(busiest)
+        return f"the web gateway with the most orders, {busiest.name}"
+
+    def wait_for_records(self, seq: int) -> None:
+        def has_caught_up() -> bool:
+            time.sleep(POLL_INTERVAL_S)
+            return bool(json.loads(http_get(self.recorder.http, "/status"))[0]["position"] >= seq)
+
+        wait_for(has_caught_up, *(server.process for server in [self.recorder, *self.hosts]))
+
+    def count_pooled_queries(self) -> int:
+        psql = self.postgres.programs / "psql"
+        text = run([psql, "-X", "--csv", "--command=SHOW STATS", self.pooler_url("pgbouncer")])
+        rows = csv.DictReader(text.splitlines())
+        return sum(int(row["total_query_count"]) for row in rows if row["database"] == "postgres")
+
+    def pooler_url(self, database: str) -> str:
+        return f"postgres://postgres@127.0.0.1:{self.pooler_port}/{database}"
+
+    def find_leader(self) -> Server | None:
+        return next(filter(Server.is_ready, self.hosts), None)
+
+    def has_three_voters(self) -> bool:
+        time.sleep(POLL_INTERVAL_S)
+        if not (leader := self.find_leader()):
+            return False
+        data = self.servers.directory / leader.name
+        status = json.loads(run([self.programs / "portcullis", "operate", "--data", data, "--json", "cluster"]))
+        return [(host["part"], host["batchesBehind"]) for host in status["cluster"]["hosts"]] == [("voter", 0)] * 3
+
+    def start_pooler(self, program: str) -> int:
+        port = free_port()
+        users = self.write("pgbouncer.users", '"postgres" ""\n')
+        file = self.write(
+            "pgbouncer.ini",
+            f"[databases]\npostgres = host=127.0.0.1 port={self.postgres.port}\n"
+            f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\n"
+            f"pool_mode = session\nauth_type = trust\nauth_file = {users}\nstats_users = postgres\n",
+        )
+        user = ["--user=postgres"] if os.getuid() == 0 else []
+        process = self.servers.start(program, *user, file)
+        wait_for(lambda: is_listening(port), process)
+        return port
+
+    def start_host(self, host: Host) -> Server:
+        text = demo.configuration(self.programs, host.fix, host.stream, {"durability": '"disk"'})
+        text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{host.http}"')
+        members = ", ".join(f'{member.name} = "127.0.0.1:{member.stream}"' for member in self.members)
+        file = self.write(f"{host.name}.toml", f'{text}[cluster]\nname = "{host.name}"\nhosts = {{ {members} }}\n')
+        first = ["--first-host"] if host == self.members[0] else []
+        process = self.servers.start(self.programs / "portcullis", "serve", file, "--data", host.name, *first)
+        return Server(host.name, process, host.http)
+
+    def start_recorder(self) -> Server:
+        port = free_port()
+        file = self.write(
+            "records.toml",
+            f'data = "records"\nlisten = "127.0.0.1:{port}"\n[venue]\nhosts = {self.streams}\nkey = "{demo.KEY}"\n'
+            f'[[store]]\nname = "postgres"\npostgres = "{self.postgres.url()}"\n',
+        )
+        return self.start_until_ready("recorder", port, self.programs / "portcullis-records", "run", file)
+
+    def start_gateway(self, session: str) -> Server:
+        port = free_port()
+        hosts = [f"127.0.0.1:{host.fix}" for host in self.members]
+        text = f'[venue]\nhosts = {hosts}\nsession = "{session}"\npassword = "text:{session.lower()}"\n'
+        for key in KEYS:
+            text += f'[[key]]\nkey = "{key}"\nsession = "{key}"\nsecret = "text:{key.lower()}"\n'
+        options = [
+            f"--listen=127.0.0.1:{port}",
+            f"--from={','.join(self.streams)}",
+            f"--key={demo.KEY}",
+            f"--accounts={self.write(f'{session}.toml', text)}",
+            f"--records={self.pooler_url('postgres')}",
+            "--trusted-proxies=127.0.0.1",
+            "--weight-limit=1000000000",
+            "--history-orders=100",  # So that the history comes from the database.
+        ]
+        return self.start_until_ready(session, port, self.programs / "portcullis-web", *options)
+
+    def start_proxy(self, program: str) -> Server:
+        """With the manual's example. Only its addresses change."""
+        port = free_port()
+        ports = [port, *(gateway.http for gateway in self.gateways)]
+        example = (ROOT / "docs/examples/haproxy.cfg").read_text()
+        text = re.sub(r"(?m)^( +(?:bind|server \w+)) \S+", lambda line: f"{line[1]} 127.0.0.1:{ports.pop(0)}", example)
+        assert not ports, "the example has one `bind` and two servers"
+        # By default, haproxy allocates memory for the whole limit of open files.
+        file = self.write("haproxy.cfg", f"global\n    maxconn {CONNECTIONS_MAX}\n{text}")
+        return self.start_until_ready("haproxy", port, program, "-f", file)
+
+    def start_until_ready(self, name: str, port: int, *command: str | Path) -> Server:
+        server = Server(name, self.servers.start(*command), port)
+        wait_for(server.is_ready, server.process)
+        return server
+
+    def write(self, name: str, text: str) -> Path:
+        file = self.servers.directory / name
+        file.write_text(text)
+        file.chmod(0o644)  # PgBouncer runs as another user.
+        return file
+
+
+def find_daemon(name: str) -> str:
+    if not (program := shutil.which(name) or shutil.which(name, path="/usr/sbin")):
+        fail(f"{name} is not installed", f"apt-get install {name}")
+    return program
+
+
+def is_listening(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
