@@ -10,7 +10,7 @@ from ..processes import Process, Servers, fail
 from . import wire
 from .delivery import Delivery, Published, compare
 from .subscribers import FixClients, Subscribers, TcpFeed, Unicast
-from .venue import SESSIONS, SYMBOLS, Options, Venue
+from .venue import SESSIONS, SYMBOLS, Options, Venue, read_next_sequence
 
 FEEDS: dict[str, type[Unicast | TcpFeed]] = {"unicast": Unicast, "tcp": TcpFeed}
 # MarketDepth (264).
@@ -52,9 +52,9 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
         # The book is filled in a burst. FIX conflates it, but on the feed it would leave a backlog.
         if is_fix:
             subscribers.subscribe()
-        filled = venue.read_counters().commands + options.book
+        filled = venue.read_shadow_commands() + options.book
         load = venue.start_load(f"--mix realistic --sessions {SESSIONS} --book {options.book} --rate {case.rate}")
-        while venue.read_counters().commands < filled:
+        while venue.read_shadow_commands() < filled:
             check_running(load)
             subscribers.read_for(POLL_INTERVAL_S)
         if not is_fix:
@@ -63,20 +63,21 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
 
         with profile(venue):
             start = venue.read_counters()
+            first_sequence = read_next_sequence()
             subscribers.read_for(options.seconds)
+            sequences = range(first_sequence, read_next_sequence())
             end = venue.read_counters()
             resident_mib = venue.process.resident_mib()
             check_running(load)
             load.kill()
         drain(venue, subscribers)
         subscribers.check_buffers()
-        # The counter is the sequence of the next message.
-        sequences = range(start.feed_messages, end.feed_messages)
         published = Published(range(0) if is_fix else sequences, read_trades(venue, sequences, symbols))
+        rate = venue.stop_and_read_rate(start.time_s, end.time_s)
 
     seconds = end.time_s - start.time_s
     return Outcome(
-        rate=(end.commands - start.commands) / seconds,
+        rate=rate,
         delivery=compare(published, subscribers.parse_samples()),
         disconnects=subscribers.disconnects,
         serving_cpu_percent=100 * (end.serving_cpu_s - start.serving_cpu_s) / seconds,
@@ -105,8 +106,10 @@ def measure_unfollowed_us(programs: Path, options: Options) -> float:
         check_running(load)
         if clients.disconnects:
             fail(f"the venue disconnected {clients.disconnects} clients", "see its messages below")
-    cpu_s = end.serving_cpu_s - start.serving_cpu_s - idle_share * (end.time_s - start.time_s)
-    return 1e6 * cpu_s / (end.commands - start.commands)
+        rate = venue.stop_and_read_rate(start.time_s, end.time_s)
+    seconds = end.time_s - start.time_s
+    cpu_s = end.serving_cpu_s - start.serving_cpu_s - idle_share * seconds
+    return 1e6 * cpu_s / (rate * seconds)
 
 
 def new_subscribers(case: Case, symbols: Sequence[str]) -> Subscribers:

@@ -3,17 +3,24 @@
 The ports are fixed, since the script has its own network namespace.
 """
 
+import bisect
+import json
 import os
 import re
+import socket
 import time
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
 
+from ..hosts.capture import PACKET
 from ..processes import Process, Servers, cpu_ns_by_thread_id, fail, http_get, run, wait_for
 
 LOOPBACK = "127.0.0.1"
 FIX_MARKET_DATA = (LOOPBACK, 9003)
 REPLAY = (LOOPBACK, 9104)
+LINE_A = ("239.255.42.1", 9101)
+LINE_A_TIMEOUT_S = 10
 SBE_PORT, METRICS_PORT = 9002, 9006
 # The most active instrument comes first.
 SYMBOLS = [f"STOCK{rank}" for rank in range(1, 1001)]
@@ -40,9 +47,8 @@ class Options:
 
 @dataclass(frozen=True)
 class Counters:
+    # Since 1970, like the times in the log.
     time_s: float
-    commands: int
-    feed_messages: int
     serving_cpu_s: float
     script_cpu_s: float
 
@@ -68,12 +74,47 @@ class Venue:
         return self.servers.start(self.options.generator, "load", *common.split(), *words.split())
 
     def read_counters(self) -> Counters:
-        commands, feed_messages = read_metrics("commands_total", "feed_messages_total")
         cpu_ns = cpu_ns_by_thread_id(self.process.child.pid)[self.thread_id]
-        return Counters(time.monotonic(), commands, feed_messages, cpu_ns / 1e9, time.process_time())
+        return Counters(time.time(), cpu_ns / 1e9, time.process_time())
+
+    def read_shadow_commands(self) -> int:
+        """Trails the log under overload."""
+        return read_metrics("commands_total")[0]
+
+    def stop_and_read_rate(self, start_s: float, end_s: float) -> float:
+        """Commands a second by their log times, in the part of this interval that the journal still has."""
+        self.process.kill()  # It could delete a segment during the search.
+        stats = json.loads(self.read_journal("stats"))
+        retained = range(stats["firstSeq"], stats["firstSeq"] + stats["commands"])
+        start_s = max(start_s, self.read_log_time_s(retained[0]))
+        first, end = (bisect.bisect_left(retained, time_s, key=self.read_log_time_s) for time_s in (start_s, end_s))
+        if end <= first:
+            fail("the journal has no command of the measured time", "lower --rate")
+        return (end - first) / (end_s - start_s)
+
+    def read_log_time_s(self, seq: int) -> float:
+        command = json.loads(self.read_journal("dump", f"--from={seq}", f"--to={seq}"))
+        return datetime.fromisoformat(f"{command['time']}Z").timestamp()
+
+    def read_journal(self, *words: str) -> str:
+        return run([self.process.command[0], "journal", *words, self.servers.directory / "venue", "--json"])
 
     def is_lagging(self) -> bool:
         return read_metrics(f'feed_lag_messages{{thread="{self.thread}"}}') != [0]
+
+
+def read_next_sequence() -> int:
+    """From the next packet of line A. `feed_messages_total` trails with the shadow engine under overload."""
+    with socket.socket(type=socket.SOCK_DGRAM) as line:
+        line.bind(LINE_A)
+        membership = socket.inet_aton(LINE_A[0]) + socket.inet_aton(LOOPBACK)
+        line.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, membership)
+        line.settimeout(LINE_A_TIMEOUT_S)
+        try:
+            _, count, _, first, _ = PACKET.unpack(line.recv(PACKET.size))
+        except TimeoutError:
+            fail(f"line A was silent for {LINE_A_TIMEOUT_S} s", "see the venue's messages below")
+    return int(first + count)
 
 
 def read_metrics(*names: str) -> list[int]:
