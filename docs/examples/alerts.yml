@@ -502,6 +502,17 @@ groups:
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with $labels.consumer }} Consumer: {{ . }}.{{ end }}
           remedy: "Let it follow another host, refill it from the archive, or run `portcullis-records skip-gap`."
+      - alert: StandbyIsDown
+        expr: >-
+          count by (job, partition, standby) (label_replace(portcullis_problem{kind="StandbyIsDown"}, "standby", "$1", "subject", "(.*?)"))
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A standby that has followed the log has not copied it for 15 s.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.standby }} Standby: {{ . }}.{{ end }}
+          remedy: "Read its output, and start it again. If it is gone: `portcullis operate consumers remove NAME`."
       - alert: LinkDown
         expr: >-
           count by (job, partition, peer) (label_replace(portcullis_problem{kind="LinkDown"}, "peer", "$1", "subject", "(.*?)"))

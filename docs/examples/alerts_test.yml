@@ -313,6 +313,8 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="LogConsumerLost",kind="LogConsumerLost",severity="page",subject="consumer 1"}', values: 1x2 stale }
       - { series: 'portcullis_log_consumer_lost{job="j",instance="a",partition="LogConsumerLost",consumer="consumer 1"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="LogConsumerIsAbsent",kind="LogConsumerIsAbsent",severity="warning",subject="x"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="StandbyIsDown",kind="StandbyIsDown",severity="warning",subject="standby 1"}', values: 1x2 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ReportIsRejected",kind="ReportIsRejected",severity="warning",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="LinkDown",kind="LinkDown",severity="page",subject="peer 1"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="LinkQueueFilling",kind="LinkQueueFilling",severity="page",subject="peer 1"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="LinkLags",kind="LinkLags",severity="warning",subject="peer 1"}', values: 1x2 stale }
@@ -456,6 +458,11 @@ tests:
           exp_samples: [{ labels: 'ALERTS{alertname="LogConsumerLost",partition="LogConsumerLost",consumer="consumer 1",severity="page",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="LogConsumerLost"}', eval_time: 3m }
       - { expr: 'ALERTS{alertstate="firing",partition="LogConsumerIsAbsent"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="StandbyIsDown"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="StandbyIsDown"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="StandbyIsDown",job="j",partition="StandbyIsDown",standby="standby 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="StandbyIsDown"}', eval_time: 3m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ReportIsRejected"}', eval_time: 1m }
       - { expr: 'ALERTS{alertstate="firing",partition="LinkDown"}', eval_time: 14s }
       - { expr: 'ALERTS{alertstate="firing",partition="LinkDown"}', eval_time: 1m,
           exp_samples: [{ labels: 'ALERTS{alertname="LinkDown",job="j",partition="LinkDown",peer="peer 1",severity="page",alertstate="firing"}', value: 1 }] }

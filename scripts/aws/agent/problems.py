@@ -42,6 +42,8 @@ DELAYS_S: dict[str, int | None] = {
     "LogRetentionHalfFull": None,  # The alarm LogRetentionHalfFull.
     "LogConsumerLost": None,  # The alarm LogConsumerLost.
     "LogConsumerIsAbsent": None,
+    "StandbyIsDown": 60,
+    "ReportIsRejected": None,
     "LinkDown": None,  # The alarm LinkIsDown.
     "LinkQueueFilling": None,  # The alarm LinkQueueFilling.
     "LinkLags": None,  # The alarm LinkLags.

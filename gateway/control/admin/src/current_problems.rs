@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// A lasting condition that needs a person.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct CurrentProblem {
     /// The name of its alert. Later releases add kinds.
@@ -43,7 +43,7 @@ pub struct StatusWithProblems {
     /// Of one partition.
     #[serde(flatten)]
     pub status: VenueStatus,
-    /// Of all hosts, most urgent first. Partition 1 adds those of the others.
+    /// Of all hosts and consumers, most urgent first. Partition 1 adds those of the others.
     pub current_problems: Vec<CurrentProblem>,
 }
 

@@ -1,11 +1,13 @@
-//! Joins the problems of all hosts and partitions. It waits only briefly for each, and names those
-//! that have not responded.
+//! Joins the problems of all hosts, consumers and partitions. It waits only briefly for each, and
+//! names those that have not responded.
 
 use crate::Core;
 use crate::request::Message;
 use crate::status::PEER_TIMEOUT;
 use admin::current_problems::CurrentProblem;
 use problems::{Alerting, Problem, ProblemKind};
+use std::collections::BTreeSet;
+use storage::log_stream::reports::ConsumerProblem;
 
 impl Core {
     /// In a further partition, only its own.
@@ -29,24 +31,25 @@ impl Core {
     }
 
     pub(crate) async fn problems_of_partition(&self) -> Vec<CurrentProblem> {
-        let mut all = self.problems_of_host();
+        let mut lists = vec![self.problems_of_host()];
+        let mut members = vec![self.fixed.name().to_owned()];
         for peer in self.peers() {
             // This host lists an unreachable one as down.
             if self.fixed.host.cluster().is_none_or(|cluster| cluster.peer(peer.id).is_none()) {
                 continue;
             }
-            match self
-                .io
-                .ask_peer::<Vec<CurrentProblem>>(&peer.address, Message::Problems, PEER_TIMEOUT)
-                .await
-            {
-                // What concerns the whole partition is listed as this host sees it.
-                Some(more) => all.extend(more.into_iter().filter(|problem| problem.host.is_some())),
-                None => all.push(unknown(format!("host {}", peer.name)).into()),
+            match self.io.ask_peer(&peer.address, Message::Problems, PEER_TIMEOUT).await {
+                Some(list) => lists.push(list),
+                None => lists[0].push(unknown(format!("host {}", peer.name)).into()),
             }
+            members.push(peer.name);
         }
+        let mut all = join(&lists);
         let own = self.partitions().map(|(own, _)| own);
-        all.iter_mut().for_each(|problem| problem.partition = own);
+        for problem in &mut all {
+            let is_of_consumer = problem.host.as_ref().is_some_and(|host| !members.contains(host));
+            problem.partition = own.filter(|_| !is_of_consumer);
+        }
         all
     }
 
@@ -64,8 +67,31 @@ impl Core {
             }
             located
         };
-        self.fixed.host.problems().into_iter().map(locate).collect()
+        let own = self.fixed.host.problems().into_iter().map(locate);
+        own.chain(self.fixed.host.consumer_problems().into_iter().map(of_consumer)).collect()
     }
+}
+
+fn of_consumer(ConsumerProblem { consumer, problem }: ConsumerProblem) -> CurrentProblem {
+    let mut listed = CurrentProblem::default();
+    listed.kind = problem.kind;
+    listed.severity = problem.severity;
+    listed.subject = problem.subject;
+    listed.text = problem.text;
+    listed.remedy = problem.remedy;
+    listed.host = Some(consumer);
+    listed
+}
+
+/// One list from those of the hosts, of which this host's is the first.
+fn join(lists: &[Vec<CurrentProblem>]) -> Vec<CurrentProblem> {
+    // What concerns the whole partition is listed as this host sees it.
+    let of_peers = lists[1..].iter().flatten().filter(|problem| problem.host.is_some());
+    let mut all = Vec::from_iter(lists[0].iter().chain(of_peers));
+    // A consumer reports to every host.
+    let mut seen = BTreeSet::new();
+    all.retain(|problem| seen.insert((&problem.kind, &problem.subject, &problem.host)));
+    all.into_iter().cloned().collect()
 }
 
 fn unknown(source: String) -> Problem {

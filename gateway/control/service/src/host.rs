@@ -8,6 +8,7 @@ use engine::state::partitions::incarnation::Incarnation;
 use std::io;
 use std::sync::Arc;
 use storage::log_stream::consumers::ConsumerStatus;
+use storage::log_stream::reports::ConsumerProblem;
 use storage::membership::Shared;
 
 /// Implemented by the server and by the simulators.
@@ -35,6 +36,10 @@ pub trait Host: Send + Sync {
     fn read_config(&self) -> Result<Config, ConfigError>;
     /// The process's list. It does not block.
     fn problems(&self) -> Vec<problems::Problem> {
+        Vec::new()
+    }
+    /// What consumers have reported to this host. It does not block.
+    fn consumer_problems(&self) -> Vec<ConsumerProblem> {
         Vec::new()
     }
     /// Why this host could not listen if it became the leader.

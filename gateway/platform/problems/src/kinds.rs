@@ -69,6 +69,11 @@ macro_rules! kinds {
                 match self { $(Self::$name => Alerting::$alerting,)* }
             }
 
+            /// How long it lasts before its alert fires.
+            pub const fn alert_delay(self) -> std::time::Duration {
+                std::time::Duration::from_secs(match self { $(Self::$name => $delay_s,)* })
+            }
+
             /// What the operator does about it.
             pub const fn remedy(self) -> &'static str {
                 match self { $(Self::$name => $remedy,)* }
@@ -221,6 +226,13 @@ kinds! {
     LogConsumerIsAbsent: Warning, FromOutside after 60, [],
         meaning "A named consumer of the log does not acknowledge.",
         remedy "Start it. If it is gone: `portcullis operate consumers remove NAME`.";
+    StandbyIsDown: Warning, AnyHost after 60, ["standby"],
+        meaning "A standby that has followed the log has not copied it for 15 s.",
+        remedy "Read its output, and start it again. If it is gone: `portcullis operate consumers \
+            remove NAME`.";
+    ReportIsRejected: Warning, Never after 5, [],
+        meaning "The venue does not accept a consumer's reports, so it would miss its failure.",
+        remedy "Give each standby its own `--name`, or remove the cause in the text.";
 
     // The venue: its partitions.
     LinkDown: Page, AnyHost after 15, ["peer"],

@@ -6,6 +6,13 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+/// The name of this host.
+#[doc(hidden)]
+pub fn host_name() -> String {
+    let name = std::fs::read_to_string("/proc/sys/kernel/hostname");
+    name.map_or_else(|_| "localhost".into(), |name| name.trim().into())
+}
+
 /// Touches and locks all memory of this process.
 ///
 /// # Errors

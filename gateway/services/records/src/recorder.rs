@@ -16,6 +16,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use storage::identity::random_id;
+use storage::log_stream::reports::{Presence, Reporter};
 use sys::fs::file::DataDir;
 use sys::threads::thread::spawn;
 use sys::timeouts::with_slack;
@@ -56,6 +58,7 @@ pub fn run(config: &Config, stop: &Arc<AtomicBool>) -> anyhow::Result<()> {
         let stop = Arc::clone(stop);
         spawn("venue views", move || create_venue_views(&store, count, &stop));
     }
+    report_problems(config, Arc::clone(stop))?;
     while !stop.load(Ordering::Relaxed) {
         let mut statuses = Vec::new();
         let mut observed = Vec::new();
@@ -78,6 +81,17 @@ pub fn run(config: &Config, stop: &Arc<AtomicBool>) -> anyhow::Result<()> {
     let deadline = Instant::now() + STOP_GRACE;
     let left = || deadline.saturating_duration_since(Instant::now());
     all.iter().try_for_each(|it| it.copied.recv_timeout(left()).unwrap_or(Ok(())))
+}
+
+/// To the first partition, whose list is that of the venue.
+fn report_problems(config: &Config, stop: Arc<AtomicBool>) -> anyhow::Result<()> {
+    let presence = Box::new(move || match stop.load(Ordering::Relaxed) {
+        true => Presence::Retired,
+        false => Presence::Running,
+    });
+    let consumer = format!("recorder {}", config.name);
+    Reporter { consumer, instance: random_id(), presence }.start(&config.source()?);
+    Ok(())
 }
 
 /// The threads of one partition.

@@ -89,6 +89,7 @@ pub(crate) fn possible(wanted: usize) -> usize {
 /// The address cannot be used.
 pub(crate) async fn serve(
     app: Arc<App>,
+    venue: &storage::log_stream::Source,
     address: SocketAddr,
     admin_address: Option<SocketAddr>,
     tls: Option<Tls>,
@@ -102,6 +103,7 @@ pub(crate) async fn serve(
     });
     let mut stops = [signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?];
     let listener = listen(address, "--listen")?;
+    crate::monitoring::diagnosis::report(Arc::clone(&app), venue, listener.local_addr()?);
     let mut public = router();
     let mut accepting = tokio::task::JoinSet::new();
     let for_operators = admin_api::router().route("/metrics", get(metrics::serve));

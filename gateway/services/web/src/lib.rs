@@ -337,7 +337,7 @@ pub fn serve(
         start_partition(app, source, queue, secrets_key.clone())?;
     }
     sandbox::attach(&app.admission.pool);
-    let served = runtime.block_on(connections::serve(app, address, admin_listen, tls));
+    let served = runtime.block_on(connections::serve(app, &source, address, admin_listen, tls));
     // Calls to a venue that does not respond must not delay the exit.
     runtime.shutdown_background();
     served

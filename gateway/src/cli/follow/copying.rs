@@ -1,6 +1,7 @@
 //! Keeps the copy current through lost connections and a log that has moved on.
 
 use super::FollowArgs;
+use super::heartbeat::Heartbeat;
 use anyhow::{Context, ensure};
 use config::partitions::directory_of;
 use std::io::ErrorKind;
@@ -25,6 +26,7 @@ pub(super) struct Copying<'a> {
     source: &'a Source,
     stop: &'a AtomicBool,
     copy: Option<LogCopy>,
+    pub(super) heartbeat: Heartbeat,
     /// The venue has accepted the key once, so a hang-up means that it is stopping.
     was_accepted: bool,
     replacements: u32,
@@ -45,6 +47,7 @@ impl<'a> Copying<'a> {
             source,
             stop,
             copy,
+            heartbeat: Heartbeat::default(),
             was_accepted: false,
             replacements: 0,
             failure: String::new(),
@@ -149,6 +152,7 @@ impl<'a> Copying<'a> {
         let mut named = Vec::new();
         while !self.stop.load(Ordering::Relaxed) {
             copy.turn(subscription, WAIT)?;
+            self.heartbeat.beat();
             let is_current = copy.lag() == Some(0);
             if is_current && copy.other_partitions() != named {
                 named = copy.other_partitions();

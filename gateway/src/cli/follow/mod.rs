@@ -1,8 +1,9 @@
 //! `portcullis follow`: copies a running venue's log to this host and keeps the copy current.
 //!
-//! `copying.rs` has the loop.
+//! `copying.rs` has the loop, and `heartbeat.rs` tells the venue that it runs.
 
 mod copying;
+mod heartbeat;
 
 use anyhow::{Context, anyhow};
 use app::keys::log_stream_key;
@@ -46,6 +47,10 @@ pub struct FollowArgs {
     /// Exit once the copy has caught up, and fail if the venue cannot be reached.
     #[arg(long)]
     once: bool,
+    /// Name under which the venue reports this standby when it stops copying [default: the last one
+    /// in DIR, or one from the host name].
+    #[arg(long, value_name = "NAME", value_parser = heartbeat::parse_name)]
+    name: Option<String>,
 }
 
 /// Copies until a signal arrives, or with `--once` until the copy is current.
@@ -67,6 +72,9 @@ pub fn run(args: &FollowArgs) -> anyhow::Result<ExitCode> {
     replacement::complete(&args.data)?;
     ensure_finished(&RealDisk, &args.data)?;
     let copying = Copying::open(args, &source, &stop)?;
+    if !args.once {
+        copying.heartbeat.report(args, &source)?;
+    }
     copying.run()?;
     Ok(ExitCode::SUCCESS)
 }

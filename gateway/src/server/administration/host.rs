@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use storage::journal::JournalReaders;
 use storage::log_stream::consumers::{ConsumerStatus, Consumers};
+use storage::log_stream::reports::{ConsumerProblem, Reports};
 use storage::log_stream::server::Followers;
 use storage::membership::Shared;
 use sys::Doorbell;
@@ -19,6 +20,7 @@ pub(crate) struct ThisHost {
     pub(crate) cluster: Option<Arc<Shared>>,
     pub(crate) journal: JournalReaders,
     pub(crate) consumers: Arc<Consumers>,
+    pub(crate) reports: Arc<Reports>,
     /// `None`: this host has no log stream.
     pub(crate) followers: Option<Arc<Followers>>,
     /// Wakes the thread of the partition and the replica.
@@ -67,6 +69,10 @@ impl service::Host for ThisHost {
         problems::current()
     }
 
+    fn consumer_problems(&self) -> Vec<ConsumerProblem> {
+        self.reports.problems()
+    }
+
     fn unusable_addresses(&self) -> Vec<String> {
         self.config.unusable_addresses()
     }
@@ -76,7 +82,11 @@ impl service::Host for ThisHost {
     }
 
     fn remove_consumer(&self, name: &str) -> io::Result<bool> {
-        self.consumers.remove(name)
+        // Dismissing a standby must not end the retention for a recorder of the same name.
+        if self.reports.standbys().iter().any(|standby| standby.name == name && !standby.is_up) {
+            return self.reports.dismiss(name);
+        }
+        Ok(self.consumers.remove(name)? || self.reports.dismiss(name)?)
     }
 
     fn set_log_level(&self, level: &str) -> anyhow::Result<()> {

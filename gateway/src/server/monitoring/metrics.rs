@@ -27,6 +27,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use storage::derived::report_counts::ReportCounts;
 use storage::log_stream::consumers::{ConsumerStatus, Consumers};
+use storage::log_stream::reports::Reports;
 use storage::log_stream::server::Followers;
 use storage::membership::Shared;
 use storage::membership::internal::DiskSpace;
@@ -43,6 +44,7 @@ pub(crate) struct Known {
     pub(crate) cluster: OnceLock<Arc<Shared>>,
     pub(crate) followers: OnceLock<Arc<Followers>>,
     pub(crate) consumers: OnceLock<Arc<Consumers>>,
+    pub(crate) reports: OnceLock<Arc<Reports>>,
     pub(crate) has_drift: OnceLock<Arc<AtomicBool>>,
     pub(crate) shadow_engine: OnceLock<QuerySender>,
     pub(crate) shadow_lag: OnceLock<Arc<ShadowLag>>,
@@ -146,6 +148,9 @@ impl Exporter {
             Ok(all) => all.iter().flatten().for_each(|one| write_consumer(&mut scrape, one)),
             Err(error) => tracing::warn!("metrics: cannot read the log consumers: {error}"),
         }
+        if let Some(reports) = known.reports.get() {
+            write_reports(&mut scrape, reports);
+        }
         // Read before the state, which is therefore current if there is no lag.
         if let Some(lag) = known.shadow_lag.get().map(|lag| lag.read()) {
             let help =
@@ -208,6 +213,37 @@ fn write_disk(scrape: &mut Scrape, disk: DiskSpace) {
     let used = disk.used_bytes as usize;
     let limit = limit as usize;
     write_capacity(scrape, &Capacity { name: "disk_bytes", used, limit });
+}
+
+/// The problems are not in `portcullis_problem`, whose alerts would then fire twice.
+fn write_reports(scrape: &mut Scrape, reports: &Reports) {
+    for standby in reports.standbys() {
+        let labels = [("standby", standby.name.as_str())];
+        scrape.gauge_with(
+            "standby_up",
+            "Whether the standby copies the log",
+            &labels,
+            standby.is_up,
+        );
+    }
+    let problems = reports.problems();
+    let series = problems.iter().map(|reported| {
+        let problem = &reported.problem;
+        [
+            ("consumer", reported.consumer.as_str()),
+            ("kind", &problem.kind),
+            ("severity", &problem.severity),
+            ("subject", &problem.subject),
+        ]
+    });
+    for labels in std::collections::BTreeSet::from_iter(series) {
+        scrape.gauge_with(
+            "consumer_problem",
+            "A problem that a consumer reports; always 1",
+            &labels,
+            true,
+        );
+    }
 }
 
 fn write_consumer(scrape: &mut Scrape, consumer: &ConsumerStatus) {

@@ -99,6 +99,7 @@ impl Observer {
             shadow_lag: known.shadow_lag.get().map(|lag| lag.read()).unwrap_or_default(),
             disk,
             consumers,
+            standbys: known.reports.get().map(|reports| reports.standbys()).unwrap_or_default(),
             is_order_interface_down: xdp.as_ref().is_some_and(|status| !status.is_up),
             stray_segments: xdp.and_then(|status| status.stray_segments).unwrap_or(0),
             cluster: self.config.cluster.is_some().then(cluster),

@@ -1,5 +1,5 @@
 //! The thread that looks after the named consumers of the log: it saves their positions, shares them
-//! with the other hosts, and warns before retention reaches its limit.
+//! and the standbys with the other hosts, and warns before retention reaches its limit.
 
 use crate::server::config::Config;
 use problems::ProblemKind;
@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use storage::log_stream::consumers::{ConsumerStatus, Consumers};
+use storage::log_stream::reports::Reports;
 use storage::membership::Shared;
 use storage::retention::RetentionLimit;
 use sys::threads::thread::spawn;
@@ -33,6 +34,7 @@ pub(super) fn open(config: &Config) -> std::io::Result<Arc<Consumers>> {
 pub(super) fn watch(
     config: &Config,
     consumers: Arc<Consumers>,
+    reports: Arc<Reports>,
     cluster: Option<Arc<Shared>>,
     stop: Arc<AtomicBool>,
 ) -> anyhow::Result<()> {
@@ -46,7 +48,8 @@ pub(super) fn watch(
             std::thread::sleep(INTERVAL);
             let status = cluster.as_ref().map(|shared| shared.status()).unwrap_or_default();
             for peer in status.members.iter().filter(|member| member.id != status.id) {
-                if let Err(error) = consumers.share_with(&peer.address, &key) {
+                let shared = consumers.share_with(&peer.address, &key);
+                if let Err(error) = shared.and_then(|()| reports.share_with(&peer.address, &key)) {
                     tracing::debug!("log consumers: not shared with {}: {error}", peer.name);
                 }
             }

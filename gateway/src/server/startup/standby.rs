@@ -43,6 +43,7 @@ use storage::journal::{self, JournalReader, JournalReaders, Recovered};
 use storage::log_stream::LogStreamServer;
 use storage::log_stream::consumers::Consumers;
 use storage::log_stream::messages::LINK;
+use storage::log_stream::reports::Reports;
 use storage::membership::Shared;
 use storage::recovery::{Start, start_expecting};
 use sys::fs::budget::WriteBudget;
@@ -142,11 +143,13 @@ impl Standby {
         let (entrance, cluster) = cluster.map(|links| (links.entrance, links.shared)).unzip();
         let (server, stream) = open_log_stream(config, readers.clone(), limits, entrance)?.unzip();
 
+        let reports = Arc::new(Reports::open(&config.host.data)?);
         let this_host = ThisHost {
             config: loaded.config.clone(),
             cluster: cluster.clone(),
             journal: readers.clone(),
             consumers: Arc::clone(&consumers),
+            reports: Arc::clone(&reports),
             followers: server.as_ref().map(LogStreamServer::followers),
             engine_bell: host.engine_doorbell(),
         };
@@ -176,7 +179,14 @@ impl Standby {
                     }
                 });
             }
-            process.serve_log_stream(config, server, &admin, consumers, cluster.clone())?;
+            process.serve_log_stream(
+                config,
+                server,
+                &admin,
+                consumers,
+                reports,
+                cluster.clone(),
+            )?;
         }
 
         let health = &process.health;
@@ -244,6 +254,7 @@ impl Standby {
 impl Process {
     fn monitor(&self, host: &ThisHost) {
         let _ = self.known.consumers.set(Arc::clone(&host.consumers));
+        let _ = self.known.reports.set(Arc::clone(&host.reports));
         let _ = host.cluster.clone().map(|shared| self.known.cluster.set(shared));
         let _ = host.followers.clone().map(|followers| self.known.followers.set(followers));
     }
@@ -254,6 +265,7 @@ impl Process {
         mut server: LogStreamServer,
         admin: &Admin,
         consumers: Arc<Consumers>,
+        reports: Arc<Reports>,
         cluster: Option<Arc<Shared>>,
     ) -> anyhow::Result<()> {
         let stop = Arc::clone(&self.cold.stop);
@@ -261,7 +273,8 @@ impl Process {
         server.serve_admin_by_role(move |role, message| admin.on_message(role, message));
         watch_read_keys(config, server.read_keys(), Arc::clone(&stop))?;
         server.serve_consumers(Arc::clone(&consumers));
-        consumers::watch(config, consumers, cluster, Arc::clone(&stop))?;
+        server.serve_reports(Arc::clone(&reports));
+        consumers::watch(config, consumers, reports, cluster, Arc::clone(&stop))?;
         self.cold.add("log stream", spawn("log stream", move || server.run(&stop)));
         Ok(())
     }

@@ -3,6 +3,7 @@
 use super::copy::{Copy, end_of_log, hashes, venue_at};
 use std::fs;
 use std::path::{Path, PathBuf};
+use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::{Venue, free_address, wait_until};
 
 fn venue_with_short_log() -> Venue {
@@ -144,4 +145,26 @@ fn a_standby_waits_for_its_venue_and_a_backup_does_not() {
     copy.wait_for("Retrying");
     source.launch();
     copy.wait_for("current at");
+}
+
+#[test]
+fn a_dead_standby_is_a_problem_across_a_restart_until_it_returns_or_is_dismissed() {
+    let [mut source, east, west, backup] = [0; 4].map(|_| venue_with_short_log());
+    source.launch();
+    back_up(&source, &backup);
+    for (standby, name) in [(&east, "east"), (&west, "west")] {
+        let _copy = Copy::start(&source, &standby.data(), &["--name", name]);
+        let table = || fs::read_to_string(source.data().join("standbys.json"));
+        wait_until("it is expected", || table().is_ok_and(|text| text.contains(name)));
+    }
+    source.kill_9();
+    source.launch();
+    assert_eq!(source.operate_ok("consumers")["rows"], serde_json::json!([]), "no retention");
+    assert_eq!(await_raised("StandbyIsDown", || source.problems())["subject"], "east");
+    let _returned = Copy::start(&source, &east.data(), &[]);
+    wait_until("east is back", || {
+        await_raised("StandbyIsDown", || source.problems())["subject"] == "west"
+    });
+    source.operate_ok("consumers remove west");
+    await_cleared("StandbyIsDown", || source.problems());
 }

@@ -9,6 +9,7 @@ use crate::identity::Identity;
 use crate::log_stream::messages::Kind;
 use crate::retention::{RetentionLimit, StartPoints};
 use crate::truncation::files;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io;
@@ -236,7 +237,7 @@ impl Consumers {
         if table.is_empty() {
             return Ok(());
         }
-        call(host, key, &ConsumerRequest::Merge(table)).map(drop)
+        call::<Receipt>(host, key, Kind::Consumers, &ConsumerRequest::Merge(table)).map(drop)
     }
 
     /// Applies a request. Returns the oldest sequence and the rejection for its [`Receipt`].
@@ -323,18 +324,22 @@ impl Acknowledgement {
     /// # Errors
     /// The host cannot be reached, or runs a release without named consumers.
     pub fn send(&self, host: &str, key: &SharedKey) -> io::Result<Receipt> {
-        call(host, key, &ConsumerRequest::Acknowledge(self.clone()))
+        call(host, key, Kind::Consumers, &ConsumerRequest::Acknowledge(self.clone()))
     }
 }
 
-fn call(host: &str, key: &SharedKey, request: &ConsumerRequest) -> io::Result<Receipt> {
+/// One request and its response, on a connection of their own.
+pub(super) fn call<Response: DeserializeOwned>(
+    host: &str,
+    key: &SharedKey,
+    kind: Kind,
+    request: &impl Serialize,
+) -> io::Result<Response> {
     let (mut sender, mut receiver) = connect(host, key, with_slack(TIMEOUT))?;
-    sender.put(&[&[Kind::Consumers as u8], &serde_json::to_vec(request)?])?;
+    sender.put(&[&[kind as u8], &serde_json::to_vec(request)?])?;
     sender.flush()?;
     match receiver.receive(with_slack(TIMEOUT))? {
-        Some([kind, json @ ..]) if *kind == Kind::Consumers as u8 => {
-            Ok(serde_json::from_slice(json)?)
-        }
+        Some([first, json @ ..]) if *first == kind as u8 => Ok(serde_json::from_slice(json)?),
         _ => Err(io::ErrorKind::TimedOut.into()),
     }
 }

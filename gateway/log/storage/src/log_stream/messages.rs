@@ -44,6 +44,8 @@ pub(super) enum Kind {
     Admin = 10,
     /// A request about named consumers, and its response (`consumers.rs`).
     Consumers = 11,
+    /// The health of a consumer, and the response (`reports/`).
+    Report = 14,
 }
 
 /// What a follower requests.

@@ -10,6 +10,7 @@
 //! | `server.rs` | the venue's end: reads the journal's files, one cold thread for each follower |
 //! | `read_keys.rs` | the keys of peers that may only read |
 //! | `consumers.rs` | named consumers, for which the venue retains its log |
+//! | `reports/` | the problems of consumers, and whether standbys live |
 //! | `entrance.rs` | passes connections of cluster members to the replica |
 //! | `subscription.rs` | one connection to a venue, for the two below |
 //! | `batches.rs` | the batches of a venue, through lost connections |
@@ -29,6 +30,8 @@ pub mod mirror;
 pub mod read_keys;
 #[doc(hidden)]
 pub mod replacement;
+#[doc(hidden)]
+pub mod reports;
 pub mod server;
 pub mod subscription;
 

@@ -12,6 +12,7 @@ use crate::log_stream::messages::{
     Begin, Committed, FEED, File, Kind, LINK, Rejection, Request, Sizes, StartAt, VERSION,
 };
 use crate::log_stream::read_keys::{PeerRole, ReadKeys};
+use crate::log_stream::reports::{ReportRequest, Reports};
 use crate::membership::members::Hello;
 use engine::Limits;
 use engine::log::Tail;
@@ -116,6 +117,7 @@ struct Shared {
 struct Services {
     admin: Option<Box<AdminHandler>>,
     consumers: Option<Arc<Consumers>>,
+    reports: Option<Arc<Reports>>,
     links: Option<Box<LinkHandler>>,
 }
 
@@ -146,6 +148,12 @@ impl LogStreamServer {
     /// Accepts the acknowledgements of named consumers.
     pub fn serve_consumers(&mut self, consumers: Arc<Consumers>) {
         self.shared.services.consumers = Some(consumers);
+    }
+
+    /// Accepts the reports of consumers about their health.
+    #[doc(hidden)]
+    pub fn serve_reports(&mut self, reports: Arc<Reports>) {
+        self.shared.services.reports = Some(reports);
     }
 
     /// Passes the connections of other partitions to `take`.
@@ -262,6 +270,14 @@ fn serve(
             to_peer.put_json(Kind::Consumers, &receipt)?;
             to_peer.sender.flush()
         }
+        Some(First::Report(ReportRequest::Merge(_))) if role == PeerRole::Reader => {
+            Err(denied("a read-only key can only report its own health"))
+        }
+        Some(First::Report(request)) => {
+            let reports = services.reports.as_ref().ok_or(io::ErrorKind::Unsupported)?;
+            to_peer.put_json(Kind::Report, &reports.on_request(request))?;
+            to_peer.sender.flush()
+        }
         Some(First::Status) => {
             let status = stored.cluster.as_ref().map(Entrance::report);
             to_peer.put_json(Kind::Status, &status)?;
@@ -283,6 +299,7 @@ enum First {
     Status,
     Admin(Vec<u8>),
     Consumers(ConsumerRequest),
+    Report(ReportRequest),
 }
 
 impl First {
@@ -294,6 +311,7 @@ impl First {
             LINK | FEED => (!json.is_empty()).then(|| Self::Link([&[*kind], json].concat())),
             k if k == Kind::Status as u8 => Some(Self::Status),
             k if k == Kind::Admin as u8 => Some(Self::Admin(json.to_vec())),
+            k if k == Kind::Report as u8 => serde_json::from_slice(json).ok().map(Self::Report),
             k if k == Kind::Consumers as u8 => {
                 serde_json::from_slice(json).ok().map(Self::Consumers)
             }

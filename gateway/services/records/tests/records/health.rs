@@ -38,10 +38,12 @@ fn a_changed_balance_and_an_unreachable_venue_are_reported_until_they_are_correc
             "differ from the venue's",
             &format!("differences{{store=\"test\"}} {count}"),
         );
+        assert_eq!(await_raised("BalancesDiffer", || venue.problems())["host"], "recorder records");
         books.rows(&format!(
             "UPDATE balances SET {back} WHERE asset = 'BTC' AND account % 1000 = 1"
         ));
         assert_healthy(&venue);
+        await_cleared("BalancesDiffer", || venue.problems());
     }
 
     for ending in ["", "-wal", "-shm"] {

@@ -7,11 +7,19 @@ use admin::current_problems::{CurrentProblem, TradingHealth, is_nearly_full};
 use engine::state::partitions::partition_of;
 use problems::{Increase, Problem, ProblemKind as Kind};
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::net::SocketAddr;
 use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
+use storage::identity::random_id;
+use storage::log_stream::Source;
+use storage::log_stream::reports::{Presence, Reporter};
+use sys::host::host_name;
 
 const INTERVAL: Duration = Duration::from_millis(500);
+
+/// What the venue's list calls this instance.
+static REPORTED_NAME: OnceLock<String> = OnceLock::new();
 
 #[derive(Default)]
 struct Observation {
@@ -48,10 +56,22 @@ pub(crate) fn watch(app: &App, tls: Option<Arc<Tls>>) {
     }
 }
 
+/// Sends this instance's problems to the venue, until it begins to drain.
+pub(crate) fn report(app: Arc<App>, venue: &Source, address: SocketAddr) {
+    let name =
+        REPORTED_NAME.get_or_init(|| format!("web gateway {}:{}", host_name(), address.port()));
+    let presence = Box::new(move || match *app.health.draining.borrow() {
+        true => Presence::Retired,
+        false => Presence::Running,
+    });
+    Reporter { consumer: name.clone(), instance: random_id(), presence }.start(venue);
+}
+
 /// The venue's problems and this instance's. Without the venue's own list, it has those that the log
 /// shows.
 pub(crate) fn with_own(app: &App, of_venue: Option<Vec<CurrentProblem>>) -> Vec<CurrentProblem> {
     let mut all = of_venue.unwrap_or_else(|| problems_in_logs(app));
+    all.retain(|problem| problem.host.is_none() || problem.host.as_ref() != REPORTED_NAME.get());
     for problem in problems::current() {
         let mut own = CurrentProblem::from(problem);
         own.host = Some("the web gateway".into());

@@ -9,6 +9,7 @@ use service::operator::cluster::{MemberView, members};
 use std::collections::BTreeMap;
 use std::time::Instant;
 use storage::log_stream::consumers::ConsumerStatus;
+use storage::log_stream::reports::StandbyStatus;
 use storage::membership::Shared;
 use storage::membership::internal::DiskSpace;
 
@@ -25,6 +26,7 @@ pub(super) struct Observation {
     pub(super) shadow_lag: Lag,
     pub(super) disk: Option<DiskSpace>,
     pub(super) consumers: Vec<ConsumerStatus>,
+    pub(super) standbys: Vec<StandbyStatus>,
     pub(super) is_order_interface_down: bool,
     pub(super) stray_segments: u64,
     pub(super) cluster: Option<ClusterView>,
@@ -101,6 +103,11 @@ impl Diagnosis {
             found.push(Kind::OrderTrafficMissesXdp.of("", text));
         }
         seen.disk.iter().for_each(|disk| check_disk(disk, &mut found));
+        for StandbyStatus { name, .. } in seen.standbys.iter().filter(|standby| !standby.is_up) {
+            found.push(
+                Kind::StandbyIsDown.of(name, format!("standby {name} does not copy the log")),
+            );
+        }
         seen.consumers.iter().for_each(|consumer| check_consumer(consumer, &mut found));
         seen.cluster.iter().for_each(|cluster| cluster.check(&mut found));
         seen.serving.iter().for_each(|serving| self.check_serving(serving, now, &mut found));

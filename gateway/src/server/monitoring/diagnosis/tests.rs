@@ -51,6 +51,7 @@ fn healthy() -> Observation {
     Observation {
         disk: Some(DiskSpace { used_bytes: 80, free_bytes: 30, reserve_bytes: 10, is_low: false }),
         consumers: vec![consumer],
+        standbys: vec![StandbyStatus { name: "east".into(), is_up: true }],
         cluster: Some(cluster),
         serving: Some(Serving { trading, log_time: 2 * NS_PER_DAY, ..Serving::default() }),
         ..Observation::default()
@@ -81,6 +82,7 @@ fn each_problem_of_a_host_is_raised_and_clears() {
     check(&[(Kind::OrderTrafficMissesXdp, "")], |seen| seen.stray_segments = 1);
     check(&[(Kind::DiskLow, "")], |seen| seen.disk.as_mut().unwrap().is_low = true);
     check(&[(Kind::DiskNearlyFull, "")], |seen| seen.disk.as_mut().unwrap().used_bytes += 1);
+    check(&[(Kind::StandbyIsDown, "east")], |seen| seen.standbys[0].is_up = false);
     check(&[(Kind::LogConsumerLost, "records")], |seen| seen.consumers[0].lost = true);
     check(&[(Kind::LogRetentionHalfFull, "records")], |seen| seen.consumers[0].retained_bytes += 1);
     check(&[(Kind::ShadowEngineBehind, "")], |seen| seen.shadow_lag.ns = 5_000_000_001);
