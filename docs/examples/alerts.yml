@@ -76,7 +76,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            A TLS certificate expires within 14 days.
+            A TLS certificate expires within 14 days and the last quarter of its life.
             {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with printf "count by (subject) (portcullis_problem{kind='CertificateExpires',subject!='',job=%q,instance=%q,partition=%q})"
@@ -123,7 +123,7 @@ groups:
             A partition is in recovery, and accepts only cancels.
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with $labels.cause }} Cause: {{ . }}.{{ end }}
-          remedy: "If the cause is `operator`, run `portcullis operate reopen`. Otherwise remove the cause."
+          remedy: "If the cause is `operator`, run `portcullis operate reopen`. `outage` ends by itself after `venue.reopen_ms`. For the others, start and link all partitions."
       - alert: AuctionExtended
         expr: >-
           count by (job, partition) (portcullis_problem{kind="AuctionExtended"})
@@ -136,7 +136,7 @@ groups:
             $labels.job $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
-          remedy: "Check the price with `portcullis operate show instruments`, and release it with `uncross SYMBOL`."
+          remedy: "Check the price with `portcullis operate --partition all show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`."
       - alert: ApprovalOverdue
         expr: >-
           count by (job, partition) (portcullis_problem{kind="ApprovalOverdue"})
@@ -160,7 +160,7 @@ groups:
             More than 80 % of a capacity is used.
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with $labels.capacity }} Capacity: {{ . }}.{{ end }}
-          remedy: "Raise it with `portcullis operate set limits`, or `connections_max` in the file."
+          remedy: "Raise it with `portcullis operate set limits FIELD=VALUE`, or `connections_max` in the file."
       - alert: JournalStalled
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="JournalStalled"})
@@ -498,10 +498,10 @@ groups:
         labels: { severity: page }
         annotations:
           summary: >-
-            The host no longer has the commands that a consumer lacks.
+            No running host has the commands that a consumer lacks.
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with $labels.consumer }} Consumer: {{ . }}.{{ end }}
-          remedy: "Let it follow another host, refill it from the archive, or run `portcullis-records skip-gap`."
+          remedy: "Start the hosts that are down, refill it from the archive, or run `portcullis-records skip-gap CONFIG`."
       - alert: StandbyIsDown
         expr: >-
           count by (job, partition, standby) (label_replace(portcullis_problem{kind="StandbyIsDown"}, "standby", "$1", "subject", "(.*?)"))
@@ -634,7 +634,7 @@ groups:
             {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with $labels.store }} Store: {{ . }}.{{ end }}
-          remedy: "Remove the cause, and run `portcullis-records retry`."
+          remedy: "Remove the cause, and run `portcullis-records retry CONFIG`."
       - alert: RetentionFails
         expr: >-
           count without (kind, severity, subject) (label_replace(portcullis_problem{kind="RetentionFails"}, "store", "$1", "subject", "(.*?)"))

@@ -136,6 +136,10 @@ impl OutageWatch {
         causes
     }
 
+    pub(super) fn outage_ends(&self, engine: &Engine) -> Option<u64> {
+        Some(self.reachable_since? + engine.recovery.reopen_ns() + self.drain_ns)
+    }
+
     /// The next change of the causes. The engine must have applied all earlier ones.
     pub(super) fn decide(&mut self, engine: &Engine, now: u64) -> Option<j::RecoverySet> {
         let recovery = &engine.recovery;
@@ -165,8 +169,8 @@ impl OutageWatch {
             return is_over.then(|| Causes::LINK.end());
         }
         if recovery.causes.has(Causes::OUTAGE) {
-            let length_ns = recovery.reopen_ns() + self.drain_ns;
-            let is_over = now >= *self.reachable_since.get_or_insert(now) + length_ns;
+            self.reachable_since.get_or_insert(now);
+            let is_over = self.outage_ends(engine).is_some_and(|ends| now >= ends);
             return is_over.then(|| Causes::OUTAGE.end());
         }
         None

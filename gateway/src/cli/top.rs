@@ -6,7 +6,7 @@
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT};
 use admin::current_problems::CurrentProblem;
 use app::operator::request;
-use problems::Severity;
+use problems::{ProblemKind, Severity};
 use serde_json::Value;
 use std::fmt::Write as _;
 use std::io::Write as _;
@@ -44,17 +44,24 @@ struct Seen {
 
 impl Seen {
     fn request(data: &Path) -> anyhow::Result<Self> {
+        let at = Instant::now();
+        let problems = super::venue_problems::read(data);
+        let has_leader =
+            problems.iter().all(|problem| problem.kind != ProblemKind::NobodyCanTrade.name());
+        // These reads would wait for a leader.
+        let read = |line| if has_leader { request(data, line) } else { Ok(Value::Null) };
         Ok(Self {
-            at: Instant::now(),
-            problems: super::venue_problems::read(data),
+            at,
+            problems,
             timings: request(data, "timings")?,
-            sessions: request(data, "show sessions")?,
-            instruments: request(data, "show instruments")?,
+            sessions: read("show sessions")?,
+            instruments: read("show instruments")?,
         })
     }
 
-    fn commands(&self) -> u64 {
-        self.sessions["sequence"].as_u64().unwrap_or(0)
+    /// `None`: no leader has responded.
+    fn commands(&self) -> Option<u64> {
+        self.sessions["sequence"].as_u64()
     }
 }
 
@@ -82,8 +89,14 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
 fn draw(before: &Seen, now: &Seen) -> String {
     let mut out = String::new();
     let seconds = now.at.duration_since(before.at).as_secs_f64();
-    let commands = now.commands();
-    let rate = commands.saturating_sub(before.commands()) as f64 / seconds;
+    let Some(commands) = now.commands() else {
+        let why = now.sessions["error"].as_str().unwrap_or("there is no leader");
+        return format!(
+            "sessions and instruments are unknown: {why}\n{}\n",
+            health(now.problems.clone())
+        );
+    };
+    let rate = commands.saturating_sub(before.commands().unwrap_or(commands)) as f64 / seconds;
     let _ = writeln!(out, "{commands} commands in the log, {rate:.0} a second");
     let _ = writeln!(out, "{}\n", health(now.problems.clone()));
 

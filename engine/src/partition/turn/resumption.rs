@@ -27,6 +27,12 @@ impl<L: Log> Partition<L> {
         self.outages.begin_serving(now);
     }
 
+    /// When the cause `outage` of a recovery ends. `None`: members cannot cancel yet.
+    #[doc(hidden)]
+    pub fn outage_ends(&self) -> Option<u64> {
+        self.outages.outage_ends(self.engine())
+    }
+
     /// Partition 1 delivers reference data, so the wait for its link begins again.
     pub fn note_first_partition_contact(&mut self) {
         self.outages.note_first_partition_contact();

@@ -2,13 +2,14 @@
 
 use crate::inspect::VenueStatus;
 use engine::Engine;
-use engine::rules::market::extension::{is_extended_by_range, waits_for_operator};
+use engine::rules::market::extension::{extended_price, is_extended_by_range, waits_for_operator};
 use engine::rules::skipped_ids::possible_loss;
 use engine::state::inspection::{Capacity, capacities};
 use engine::state::partitions::{LinkStatus, links};
 use engine::state::recovery::PossibleLoss;
 use engine::state::recovery::{Causes, causes_of};
 use problems::{Problem, ProblemKind, Severity};
+use sbe_schemas::Amount;
 use sbe_schemas::header::text;
 use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
 use schemars::JsonSchema;
@@ -69,6 +70,17 @@ impl From<Problem> for CurrentProblem {
 }
 
 impl CurrentProblem {
+    /// Also directs the commands of the remedy to that partition, if each has its own.
+    #[doc(hidden)]
+    pub fn set_partition(&mut self, partition: Option<u8>) {
+        self.partition = partition;
+        let Some(number @ 2..) = partition else { return };
+        for command in ["cluster", "consumers", "drift"] {
+            let directed = format!("operate --partition {number} {command}");
+            self.remedy = self.remedy.replace(&format!("operate {command}"), &directed);
+        }
+    }
+
     /// One of a later release counts as a warning.
     pub fn known_severity(&self) -> Severity {
         let mut others = [Severity::Page, Severity::Advice].into_iter();
@@ -90,13 +102,24 @@ impl fmt::Display for CurrentProblem {
     }
 }
 
+/// An auction whose price is outside its range.
+#[derive(Clone)]
+pub struct ExtendedAuction {
+    /// Of its instrument.
+    pub symbol: String,
+    /// At which it would trade. `None`: nothing would.
+    pub price: Option<Amount>,
+}
+
 /// What an engine knows about the health of its partition.
 #[derive(Clone, Default)]
 pub struct TradingHealth {
     /// Why it takes only cancels.
     pub recovery: Causes,
-    /// The symbols whose auction continues, because its price is outside its range.
-    pub extended_auctions: Vec<String>,
+    /// When the cause `outage` ends, by the log's time. Only the leader knows it.
+    pub outage_ends: Option<u64>,
+    /// The auctions that continue, because their price is outside their range.
+    pub extended_auctions: Vec<ExtendedAuction>,
     /// Such auctions last until they are released.
     pub auctions_wait_for_operator: bool,
     /// When the oldest pending approval began to wait.
@@ -114,11 +137,18 @@ impl TradingHealth {
     pub fn of(engine: &Engine) -> Self {
         let instruments = engine.instruments();
         let extended = (0..instruments.len()).filter(|index| is_extended_by_range(engine, *index));
-        let symbol =
-            |index: usize| String::from_utf8_lossy(text(&instruments[index].symbol)).into_owned();
+        let auction = |index: usize| {
+            let instrument = &instruments[index];
+            let price = extended_price(engine, index).map(|ticks| instrument.price(ticks));
+            ExtendedAuction {
+                symbol: String::from_utf8_lossy(text(&instrument.symbol)).into_owned(),
+                price: price.map(|price| Amount::from_mantissa(price.into())),
+            }
+        };
         Self {
             recovery: causes_of(engine),
-            extended_auctions: extended.map(symbol).collect(),
+            outage_ends: None,
+            extended_auctions: extended.map(auction).collect(),
             auctions_wait_for_operator: waits_for_operator(engine),
             approvals_since: engine
                 .admin()
@@ -136,16 +166,22 @@ impl TradingHealth {
     pub fn problems(&self, now: u64) -> Vec<Problem> {
         let mut found = Vec::new();
         for cause in self.recovery.names() {
-            found.push(
-                ProblemKind::RecoveryLasts
-                    .of(cause, format!("recovery ({cause}): only cancels are accepted")),
-            );
+            let mut text = format!("recovery ({cause}): only cancels are accepted");
+            if let (Causes::OUTAGE, Some(ends)) = (self.recovery, self.outage_ends) {
+                let seconds = ends.saturating_sub(now).div_ceil(NS_PER_S);
+                text += &format!("; trading reopens by itself in {seconds} s");
+            }
+            found.push(ProblemKind::RecoveryLasts.of(cause, text));
         }
         if self.auctions_wait_for_operator {
-            for symbol in &self.extended_auctions {
-                let text = format!(
+            for ExtendedAuction { symbol, price } in &self.extended_auctions {
+                let mut text = format!(
                     "the auction of {symbol} is outside its range, and waits for its release"
                 );
+                if let Some(price) = price {
+                    text +=
+                        &format!(": `portcullis operate uncross {} {price}`", shell_word(symbol));
+                }
                 found.push(ProblemKind::AuctionExtended.of(symbol, text));
             }
         }
@@ -175,6 +211,12 @@ impl TradingHealth {
     }
 }
 
+/// Quotes a text if a shell would interpret it.
+fn shell_word(text: &str) -> String {
+    let is_plain = text.chars().all(|it| it.is_ascii_alphanumeric() || "-_./:".contains(it));
+    if is_plain { text.into() } else { format!("'{}'", text.replace('\'', r"'\''")) }
+}
+
 /// Whether more than 80 % of a limit is used.
 pub fn is_nearly_full(used: u64, limit: u64) -> bool {
     u128::from(used) * 5 > u128::from(limit) * 4
@@ -193,5 +235,34 @@ fn check_link(link: &LinkStatus, now: u64, found: &mut Vec<Problem>) {
         let text =
             format!("the queue to partition {peer} has {queue_bytes} of {queue_bytes_max} bytes");
         found.push(ProblemKind::LinkQueueFilling.of(peer, text));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn texts_have_the_time_of_the_reopening_and_the_whole_command() {
+        let price = Some(Amount::from_mantissa(1_250_000_000));
+        let auctions = ["BTC-USD", "A&B"].map(|it| ExtendedAuction { symbol: it.into(), price });
+        let health = TradingHealth {
+            recovery: Causes::OUTAGE,
+            outage_ends: Some(30 * NS_PER_S),
+            extended_auctions: auctions.into(),
+            auctions_wait_for_operator: true,
+            ..TradingHealth::default()
+        };
+        let problems = health.problems(3 * NS_PER_S);
+        assert!(problems[0].text.ends_with("trading reopens by itself in 27 s"));
+        assert!(problems[1].text.ends_with("`portcullis operate uncross BTC-USD 12.5`"));
+        assert!(problems[2].text.ends_with("uncross 'A&B' 12.5`"));
+    }
+
+    #[test]
+    fn a_remedy_names_the_partition_of_its_command() {
+        let mut problem = CurrentProblem::from(ProblemKind::StandbyIsDown.of("", ""));
+        problem.set_partition(Some(2));
+        assert!(problem.remedy.contains("operate --partition 2 consumers remove"));
     }
 }

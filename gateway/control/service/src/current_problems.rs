@@ -48,7 +48,7 @@ impl Core {
         let own = self.partitions().map(|(own, _)| own);
         for problem in &mut all {
             let is_of_consumer = problem.host.as_ref().is_some_and(|host| !members.contains(host));
-            problem.partition = own.filter(|_| !is_of_consumer);
+            problem.set_partition(own.filter(|_| !is_of_consumer));
         }
         all
     }
@@ -91,9 +91,44 @@ fn join(lists: &[Vec<CurrentProblem>]) -> Vec<CurrentProblem> {
     // A consumer reports to every host.
     let mut seen = BTreeSet::new();
     all.retain(|problem| seen.insert((&problem.kind, &problem.subject, &problem.host)));
+    all.retain(|problem| !needs_all_hosts(problem) || lists.iter().all(|list| has(list, problem)));
     all.into_iter().cloned().collect()
+}
+
+fn needs_all_hosts(problem: &CurrentProblem) -> bool {
+    let mut kinds = ProblemKind::ALL.iter();
+    kinds.any(|kind| kind.alerting() == Alerting::AllHosts && kind.name() == problem.kind)
+}
+
+fn has(list: &[CurrentProblem], problem: &CurrentProblem) -> bool {
+    list.iter().any(|other| other.kind == problem.kind && other.subject == problem.subject)
 }
 
 fn unknown(source: String) -> Problem {
     ProblemKind::ProblemsUnknown.of(&source, format!("{source} has not sent its problems"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn on(host: &str, kind: ProblemKind) -> CurrentProblem {
+        let mut problem = CurrentProblem::from(kind.of("archive", ""));
+        problem.host = Some(host.into());
+        problem
+    }
+
+    #[test]
+    fn a_consumer_is_lost_only_if_no_host_can_serve_it() {
+        let [a, b] = ["a", "b"].map(|host| on(host, ProblemKind::LogConsumerLost));
+        assert_eq!(join(&[vec![a.clone()], vec![]]), []);
+        assert_eq!(join(&[vec![], vec![b.clone()]]), []);
+        assert_eq!(join(&[vec![a.clone()], vec![b.clone()]]), [a, b]);
+    }
+
+    #[test]
+    fn a_problem_of_a_consumer_is_listed_once_whichever_hosts_have_it() {
+        let list = vec![on("recorder records", ProblemKind::StoreIsFailing)];
+        assert_eq!(join(&[vec![], list.clone(), list.clone()]), list);
+    }
 }

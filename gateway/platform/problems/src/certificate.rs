@@ -31,10 +31,12 @@ impl Validity {
             format!("expires in {} days", self.days_left(now))
         };
         let text = format!("TLS: {file} {state}. Replace it; no restart is needed");
-        // A short-lived certificate that is renewed in time must not page.
-        let is_urgent = left <= (3 * DAY).min(self.expires.saturating_sub(self.begins) / 10);
+        // A short-lived certificate that is renewed in time is no problem.
+        let life = self.expires.saturating_sub(self.begins);
+        let is_due = left < (14 * DAY).min(life / 4);
+        let is_urgent = left <= (3 * DAY).min(life / 10);
         CertificateExpiresSoon.set(&file, is_urgent.then_some(&text));
-        CertificateExpires.set(&file, (left < 14 * DAY && !is_urgent).then_some(&text));
+        CertificateExpires.set(&file, (is_due && !is_urgent).then_some(&text));
     }
 }
 
@@ -51,7 +53,8 @@ mod tests {
         };
         assert_eq!(kinds_at(90, 70), []);
         assert_eq!(kinds_at(90, 80), [CertificateExpires]);
-        assert_eq!(kinds_at(6, 4), [CertificateExpires]);
+        assert_eq!(kinds_at(6, 4), []);
+        assert_eq!(kinds_at(6, 5), [CertificateExpires]);
         assert_eq!(kinds_at(90, 88), [CertificateExpiresSoon]);
         assert_eq!(kinds_at(90, 91), [CertificateExpiresSoon]);
         assert_eq!(kinds_at(180, 91), []);

@@ -87,7 +87,7 @@ macro_rules! kinds {
 kinds! {
     // Every program.
     CertificateExpires: Warning, EachProcess after 0, [],
-        meaning "A TLS certificate expires within 14 days.",
+        meaning "A TLS certificate expires within 14 days and the last quarter of its life.",
         remedy "Replace the files. No restart is needed.";
     CertificateExpiresSoon: Page, EachProcess after 0, [],
         meaning "A TLS certificate has expired, or expires within three days and the last tenth \
@@ -107,12 +107,12 @@ kinds! {
             `portcullis operate cluster`.";
     RecoveryLasts: Page, AnyHost after 120, ["cause"],
         meaning "A partition is in recovery, and accepts only cancels.",
-        remedy "If the cause is `operator`, run `portcullis operate reopen`. Otherwise remove the \
-            cause.";
+        remedy "If the cause is `operator`, run `portcullis operate reopen`. `outage` ends by \
+            itself after `venue.reopen_ms`. For the others, start and link all partitions.";
     AuctionExtended: Page, AnyHost after 0, [],
         meaning "An auction's price is outside its range, and the auction waits for the operator.",
-        remedy "Check the price with `portcullis operate show instruments`, and release it with \
-            `uncross SYMBOL`.";
+        remedy "Check the price with `portcullis operate --partition all show instruments`, and \
+            release it with `portcullis operate uncross SYMBOL PRICE`.";
     ApprovalOverdue: Warning, AnyHost after 0, [],
         meaning "A command has waited for a second key for more than a day.",
         remedy "Approve or reject it before it expires: `portcullis operate show approvals`.";
@@ -122,7 +122,8 @@ kinds! {
         remedy "Have members reconcile their orders and trades, and repeat lost admin commands.";
     CapacityNearlyFull: Warning, AnyHost after 60, ["capacity"],
         meaning "More than 80 % of a capacity is used.",
-        remedy "Raise it with `portcullis operate set limits`, or `connections_max` in the file.";
+        remedy "Raise it with `portcullis operate set limits FIELD=VALUE`, or `connections_max` \
+            in the file.";
 
     // The venue: one host.
     JournalStalled: Page, EachProcess after 0, [],
@@ -220,9 +221,9 @@ kinds! {
         remedy "Let it catch up, or raise `log_stream.retention_mib`. If it is gone: `portcullis \
             operate consumers remove NAME`.";
     LogConsumerLost: Page, AllHosts after 60, ["consumer"],
-        meaning "The host no longer has the commands that a consumer lacks.",
-        remedy "Let it follow another host, refill it from the archive, or run \
-            `portcullis-records skip-gap`.";
+        meaning "No running host has the commands that a consumer lacks.",
+        remedy "Start the hosts that are down, refill it from the archive, or run \
+            `portcullis-records skip-gap CONFIG`.";
     LogConsumerIsAbsent: Warning, FromOutside after 60, [],
         meaning "A named consumer of the log does not acknowledge.",
         remedy "Start it. If it is gone: `portcullis operate consumers remove NAME`.";
@@ -270,7 +271,7 @@ kinds! {
             fill an empty database.";
     DeadLetters: Page, EachProcess after 0, ["store"],
         meaning "A store has rejected rows.",
-        remedy "Remove the cause, and run `portcullis-records retry`.";
+        remedy "Remove the cause, and run `portcullis-records retry CONFIG`.";
     RetentionFails: Warning, EachProcess after 0, ["store"],
         meaning "`keep_days` deletes nothing, or the next days' table partitions cannot be \
             created.",

@@ -21,6 +21,7 @@ pub struct Health {
     disk_is_low: AtomicBool,
     is_stalled: AtomicBool,
     recovery: AtomicU8,
+    outage_ends: AtomicU64,
     log_ahead_ns: AtomicI64,
     disk_free_bytes: AtomicU64,
     engine_turned_ns: AtomicU64,
@@ -70,6 +71,19 @@ impl Health {
     pub fn set_recovery(&self, causes: Causes) {
         if self.recovery() != causes {
             self.recovery.store(causes.0, Ordering::Relaxed);
+        }
+    }
+
+    /// When the last recovery from an outage ends, by the log's time.
+    #[doc(hidden)]
+    pub fn outage_ends(&self) -> Option<u64> {
+        Some(self.outage_ends.load(Ordering::Relaxed)).filter(|ends| *ends != 0)
+    }
+
+    #[doc(hidden)]
+    pub fn set_outage_ends(&self, ends: Option<u64>) {
+        if self.outage_ends() != ends {
+            self.outage_ends.store(ends.unwrap_or(0), Ordering::Relaxed);
         }
     }
 

@@ -140,15 +140,19 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
             args.partition.apply_to(operation.clone()),
         )
     };
-    let response = admin::client::send_local(&args.data, &request);
+    let mut response = admin::client::send_local(&args.data, &request);
     end_with_reader();
     if response["ok"] != true {
         // Only the leader has a status, but any host has the problems.
         if print::is_status(&operation)
-            && !args.json
             && response["error"].as_str().is_some_and(|error| error.contains("does not lead"))
         {
-            super::venue_problems::print(&super::venue_problems::read(&args.data));
+            let problems = super::venue_problems::read(&args.data);
+            if args.json {
+                response["current_problems"] = json!(problems);
+            } else {
+                super::venue_problems::print(&problems);
+            }
         }
         return Ok(fail(args, &response));
     }

@@ -114,7 +114,11 @@ impl Observer {
         let log_ahead_ns = metrics.health.log_ahead_ns();
         Serving {
             // The hot engine knows of a recovery even while the shadow engine is behind.
-            trading: TradingHealth { recovery: metrics.health.recovery(), ..self.trading.clone() },
+            trading: TradingHealth {
+                recovery: metrics.health.recovery(),
+                outage_ends: metrics.health.outage_ends(),
+                ..self.trading.clone()
+            },
             log_time: utc_now_ns().saturating_add_signed(log_ahead_ns),
             log_ahead_ns,
             lasting_wait_ns: metrics.health.lasting_wait_ns(),

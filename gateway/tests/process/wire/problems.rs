@@ -68,3 +68,20 @@ fn a_full_replay_service_names_its_limit() {
     let problem = await_raised("ReaderLimitReached", || venue.problems());
     assert_eq!(problem["subject"], "feed.replay_connections_max");
 }
+
+#[test]
+fn the_venue_understands_every_command_in_a_remedy() {
+    let venue = Setup::on(MIO).start();
+    // A healthy single host has nothing for these to act on.
+    let states = ["NotActive", "there is no consumer nobody", "[cluster]"];
+    let is_understood = |response: &serde_json::Value| {
+        response["ok"] == true || states.iter().any(|state| response.to_string().contains(state))
+    };
+    for command in testkit::rig::remedies::commands_of("portcullis") {
+        let response = venue.operate(command.strip_prefix("operate ").unwrap());
+        assert!(is_understood(&response), "{command}: {response}");
+    }
+    for incomplete in ["uncross ACME", "set limits", "consumers remove"] {
+        assert!(!is_understood(&venue.operate(incomplete)), "{incomplete}");
+    }
+}

@@ -287,7 +287,9 @@ impl<'a> StoreWriter<'a> {
             let tail = reading.tail();
             if has_batch && transaction.batches == 1 {
                 since = Instant::now();
-                self.progress.on_waiting(tail.time);
+                // The first batch of a cluster has no time.
+                let time = if tail.time == 0 { self.log.venue.now_ns() } else { tail.time };
+                self.progress.on_waiting(time);
             }
             let is_over = match (has_batch, transaction.batches) {
                 (false, 0) => {

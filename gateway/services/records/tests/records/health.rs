@@ -77,3 +77,15 @@ fn the_log_is_not_retained_for_a_second_recorder_of_the_same_name() {
     second.await_current(&venue);
     await_cleared("LogIsNotRetained", || second.problems());
 }
+
+#[test]
+fn every_command_in_a_remedy_runs() {
+    let venue = venue(MIO);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.start();
+    recorder.await_current(&venue);
+    recorder.stop();
+    for command in testkit::rig::remedies::commands_of("portcullis-records") {
+        recorder.run(&command).unwrap();
+    }
+}

@@ -35,7 +35,10 @@ fn healthy() -> Observation {
         oldest_time: None,
     };
     let trading = TradingHealth {
-        extended_auctions: vec!["ACME".into()],
+        extended_auctions: vec![admin::current_problems::ExtendedAuction {
+            symbol: "ACME".into(),
+            price: None,
+        }],
         links: vec![link],
         capacities: vec![Capacity { name: "orders", used: 80, limit: 100 }],
         ..TradingHealth::default()

@@ -17,6 +17,7 @@ pub mod http;
 pub mod partitions;
 pub mod problems;
 mod process;
+pub mod remedies;
 mod setup;
 pub mod shapes;
 
