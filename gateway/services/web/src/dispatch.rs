@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 const FOREIGN_SITE: &str = "A sandbox serves no other site: use its address or localhost. With --listen, any Host is served, but no other Origin.\n";
+const FOREIGN_TOKEN_USE: &str = "The demo's admin token is for no other site: use the address or localhost. With a public --listen or --trusted-proxies, any Host is served, but no other Origin.\n";
 
 tokio::task_local! {
     static CURRENT: Origin;
@@ -70,9 +71,12 @@ impl Dispatcher {
         request.extensions_mut().insert(ConnectInfo(peer));
         let origin =
             Origin { connection: Arc::clone(&connection), request_id: Arc::clone(&request_id) };
-        let Ok(response) = match sandbox::is_foreign(request.headers()) {
-            true => Ok((StatusCode::FORBIDDEN, FOREIGN_SITE).into_response()),
-            false => CURRENT.scope(origin, router.call(request)).await,
+        let Ok(response) = if sandbox::is_foreign(request.headers()) {
+            Ok((StatusCode::FORBIDDEN, FOREIGN_SITE).into_response())
+        } else if crate::page::is_foreign_use_of_token(uri.path(), request.headers()) {
+            Ok((StatusCode::FORBIDDEN, FOREIGN_TOKEN_USE).into_response())
+        } else {
+            CURRENT.scope(origin, router.call(request)).await
         };
         connection.on_parsed();
 

@@ -43,6 +43,7 @@ mod partitions;
 mod proxies;
 pub mod rest;
 pub mod sandbox;
+mod sites;
 pub mod streams;
 mod tls;
 
@@ -329,6 +330,9 @@ pub fn serve(
         );
     }
     let keys = keys.map(|keys| (Arc::new(keys), secrets_key.as_deref()));
+    if !admin_listen.unwrap_or(address).ip().is_loopback() || !clients.trusted_proxies.is_empty() {
+        page::offer_token_under_any_name();
+    }
     let apps = App::for_partitions(&sources, keys, past.as_ref(), clients)?;
     let app = Arc::clone(&apps[0].0);
     let runtime = tokio::runtime::Runtime::new()?;

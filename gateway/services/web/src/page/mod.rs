@@ -10,7 +10,7 @@
 use crate::App;
 use axum::extract::State;
 use axum::http::header::{
-    CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, IF_NONE_MATCH,
+    AUTHORIZATION, CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, IF_NONE_MATCH,
     X_CONTENT_TYPE_OPTIONS,
 };
 use axum::http::{HeaderMap, StatusCode};
@@ -18,6 +18,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use axum::{Json, Router};
 use sha2::{Digest, Sha256};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 /// Only what this server sends may run or be asked, and no other site may frame the page.
@@ -104,6 +105,22 @@ fn routes(files: impl Iterator<Item = &'static File>) -> Router<Arc<App>> {
 /// Makes the console offer this admin token to every visitor. Only the first call has an effect.
 pub fn offer_admin_token(token: String) {
     DEMO_TOKEN.get_or_init(|| token);
+}
+
+/// The listener is meant to be reached from other hosts.
+static IS_PUBLIC: AtomicBool = AtomicBool::new(false);
+
+pub(crate) fn offer_token_under_any_name() {
+    IS_PUBLIC.store(true, Ordering::Relaxed);
+}
+
+/// Whether another site asks for the offered token, or uses it: that of `portcullis demo` is known.
+pub(crate) fn is_foreign_use_of_token(path: &str, headers: &HeaderMap) -> bool {
+    let Some(token) = DEMO_TOKEN.get() else { return false };
+    let credentials = headers.get(AUTHORIZATION).map(|it| String::from_utf8_lossy(it.as_bytes()));
+    let has_token = credentials.is_some_and(|text| text.contains(token));
+    let concerns_token = has_token || path == "/admin/demo-token";
+    concerns_token && crate::sites::is_foreign(headers, IS_PUBLIC.load(Ordering::Relaxed))
 }
 
 /// `/admin/demo-token`: the offered token, or null. Its absence tells the console that the admin

@@ -3,16 +3,16 @@
 //! An unknown API key is created by the sandbox. Signatures are not checked for the keys that it
 //! creates, which are recognised by their public secret, so no key of a real venue is affected.
 //! Market data follows the venue's simulated clock. Request timestamps keep the host's.
-//! `faults.rs` has what its controls set, and `sites.rs` keeps other web sites out.
+//! `faults.rs` has what its controls set, and `../sites.rs` keeps other web sites out.
 
 mod faults;
-mod sites;
 
 use crate::accounts::keyring::{KeyError, Keyring};
 use crate::accounts::keys::Key;
 use crate::admission::Pool;
 use crate::rest::Call;
 use crate::rest::private::Credentials;
+use crate::sites;
 use app::post::HttpPost;
 use axum::http::HeaderMap;
 use faults::{Fault, Faults, Setting};

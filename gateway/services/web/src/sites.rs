@@ -1,11 +1,11 @@
-//! Keeps other web sites out of a sandbox, which accepts any key and offers its admin token.
+//! Keeps other web sites out of a sandbox, which accepts any key, and away from a demo's admin token.
 
 use axum::http::{HeaderMap, header};
 use std::net::IpAddr;
 
 /// Whether a request can be from a page of another site. `is_public`: the sandbox serves other
 /// hosts, under names that it does not know.
-pub(super) fn is_foreign(headers: &HeaderMap, is_public: bool) -> bool {
+pub(crate) fn is_foreign(headers: &HeaderMap, is_public: bool) -> bool {
     let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or("."));
     let host = text(header::HOST);
     // A site can make its own name resolve to the loopback address.
