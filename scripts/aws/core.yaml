@@ -593,7 +593,7 @@ Resources:
                   - !Sub "arn:${AWS::Partition}:s3:::${Files}/portcullis.deb"
                   - !Sub "arn:${AWS::Partition}:s3:::${Files}/venue.toml"
                   - !Sub "arn:${AWS::Partition}:s3:::${Files}/founding${PartitionNumber}.json"
-                  - !Sub "arn:${AWS::Partition}:s3:::${Files}/copy.tar"
+                  - !Sub "arn:${AWS::Partition}:s3:::${Files}/copy${PartitionNumber}.tar"
               - { Effect: Allow, Action: s3:PutObject, Resource: !Sub "arn:${AWS::Partition}:s3:::${Files}/boot-logs/*" }
               - { Effect: Allow, Action: cloudformation:SignalResource, Resource: !Ref "AWS::StackId" }
               - { Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: !GetAtt Journal.Arn }

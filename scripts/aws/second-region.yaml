@@ -1,6 +1,6 @@
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >
-  portcullis: what a second region needs to go on when the first one is lost. A host copies the log all the time;
+  portcullis: what a second region needs to go on when the first one is lost. A host copies each partition's log;
   a bucket gets the archive. Belongs into the second region, on a network stack of its own.
   `deploy standby` creates both and connects them to the first region.
 
@@ -39,6 +39,9 @@ Parameters:
     Type: String
     AllowedPattern: "[0-9.]+,[0-9.]+,[0-9.]+"
     Description: Addresses of the three hosts, as the core stack prints them
+  HostsOf2: { Type: String, Default: ",,", Description: Output Hosts of the stack core-2. `deploy` sets it }
+  HostsOf3: { Type: String, Default: ",,", Description: Output Hosts of the stack core-3. `deploy` sets it }
+  HostsOf4: { Type: String, Default: ",,", Description: Output Hosts of the stack core-4. `deploy` sets it }
   LogKey:
     Type: String
     AllowedPattern: "arn:[a-z-]+:secretsmanager:.*"
@@ -54,6 +57,7 @@ Parameters:
     Description: In COMPLIANCE mode nobody can delete a locked file or shorten its retention, not even the root user
 
 Conditions:
+  HasPartition2: !Not [!Equals [!Ref HostsOf2, ",,"]]
   IsLocked: !Not [!Equals [!Ref LockDays, "0"]]
   IsGraviton: !Equals [!Ref Architecture, arm64]
 
@@ -129,7 +133,7 @@ Resources:
               - { Effect: Allow, Action: s3:PutObject, Resource: !Sub "arn:${AWS::Partition}:s3:::${Files}/boot-logs/*" }
               - { Effect: Allow, Action: cloudformation:SignalResource, Resource: !Ref "AWS::StackId" }
               - { Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: !GetAtt Journal.Arn }
-              - { Effect: Allow, Action: [s3:PutObject, s3:AbortMultipartUpload], Resource: !Sub "arn:${AWS::Partition}:s3:::${Files}/copy.tar" }
+              - { Effect: Allow, Action: [s3:PutObject, s3:AbortMultipartUpload], Resource: !Sub "arn:${AWS::Partition}:s3:::${Files}/copy*.tar" }
               # `deploy verify` checks the archive's copy from here.
               - { Effect: Allow, Action: s3:GetObject, Resource: !Sub "${Archive.Arn}/*" }
               - { Effect: Allow, Action: s3:ListBucket, Resource: !GetAtt Archive.Arn }
@@ -159,25 +163,27 @@ Resources:
           - DeviceName: /dev/xvda
             Ebs: { VolumeSize: 20, VolumeType: gp3, Encrypted: true, DeleteOnTermination: true }
         UserData: !Base64
-          Fn::Sub: |
-            #!/bin/bash
-            set -euo pipefail
-            cat >/etc/portcullis-aws.env <<'END'
-            ROLE=follower
-            VENUE=${Venue}
-            FILES=${Files}
-            STACK=${AWS::StackName}
-            AWS_DEFAULT_REGION=${AWS::Region}
-            RESOURCE=Follower
-            HOSTS=${Hosts}
-            VOLUMES=${Disk}
-            READ_KEY=${LogKey}
-            END
-            for _ in {1..20}; do
-              aws s3 cp --region ${AWS::Region} s3://${Files}/hosts/first-boot /root/first-boot && break
-              sleep 15
-            done
-            exec bash /root/first-boot
+          Fn::Sub:
+            - |
+              #!/bin/bash
+              set -euo pipefail
+              cat >/etc/portcullis-aws.env <<'END'
+              ROLE=follower
+              VENUE=${Venue}
+              FILES=${Files}
+              STACK=${AWS::StackName}
+              AWS_DEFAULT_REGION=${AWS::Region}
+              RESOURCE=Follower
+              HOSTS=${Hosts}${Further}
+              VOLUMES=${Disk}
+              READ_KEY=${LogKey}
+              END
+              for _ in {1..20}; do
+                aws s3 cp --region ${AWS::Region} s3://${Files}/hosts/first-boot /root/first-boot && break
+                sleep 15
+              done
+              exec bash /root/first-boot
+            - Further: !If [HasPartition2, !Sub "\nPARTITION_HOSTS=${HostsOf2} ${HostsOf3} ${HostsOf4}", ""]
   # A group of one, in the zone of its volume.
   Follower:
     Type: AWS::AutoScaling::AutoScalingGroup

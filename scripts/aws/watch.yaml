@@ -39,6 +39,9 @@ Conditions:
   HasPartition4: !Not [!Equals [!Ref HostsOf4, ",,"]]
   HasRecords: !Equals [!Ref Records, "yes"]
   HasSecondRegion: !Equals [!Ref SecondRegion, "yes"]
+  HasCopyOf2: !And [!Condition HasSecondRegion, !Condition HasPartition2]
+  HasCopyOf3: !And [!Condition HasSecondRegion, !Condition HasPartition3]
+  HasCopyOf4: !And [!Condition HasSecondRegion, !Condition HasPartition4]
   HasWeb: !Not [!Equals [!Ref Web, ",,"]]
 
 Resources:
@@ -289,6 +292,54 @@ Resources:
       AlarmDescription: The second region does not follow the log, or lags
       Namespace: portcullis
       Dimensions: [{ Name: venue, Value: !Ref Venue }]
+      MetricName: portcullis_second_region_behind_commands
+      Statistic: Minimum
+      Period: 60
+      EvaluationPeriods: 3
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 100000
+      TreatMissingData: breaching
+      AlarmActions: [!Ref Alarms]
+      OKActions: [!Ref Alarms]
+  SecondRegionLags2:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasCopyOf2
+    Properties:
+      AlarmDescription: The second region does not follow partition 2, or lags
+      Namespace: portcullis
+      Dimensions: [{ Name: venue, Value: !Ref Venue }, { Name: partition, Value: "2" }]
+      MetricName: portcullis_second_region_behind_commands
+      Statistic: Minimum
+      Period: 60
+      EvaluationPeriods: 3
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 100000
+      TreatMissingData: breaching
+      AlarmActions: [!Ref Alarms]
+      OKActions: [!Ref Alarms]
+  SecondRegionLags3:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasCopyOf3
+    Properties:
+      AlarmDescription: The second region does not follow partition 3, or lags
+      Namespace: portcullis
+      Dimensions: [{ Name: venue, Value: !Ref Venue }, { Name: partition, Value: "3" }]
+      MetricName: portcullis_second_region_behind_commands
+      Statistic: Minimum
+      Period: 60
+      EvaluationPeriods: 3
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 100000
+      TreatMissingData: breaching
+      AlarmActions: [!Ref Alarms]
+      OKActions: [!Ref Alarms]
+  SecondRegionLags4:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasCopyOf4
+    Properties:
+      AlarmDescription: The second region does not follow partition 4, or lags
+      Namespace: portcullis
+      Dimensions: [{ Name: venue, Value: !Ref Venue }, { Name: partition, Value: "4" }]
       MetricName: portcullis_second_region_behind_commands
       Statistic: Minimum
       Period: 60

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from . import tuning, volume
 from .configuration import READY_PORT, Place, to_toml
-from .partitions import count, for_host, founding_key
+from .partitions import copy_key, count, for_host, founding_key
 from .release import Release
 from .system import (
     Failure,
@@ -96,9 +96,10 @@ def start() -> None:
     may_found = place().name == "a" and not is_member
     founding = json.loads(download(founding_key(place().partition))) if may_found else "no"
     if founding == "from-copy":
-        unpack_copy(data)
+        unpack_copy(data, place().partition)
     if founding != "no":
-        write(FIRST_HOST, f'[Service]\nEnvironment="OPTIONS={founding_options(founding)}"\n')
+        options = founding_options(founding, has_partitions=ONLY.exists())
+        write(FIRST_HOST, f'[Service]\nEnvironment="OPTIONS={options}"\n')
     if not is_member:
         run("chown", "-R", "portcullis:portcullis", data)
     try:
@@ -115,7 +116,7 @@ def start() -> None:
         print("warning: this host is not tuned: see `journalctl -u portcullis-tune-host`", file=sys.stderr)
 
 
-def founding_options(founding: str) -> str:
+def founding_options(founding: str, *, has_partitions: bool) -> str:
     """The options of host a, for its first start only."""
     options = ["--first-host"]
     if founding == "from-copy":
@@ -123,6 +124,8 @@ def founding_options(founding: str) -> str:
             options.append("--restored")
         else:
             print("warning: this release lacks --restored, and may repeat the ids of lost trades", file=sys.stderr)
+        if has_partitions:  # The copies end at different points. Hosts b and c get the halt with the log.
+            options.append("--halted")
     return " ".join(options)
 
 
@@ -144,10 +147,10 @@ def passes_proxied_check(address: str, port: int = READY_PORT) -> bool:
             return False
 
 
-def unpack_copy(data: Path) -> None:
+def unpack_copy(data: Path, partition: int) -> None:
     """The log of the second region's follower, for `deploy promote`."""
     archive = data / "copy.tar"
-    download("copy.tar", archive)
+    download(copy_key(partition), archive)
     for directory in ("journal", "snapshots", "sessions", "feed"):  # Of an interrupted attempt.
         shutil.rmtree(data / directory, ignore_errors=True)
     run("tar", "--extract", "--file", archive, "--directory", data)

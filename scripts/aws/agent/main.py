@@ -12,8 +12,8 @@ trade HOST PORT K routed|direct
                      exchange, partition 1: the same in partition K
 recorded ID SYMBOL [K]
                      recorder: looks for a trade in the database, by default of partition 1
-position             follower: prints the last command of the copy
-export               follower: stops for good and uploads the copy
+position [K]         follower: prints the last command of the copy, by default of partition 1
+export               follower: stops for good and uploads the copy of each partition
 bench-key            bench: prints the client's public key
 bench-admit KEY      bench: lets that key log in
 bench OPTION…        bench: runs scripts/perf-hosts and uploads its report
@@ -75,8 +75,10 @@ def main() -> None:
                 print(json.dumps(records.recorded(int(trade_id), symbol, int(partition))))
             case ["position"]:
                 print(follower.position())
+            case ["position", partition]:
+                print(follower.position(int(partition)))
             case ["export"]:
-                print(follower.export())
+                print(json.dumps(follower.export()))
             case ["bench-key"]:
                 print(json.dumps(bench.public_key()))
             case ["bench-admit", key]:

@@ -44,6 +44,7 @@ OF_ONE_CLUSTER = {
     "portcullis_cluster_failure_tolerance",
     "portcullis_log_consumer_lost",
     "portcullis_commit_and_match_seconds_p99",
+    "portcullis_second_region_behind_commands",
 }
 """One good host decides their alarms, and would hide a failed partition. So further ones add a dimension."""
 RECORDS: dict[str, Worst] = {

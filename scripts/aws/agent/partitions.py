@@ -36,6 +36,11 @@ def founding_key(number: int) -> str:
     return f"founding{prefix(number)}.json"
 
 
+def copy_key(number: int) -> str:
+    """The second region's copy of a partition, from its export until a cluster has begun with it."""
+    return f"copy{prefix(number)}.tar"
+
+
 def groups(number: int) -> dict[str, str]:
     """The default multicast groups of a further partition, on the ports that feed.yaml opens."""
     return {line: f"239.255.42.{10 * number + at}:{9090 + 10 * number + at}" for at, line in enumerate(LINES, 1)}

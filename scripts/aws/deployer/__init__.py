@@ -18,6 +18,7 @@ secrets.py       Secrets Manager
 hosts.py         commands on hosts through Systems Manager, and the state of the cluster
 rolling.py       `deploy replace` and `deploy upgrade`
 standby.py       `deploy standby` and `deploy promote`
+link_epoch.py    reconciles the partitions after a promotion
 verify.py        `deploy verify`
 lab.py           temporary hosts that terminate themselves. prices.py: what they cost
 trial.py         `deploy try`

@@ -2,10 +2,10 @@
 
 import json
 
-from agent.partitions import founding_key, prefix
+from agent.partitions import copy_key, founding_key, prefix
 from agent.system import Failure
 
-from . import earlier, parameters, partitions, release, stacks
+from . import earlier, link_epoch, parameters, partitions, release, stacks
 from .cli import Aws, AwsFailure, say
 from .hosts import NAMES, OPERATE, Cluster, package, release_of
 from .parameters import Parameters
@@ -25,6 +25,8 @@ def deploy(aws: Aws, values: Parameters, before: Stack | None) -> Stack:
     foundings = {number: founding(aws, number, volumes[number]) for number, stack in found.items() if not stack}
     growth = Growth(aws, before) if before and count > partitions.count(before) else None
     release.upload_programs(aws)
+    if count > 1 and "from-copy" in foundings.values():
+        link_epoch.request(aws)
     if growth:
         growth.run(count)
     own = {key: value for key, value in values.items() if not parameters.FURTHER_VOLUME.fullmatch(key)}
@@ -35,6 +37,7 @@ def deploy(aws: Aws, values: Parameters, before: Stack | None) -> Stack:
     if before and any(values.get(key, old) != old for key, old in before.parameters.items() if key in HOST_SETTINGS):
         say("the hosts are as they were: `deploy replace` gives each the new size or image")
     if count > 1:
+        link_epoch.begin_if_requested(aws, count)
         wait_for_links(aws, count)
     return first
 
@@ -82,7 +85,7 @@ def update(aws: Aws, number: int, values: Parameters, before: Stack) -> Stack:
 
 def forbid_founding(aws: Aws, number: int) -> None:
     aws.write_object(founding_key(number), json.dumps("no"))
-    aws.text("s3", "rm", "--only-show-errors", f"s3://{aws.bucket}/copy.tar")
+    aws.text("s3", "rm", "--only-show-errors", f"s3://{aws.bucket}/{copy_key(number)}")
 
 
 def founding(aws: Aws, number: int, named: Parameters) -> str:
@@ -91,8 +94,8 @@ def founding(aws: Aws, number: int, named: Parameters) -> str:
         if len(taken) < 2:
             raise Failure("one volume is no quorum\n  fix: name at least two")
         return "no"
-    if aws.has_object("copy.tar"):
-        say("core: host a begins with the follower's copy of the log")
+    if aws.has_object(copy_key(number)):
+        say(f"core: host {prefix(number)}a begins with the follower's copy of the log")
         return "from-copy"
     tags = ",".join(prefix(number) + name for name in NAMES)
     filters = [f"Name=tag:venue,Values={aws.venue}", f"Name=tag:host,Values={tags}", "Name=status,Values=available"]
@@ -102,7 +105,7 @@ def founding(aws: Aws, number: int, named: Parameters) -> str:
         words = " ".join(sorted(f"VolumeOf{host.upper()}={volume}" for volume, host in hosts.items()))
         fix = f"add {words} to continue its log, or `VolumeOf{prefix(number)}A=` to begin an empty one"
         raise Failure(f"an earlier exchange has left its volumes\n  fix: {fix}")
-    if not named and stacks.existing(aws, "second-region"):
+    if not named and (standby := stacks.existing(aws, "second-region")) and number <= partitions.followed(standby):
         fix = "`deploy promote` continues the first region's log; to update that region's core, set AWS_REGION"
         raise Failure(f"{aws.region} is the second region, and core would begin with an empty log\n  fix: {fix}")
     return "empty"

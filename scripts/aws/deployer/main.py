@@ -10,7 +10,7 @@
   deploy replace a|b|c              replaces a host of the exchange; those of partition 2 are 2a, 2b and 2c
   deploy standby REGION             prepares a second region
   deploy promote FirstRegionIsOff=yes [NAME=VALUE…]
-                                    in the second region: creates core from the follower's copy
+                                    in the second region: creates core from the follower's copy; partitions stay halted
   deploy delete STACK VENUE         deletes a stack; the name of the venue confirms it
 
 Stacks, in the order of creation: network, core, watch, records, web, edge, feed, stream, second-region.
@@ -121,6 +121,9 @@ def parse(words: list[str]) -> Callable[[Aws], Stack | bool | None]:
             return lambda aws: standby.promote(aws, given)
         case ["delete", name, venue] if name in STACKS:
             return lambda aws: provision.delete(aws, name, venue)
+        case ["core", *rest]:
+            given = pairs(rest)
+            return lambda aws: standby.deploy_core(aws, given)
         case [name, *rest] if name in STACKS:
             given = pairs(rest)
             return lambda aws: provision.deploy(aws, name, given)

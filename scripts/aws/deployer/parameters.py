@@ -78,6 +78,9 @@ def complete(aws: Aws, name: str, given: Parameters, stack: Stack | None) -> Par
                 derived["ProxyProtocol"] = "no"
     if name in ("records", "web"):
         derived |= partitions.hosts(aws, stacks.required(aws, "core"))
+    if name == "second-region" and "Hosts" in given:  # Other updates must work without the first region.
+        first = aws.at(values["FirstRegion"])
+        derived |= partitions.hosts(first, stacks.required(first, "core"))
     if "LockDays" in known:
         check_lock(aws, values, stack)
     if name == "core":
@@ -152,8 +155,6 @@ def for_partitions(
     if count > 1 and values["Xdp"] == "yes":
         problem = "with Xdp=yes, the web gateway would not know the order addresses of further partitions"
         raise Failure(f"{problem}\n  fix: use one partition, or a core without Xdp")
-    if count > had and (stacks.required(aws, "network").parameters["Peering"] or stacks.existing(aws, "second-region")):
-        raise Failure(f"{partitions.NO_SECOND_REGION}\n  fix: use one partition, or delete it first: see docs/aws.md")
     return {"Partitions": str(count)}
 
 

@@ -15,7 +15,6 @@ from .stacks import Stack
 
 FURTHER = range(2, PARTITIONS_MAX + 1)
 NO_HOSTS = ",,"
-NO_SECOND_REGION = "the second region follows one log, so it does not support partitions"
 
 
 def count(core: Stack) -> int:
@@ -24,6 +23,11 @@ def count(core: Stack) -> int:
 
 def published(manifest: dict[str, Any]) -> int:
     return int(manifest.get("partitions", 1))
+
+
+def followed(second_region: Stack) -> int:
+    """How many partitions the follower copies."""
+    return 1 + sum(second_region.parameters.get(f"HostsOf{number}", NO_HOSTS) != NO_HOSTS for number in FURTHER)
 
 
 def every(aws: Aws, core: Stack) -> dict[int, Stack]:

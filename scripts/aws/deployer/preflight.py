@@ -76,7 +76,7 @@ def check(aws: Aws, name: str, values: Parameters, before: Stack | None) -> None
             require(aws, FARGATE_VCPUS, "Fargate vCPUs", SMALLEST_WEB_VCPUS, 0, "web")
 
 
-def standby(aws: Aws, architecture: str) -> None:
+def standby(aws: Aws, architecture: str, partition_count: int) -> None:
     """For a region without a network. Until a promotion it runs only the follower."""
     if is_on():
         networks(aws)
@@ -84,7 +84,7 @@ def standby(aws: Aws, architecture: str) -> None:
         offered(aws, SERVICE_TYPES[architecture], [])
         instances(aws, SERVICE_TYPES[architecture], 1)
         try:
-            vcpus(aws, SMALLEST_CORE_VCPUS + 2, "`deploy promote`")
+            vcpus(aws, partition_count * SMALLEST_CORE_VCPUS + 2, "`deploy promote`")
         except AwsFailure:
             raise
         except Failure as failure:

@@ -2,6 +2,7 @@
 
 import json
 
+from agent import follower
 from agent.system import Failure
 
 from . import core, earlier, parameters, partitions, preflight, prices, proxy, release, secrets, stacks
@@ -126,6 +127,8 @@ def delete(aws: Aws, name: str, venue: str) -> None:
     say(f"{name} is deleted{kept}")
     if first := stack.parameters.get("FirstRegion"):
         say(f"if {first} still has the exchange, run `deploy network Peering=` and `deploy records CopyTo=` there")
+        dismiss = f"sudo portcullis operate --data /var/lib/portcullis consumers remove {follower.NAME}"
+        say(f"then end the problem StandbyIsDown, on each host that reports it: {dismiss}")
 
 
 def delete_one(aws: Aws, name: str, stack: Stack) -> None:

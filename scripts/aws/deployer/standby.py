@@ -21,8 +21,8 @@ def region(aws: Aws) -> Aws | None:
 
 def prepare(first: Aws, second: Aws) -> None:
     network, core = stacks.required(first, "network"), stacks.required(first, "core")
-    if max(partitions.count(core), partitions.published(release.published(first))) > 1:
-        raise Failure(f"{partitions.NO_SECOND_REGION}\n  fix: `deploy records` archives the log of each partition")
+    partitions.check_release(partitions.count(core), release.published(first))
+    partitions.every(first, core)  # Fails if one has no stack yet.
     if second.region == first.region or stacks.existing(second, "core"):
         raise Failure(f"{second.region} has an exchange\n  fix: name another region")
     if (present := region(first)) and present.region != second.region:
@@ -35,7 +35,7 @@ def prepare(first: Aws, second: Aws) -> None:
         raise Failure("core has no read-only key\n  fix: deploy core, and replace its hosts")
 
     if not there:
-        preflight.standby(second, release.published(first)["architecture"])
+        preflight.standby(second, release.published(first)["architecture"], partitions.count(core))
     records = stacks.existing(first, "records")
 
     release.copy(first, second)
@@ -59,19 +59,32 @@ def prepare(first: Aws, second: Aws) -> None:
     say(f"{second.region} is the second region")
 
 
+def deploy_core(aws: Aws, given: Parameters) -> Stack:
+    """`deploy core`, after which the second region follows the added partitions too."""
+    core = provision.deploy(aws, "core", given)
+    if partitions.count(core) > 1 and (second := region(aws)):
+        if partitions.followed(stacks.required(second, "second-region")) < partitions.count(core):
+            prepare(aws, second)
+    return core
+
+
 def bucket_of(arn: str) -> str:
     return arn.rpartition(":")[2]
 
 
 def promote(aws: Aws, given: Parameters) -> Stack:
-    """Creates `core` in this region, from the follower's copy of the log."""
+    """Creates `core` in this region, from the follower's copy of each partition's log."""
     given = dict(given)
     if given.pop("FirstRegionIsOff", "") != "yes":
         why = "two exchanges with one log cannot be joined again"
         raise Failure(f"{why}\n  fix: make sure that no client reaches the first, then add FirstRegionIsOff=yes")
-    stacks.required(aws, "second-region")
+    followed = partitions.followed(stacks.required(aws, "second-region"))
     if not stacks.existing(aws, "core"):
-        provision.check(aws, "core", given, None)
-        last = hosts.of_group(aws, "second-region", "Follower").ask("export", timeout_s=3600)
-        say(f"the copy ends with command {last}; what was acknowledged after it is lost")
+        if (count := int(provision.check(aws, "core", given, None)["Partitions"])) != followed:
+            problem = f"the configuration has {count} partitions, but the follower copies {followed}"
+            raise Failure(f"{problem}\n  fix: deploy files here, with {followed - 1} [[partition]] tables")
+        ends = hosts.of_group(aws, "second-region", "Follower").ask("export", timeout_s=3600 * count)
+        for number, last in enumerate(ends if count > 1 else [ends], 1):
+            copy = f"the copy of partition {number}" if count > 1 else "the copy"
+            say(f"{copy} ends with command {last}; what was acknowledged after it is lost")
     return provision.deploy(aws, "core", given)

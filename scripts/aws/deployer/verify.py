@@ -264,16 +264,23 @@ class Verification:
         return ", ".join(counts)
 
     def second_region(self) -> str:
-        follower = hosts.of_group(self.other_region(), "second-region", "Follower")
-        sequence = self.test_trade()["sequence"]
-        leader = self.cluster.hosts[self.cluster.leader or NAMES[0]]
+        other = self.other_region()
+        if partitions.followed(stacks.required(other, "second-region")) < len(self.cores):
+            raise Failure(f"the follower does not copy all partitions\n  fix: deploy standby {other.region}")
+        follower = hosts.of_group(other, "second-region", "Follower")
+        return self.each(lambda number: self.copy_of(number, follower))
+
+    def copy_of(self, number: int, follower: Host) -> str:
+        sequence, cluster = self.test_trade(number)["sequence"], self.clusters[number]
+        leader = cluster.hosts[cluster.leader or NAMES[0]]
+        partition = [str(number)] if number > 1 else []  # An earlier agent takes no number.
         lag = 0
 
         def problem() -> str:
             nonlocal lag
             # In this order, commands that arrive between the two questions do not count as lag.
             newest = json.loads(leader.run([*hosts.OPERATE, "cluster"]))["cluster"]["sequence"]
-            position = follower.ask("position", timeout_s=600)
+            position = follower.ask("position", *partition, timeout_s=600)
             lag = max(0, newest - position)
             return "" if position >= sequence else f"its copy ends with command {position}, {lag} behind"
 
@@ -283,7 +290,7 @@ class Verification:
     def archive_copy(self) -> str:
         original, other = self.stack("records").outputs["Archive"], self.other_region()
         copy = standby.bucket_of(stacks.required(other, "second-region").outputs["Archive"])
-        text = self.await_archive(other, copy)
+        text = self.each(lambda number: self.await_archive(other, copy, number))
         listing = ["s3api", "list-objects-v2", "--bucket", original, "--prefix", "venue/log/", "--max-items", "1"]
         first = self.aws.json(*listing)["Contents"][0]["Key"]
         if not other.has_object(first, copy):
@@ -298,6 +305,8 @@ class Verification:
                 if isinstance(failure, AwsFailure) or not replays_left:
                     raise Failure(f"{failure}\n  fix: if access is denied, deploy standby {other.region}") from failure
                 other.sleep(30)
+        if len(self.cores) > 1:
+            return f"{text}{NEXT_LINE}partition 1 replays from its last base"
         return f"{text}, and replays from its last base"
 
     def alarms(self) -> str:

@@ -18,12 +18,13 @@ import sys
 import tempfile
 import time
 import tomllib
+from collections.abc import Callable
 from pathlib import Path
 from unittest import mock
 
 from agent import exchange, metrics, partitions, records
 from agent.configuration import CREDENTIALS, DATA, to_toml
-from cloud import Cloud
+from cloud import Cloud, Instance
 from deployer.cli import Aws
 from deployer.main import main as run_deploy
 from machines import SERVICES, Network, firewall, run, wait
@@ -73,8 +74,12 @@ class Processes:
         for instance in instances:
             self.inside[instance.id] = self.network.inside(self.network.add(instance.id, self.place(instance).address))
             run(*self.inside[instance.id], "nft", "-f", "-", input=rules)
-            self.start(instance, "--first-host" if instance.name == "a" else "")
+            self.start(instance, self.found(instance) if instance.name == "a" else "")
         return []
+
+    def found(self, instance: Instance) -> str:
+        """Prepares the first start of host a, and returns its options."""
+        return "--first-host"
 
     def start(self, instance, options=""):
         files = self.cloud.buckets[instance.settings["FILES"]]
@@ -99,7 +104,7 @@ class Processes:
         self.spawn("recorder", [*self.services, "portcullis-records", "run", self.work / "records.toml"])
 
     def leader(self, stack):
-        hosts = {one.name: one for one in self.cloud.instances.values() if one.stack == stack}
+        hosts = {one.name: one for one in self.cloud.instances.values() if (one.stack, one.state) == (stack, "running")}
         view = run("portcullis", "operate", "--data", self.work / hosts["a"].id / "data", "--json", "cluster")
         return hosts[json.loads(view)["cluster"]["leader"]]
 
@@ -168,6 +173,15 @@ def check_records(work):
     wait("the recorder has the routed and the direct trade", has_trades, 60)
 
 
+def small_venue() -> str:
+    small = tomllib.loads(run("portcullis", "serve", "--print-config"))
+    small["session"] = [one for one in small["session"] if one["comp_id"] in ("CLIENT1", "WEB1")]
+    small["limits"] |= {"orders_max": 1024, "pages_max": 256, "trailing_stops_max": 64}
+    # A busy machine must cause no elections.
+    small["host"] |= {"stall_ms": 20000, "durability": "process"}
+    return to_toml(small | {"cluster": {"election_ms": 1500}})
+
+
 def live(work, machines):
     cloud, venue, start = Cloud(machines), work / "venue.toml", time.monotonic()
 
@@ -178,12 +192,7 @@ def live(work, machines):
 
     venue.write_text(run("portcullis", "serve", "--partitions", "2", "--print-config"))
     deploy("files", str(venue))
-    small = tomllib.loads(run("portcullis", "serve", "--print-config"))
-    small["session"] = [one for one in small["session"] if one["comp_id"] in ("CLIENT1", "WEB1")]
-    small["limits"] |= {"orders_max": 1024, "pages_max": 256, "trailing_stops_max": 64}
-    # A busy machine must cause no elections.
-    small["host"] |= {"stall_ms": 20000, "durability": "process"}
-    venue.write_text(to_toml(small | {"cluster": {"election_ms": 1500}}))
+    venue.write_text(small_venue())
     deploy("files", str(venue))
     deploy("network")
     deploy("core", "Zones=three")
@@ -206,7 +215,7 @@ def live(work, machines):
     print(f"{time.monotonic() - start:3.0f} s: the web gateway and the recorder follow both partitions")
 
 
-def main():
+def main(kind: type[Processes], scenario: Callable[..., None]) -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     os.environ["PATH"] = f"{Path(sys.argv[1]).absolute()}:{os.environ['PATH']}"
     with contextlib.ExitStack() as stack:
@@ -215,10 +224,10 @@ def main():
         os.environ["PACKAGE"] = package(work)
         network = Network()
         stack.callback(network.close)
-        machines = Processes(work, network)
+        machines = kind(work, network)
         stack.callback(machines.close)
         try:
-            live(work, machines)
+            scenario(work, machines)
         except Exception:
             for log in sorted(work.glob("*.log")):
                 print(f"--- {log.stem}", *log.read_text().splitlines()[-12:], sep="\n")
@@ -226,4 +235,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    main(Processes, live)

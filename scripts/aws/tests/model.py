@@ -3,6 +3,8 @@
 import json
 import shlex
 
+from agent.partitions import copy_key
+
 CATCH_UP_POLLS = 4
 """A host that has started lags until the cluster was asked so often."""
 
@@ -60,7 +62,8 @@ class Model:
         for instance in instances:
             key = f"founding{instance.settings.get('PARTITION', '')}.json"
             if instance.name == "a" and (founding := json.loads(self.files(instance)[key])) != "no":
-                assert founding != "from-copy" or "copy.tar" in self.files(instance)
+                copy = copy_key(int(instance.settings.get("PARTITION", 1)))
+                assert founding != "from-copy" or copy in self.files(instance)
                 self.foundings.append(founding)
             assert not instance.volume or instance.volume in self.cloud.volumes, instance.volume
             assert "hosts/first-boot" in self.files(instance)
@@ -132,7 +135,7 @@ class Model:
                 assert place.split("/")[2] == self.cloud.owner(instance.id).ids["Archive"]
                 self.failing_replays -= 1
                 return (0, "", "") if self.failing_replays < 0 else (1, "", "its batch does not continue the log")
-            case [_, "position"]:
+            case [_, "position", *_]:
                 response = self.follower_position
             case [_, "export"]:
                 self.files(instance)["copy.tar"], response = b"log", self.follower_position
@@ -170,6 +173,7 @@ class PartitionedModel(Model):
         self.further, self.count, self.unlinked = {}, 1, set()
         self.trades, self.unrecorded, self.unarchived = [], set(), set()
         self.archive_prefix = "venue/partition-"
+        self.link_epochs, self.recovery = [1], ""
 
     def of(self, stack):
         if not stack.startswith("core-"):
@@ -195,6 +199,19 @@ class PartitionedModel(Model):
 
     def shell(self, instance, script):
         match shlex.split(script):
+            case [_, "export"] if "PARTITION_HOSTS" in instance.settings:
+                for number in range(1, self.count + 1):
+                    self.files(instance)[copy_key(number)] = b"log"
+                self.recovery, response = "operator", self.count * [self.follower_position]
+            case [*_, "status"]:
+                response = {"rows": [{"recovery": self.recovery + ",restore" * bool(self.unlinked)}]}
+            case [*_, "get", "venue"]:
+                response = {"data": {"link_epoch": self.link_epochs[-1]}}
+            case ["sh", "-c", command] if "reopen --dry-run" in command:
+                return 0, "warning: a debt", ""
+            case [*_, "set", "venue", setting] if setting.startswith("link_epoch="):
+                self.link_epochs.append(int(setting.removeprefix("link_epoch=")))
+                self.recovery, response = "operator", {}
             case [*_, "set", "venue", setting]:
                 self.count = int(setting.removeprefix("partitions="))
                 hosts = [one for one in self.cloud.instances.values() if (one.stack, one.state) == ("core", "running")]

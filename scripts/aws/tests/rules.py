@@ -607,8 +607,8 @@ def partition_stack(stacks: Stacks) -> Iterator[str]:
     for line in ("LOG_KEY=first key", "PARTITION=2", f"FIRST_HOSTS={exports['portcullis-hosts']}"):
         if line not in data["UserData"].splitlines():
             yield f"core-2.Template: lacks {line}"
-    if not all(one in str(rights(core)) for one in ("first key", partitions.founding_key(2))):
-        yield "core-2.Role: cannot read the log key or its founding file"
+    if not all(one in str(rights(core)) for one in ("first key", partitions.founding_key(2), partitions.copy_key(2))):
+        yield "core-2.Role: cannot read the log key, its founding file or its copy"
     if not any(
         rule["FromPort"] <= configuration.LOG_PORT <= rule["ToPort"] and rule["CidrIp"] == exports["portcullis-range"]
         for rule in first.resources("AWS::EC2::SecurityGroup")["Hosts"]["SecurityGroupIngress"]
@@ -651,7 +651,8 @@ def partition_users(stacks: Stacks) -> Iterator[str]:
         yield "records.Archive: the log of a partition stays in the most expensive storage class"
     watched = stacks["watch"].resources("AWS::CloudWatch::Alarm").values()
     found = {(one["MetricName"], str(one["Dimensions"])) for one in watched}
-    wanted = {(metric, number) for metric in metrics.OF_ONE_CLUSTER for number in hosts}
+    absent = {"portcullis_second_region_behind_commands"} if stacks["watch"].known["SecondRegion"] == "no" else set()
+    wanted = {(metric, number) for metric in metrics.OF_ONE_CLUSTER - absent for number in hosts}
     links = metrics.of_links([("portcullis_link_up", {"peer": "2"}, 1)])
     for metric, number in wanted | {(metric, number) for metric in links for number in hosts}:
         if (metric, str(metrics.dimensions(metric, {"VENUE": "portcullis", "PARTITION": str(number)}))) not in found:

@@ -18,7 +18,7 @@ from collections import defaultdict
 from pathlib import Path
 from unittest import mock
 
-from agent import exchange, journal, metrics, problems, records, tuning, volume
+from agent import exchange, follower, journal, metrics, problems, records, tuning, volume
 from agent.configuration import Place, for_host, to_toml
 from agent.system import Failure
 from cfnlint.decode.cfn_yaml import loads
@@ -277,7 +277,26 @@ class Founding(unittest.TestCase):
             ("from-copy", "--halted", "--first-host"),
         ]:
             with mock.patch.object(exchange, "run", return_value=help_text), contextlib.redirect_stderr(io.StringIO()):
-                self.assertEqual(exchange.founding_options(founding), expected)
+                self.assertEqual(exchange.founding_options(founding, has_partitions=False), expected)
+
+
+class Export(unittest.TestCase):
+    def test_a_half_replaced_copy_is_not_uploaded_and_replication_continues(self) -> None:
+        data = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        known, aws, calls = {"DATA": str(data), "HOSTS": "a,b,c", "PARTITION_HOSTS": "d,e,f ,, ,,"}, mock.Mock(), []
+
+        def run(*words: str) -> str:
+            calls.append(words)
+            if words[1] == "stop":
+                (data / "partition-2/replace.unfinished").touch()
+            return '{"lastSeq": 5}'
+
+        with mock.patch.multiple(follower, settings=lambda: known, aws=aws, run=run):
+            follower.name_copies()
+            self.assertRaisesRegex(Failure, "was replacing a copy", follower.export)
+            self.assertRaisesRegex(Failure, "partition 2 is being replaced", follower.export)
+        self.assertIn(("systemctl", "start", "portcullis-follow", "portcullis-follow2"), calls)
+        self.assertFalse(aws.called or (data / follower.PROMOTED).exists())
 
 
 class HealthCheck(unittest.TestCase):

@@ -103,9 +103,8 @@ class Create(test_deploy.Case):
             (after(TWO, "core"), "core VolumeOf2A=vol-1", "only with its host"),
             (after(TWO, "core"), "core Partitions=1", "none can be removed"),
             (after(TWO, "core"), "files venue.toml", "none can be removed"),
-            (after(TWO, "core"), f"standby {SECOND}", "does not support partitions"),
+            (after(VENUE, "core", published=TWO), f"standby {SECOND}", "deploy core Partitions=2"),
             (after(TWO, "core"), "replace 3a", "no partition 3"),
-            (after(VENUE, "core", f"standby {SECOND}", published=TWO), "core Partitions=2", "does not support"),
             (after(VENUE, "core", published=TWO), "core", "deploy core Partitions=2"),
             (after(VENUE, "core", published=TWO), "upgrade", "deploy core Partitions=2"),
             (after(VENUE, "core", published=TWO), "replace a", "deploy core Partitions=2"),
@@ -174,6 +173,45 @@ class Add(test_deploy.Case):
 
     def test_every_failure_can_be_repeated(self):
         test_deploy.EveryFailure.check(self, after(VENUE, "core", published=TWO), "core Partitions=2")
+
+
+class SecondRegion(test_deploy.Case):
+    STANDBY = ("core", f"standby {SECOND}")
+    PROMOTE = "promote FirstRegionIsOff=yes"
+
+    def test_the_follower_gets_an_added_partition(self) -> None:
+        cloud = after(VENUE, *self.STANDBY, published=TWO)
+        deploy(cloud, "core Partitions=2")
+        deploy(cloud, "second-region", region=SECOND)
+        self.assertEqual(stack(cloud, "second-region", SECOND).parameters["HostsOf2"], HOSTS_OF_2)
+        self.assertIn("the copy of partition 2 ends", deploy(cloud, self.PROMOTE, region=SECOND))
+
+    def test_a_partition_without_a_copy_prevents_the_promotion(self) -> None:
+        cloud = after(VENUE, *self.STANDBY)
+        deploy(cloud, "files venue.toml", venue=TWO, region=SECOND)
+        self.assertIn("the follower copies 1", attempt(cloud, self.PROMOTE, SECOND)[1])
+
+    def test_failed_and_repeated_promotions_begin_one_link_epoch(self) -> None:
+        cloud = after(TWO, *self.STANDBY)
+        second(cloud).failing.add("b")
+        self.assertEqual(attempt(cloud, self.PROMOTE, SECOND)[0], 1)
+        cloud.machines.unlinked.add(2)
+        self.assertIn("has not linked", attempt(cloud, self.PROMOTE, SECOND)[1])
+        cloud.machines.unlinked.clear()
+        self.assertIn("warning: a debt\nthe venue is halted", deploy(cloud, "core", region=SECOND))
+        deploy(cloud, self.PROMOTE, region=SECOND)
+        self.assertEqual(cloud.machines.link_epochs, [1, 2])
+        self.assertEqual(second(cloud).foundings, ["empty", "from-copy", "from-copy"])
+
+    def test_a_venue_that_the_operator_has_reopened_is_not_halted_again(self) -> None:
+        cloud = after(TWO, "core")
+        cloud.buckets[test_deploy.BUCKET]["link-epoch.json"] = b"null"
+        deploy(cloud, "core")
+        self.assertEqual(cloud.machines.link_epochs, [1])
+
+    def test_its_deletion_names_the_dismissal(self) -> None:
+        output = deploy(after(TWO, *self.STANDBY), "delete second-region portcullis", region=SECOND)
+        self.assertIn("consumers remove second-region", output)
 
 
 class Operate(test_deploy.Case):
