@@ -126,16 +126,23 @@ def of_links(samples: Samples) -> dict[str, float]:
 
 def of_problems(samples: Samples, timers: Timers, now_s: float, known: dict[str, str]) -> list[Datum]:
     """A count for the alarm of each severity, and one for each current kind, which the dashboard shows."""
-    current = [
-        Problem(labels["kind"], labels["severity"], labels.get("subject", ""))
-        for name, labels, _ in samples
-        if name == "portcullis_problem" and labels["severity"] in SEVERITIES
-    ]
+    own = "recorder" if known["ROLE"] == "records" else f"partition {known.get('PARTITION', 1)}"
+    current: list[Problem] = []
+    kinds: Counter[tuple[str, str]] = Counter()
+    for name, labels, _ in samples:
+        if name not in ("portcullis_problem", "portcullis_consumer_problem") or labels["severity"] not in SEVERITIES:
+            continue
+        consumer = labels["consumer"] if name == "portcullis_consumer_problem" else ""
+        if consumer.startswith("recorder "):  # Its own host publishes these.
+            continue
+        current.append(Problem(labels["kind"], labels["severity"], f"{consumer}/{labels.get('subject', '')}"))
+        # Without the address: each new container would be another metric, which is billed.
+        kinds[labels["kind"], "web gateway" if consumer.startswith("web gateway") else own] += 1
     overdue = Counter(problem.severity for problem in timers.overdue(current, now_s))
     data = [datum("portcullis_problems", overdue[severity], known, severity=severity) for severity in SEVERITIES]
-    source = "recorder" if known["ROLE"] == "records" else f"partition {known.get('PARTITION', 1)}"
-    kinds = Counter(problem.kind for problem in current)
-    return data + [datum("portcullis_problem", count, known, kind=kind, source=source) for kind, count in kinds.items()]
+    for (kind, source), count in kinds.items():
+        data.append(datum("portcullis_problem", count, known, kind=kind, source=source))
+    return data
 
 
 def datum(metric: str, value: float, known: dict[str, str], **further: str) -> Datum:

@@ -264,6 +264,18 @@ portcullis_capacity_limit{capacity="disk_bytes"} 200
 """)
         self.assertEqual(metrics.of_exchange(samples, [], "10.40.0.0/16", int), {"portcullis_disk_used_percent": 25})
 
+    def test_the_exchange_publishes_the_problems_of_web_gateways_but_not_of_the_recorder(self) -> None:
+        samples = metrics.parse("""
+portcullis_consumer_problem{consumer="web gateway a:80",kind="WebNearlyFull",severity="warning",subject=""} 1
+portcullis_consumer_problem{consumer="web gateway b:80",kind="WebNearlyFull",severity="warning",subject=""} 1
+portcullis_consumer_problem{consumer="recorder records",kind="RetentionFails",severity="warning",subject="a"} 1
+""")
+        known, timers = {"VENUE": "x", "ROLE": "exchange"}, metrics.Timers()
+        kind = metrics.datum("portcullis_problem", 2, known, kind="WebNearlyFull", source="web gateway")
+        for now_s, overdue in ((0, 0), (300, 2)):
+            pages, warnings, *kinds = metrics.of_problems(samples, timers, now_s, known)
+            self.assertEqual((pages["Value"], warnings["Value"], kinds), (0, overdue, [kind]))
+
     def test_the_worst_store_counts(self):
         samples = metrics.parse('portcullis_records_up{store="a"} 1\nportcullis_records_up{store="b"} 0')
         self.assertEqual(metrics.worst(samples, metrics.RECORDS), {"portcullis_records_up": 0})
