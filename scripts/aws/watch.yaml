@@ -774,6 +774,8 @@ Resources:
               {"type": "metric", "width": 8, "height": 6, "properties": {"title": "Open orders and connected sessions", "region": "${AWS::Region}", "period": 60, "metrics": [
                 ["portcullis", "portcullis_open_orders", "venue", "${Venue}", {"stat": "Maximum"}],
                 ["portcullis", "portcullis_sessions_connected", "venue", "${Venue}", {"stat": "Maximum"}]]}},
+              {"type": "metric", "width": 8, "height": 6, "properties": {"title": "Packets above the network allowances", "region": "${AWS::Region}", "period": 60, "metrics": [
+                [{"id": "allowances", "expression": "SEARCH('{portcullis,allowance,venue} MetricName=\"portcullis_allowance_exceeded_packets\" venue=\"${Venue}\"', 'Sum', 60)"}]]}},
               {"type": "metric", "width": 8, "height": 6, "properties": {"title": "Free disk space", "region": "${AWS::Region}", "period": 60, "metrics": [
                 ["portcullis", "portcullis_disk_free_bytes", "venue", "${Venue}", {"stat": "Minimum"}]]}},
               {"type": "metric", "width": 8, "height": 6, "properties": {"title": "Log retention, percent of the limit", "region": "${AWS::Region}", "period": 60, "metrics": [

@@ -32,6 +32,7 @@ from . import (
 from .bench import ROOT, WARM_UP_S, Bench, Cores, Result
 from .commands import docs, goals
 from .hosts import sweep, testbed
+from .hosts.report import warnings as report_warnings
 from .open_loop import OpenLoop, Point
 from .processes import fail
 from .rate_search import report
@@ -417,7 +418,7 @@ class SustainedSearch(Planted):
 
 class Hosts(Planted):
     def hosts(self, flow: str, threads: int = 1) -> testbed.Testbed:
-        host = Mock(cores=[0, 1, 2, 3], address="venue", programs=Path("bin"))
+        host = Mock(cores=[0, 1, 2, 3], address="venue", programs=Path("bin"), call=lambda _: {})
         return testbed.Testbed(BENCH, host, [host], Cores(2, 3), 16, "process", {}, flow, threads)
 
     def test_several_threads_get_as_many_cores(self) -> None:
@@ -426,6 +427,14 @@ class Hosts(Planted):
         self.assertRegex(command, "^taskset -c 2,1 .*--mix realistic .*--market-data venue:9003 --threads 2$")
         self.assertNotIn("--cores", command)
         self.assertEqual(hosts.spare_client_cores, [0, 3])
+
+    def test_the_report_names_the_rate_that_exceeds_an_allowance_of_ec2(self) -> None:
+        hosts, results, counters = self.hosts("realistic"), sweep.Results(is_complete=True), {"pps": 5, "bw_in": 9}
+        self.enterContext(patch.multiple(hosts.client, name="one", call=lambda _: counters))
+        for measurement, packets in (("low", 0), ("high", 3), ("high", 4)):
+            with sweep.counting_allowances(hosts, measurement, results):
+                counters["pps"] += packets
+        self.assertEqual(list(report_warnings(results)), ["EC2 has queued or dropped packets of high: 7 pps on one"])
 
     def test_the_realistic_flow_has_no_floor(self) -> None:
         self.enterContext(patch.object(sweep, "measure", return_value=venue()))

@@ -14,6 +14,7 @@
     sandbox.py        role: the host of `deploy try`
     bench.py          role: a host of `deploy bench`
     metrics.py        CloudWatch metrics. problems.py: which problems raise an alarm, and when
+    allowances.py     ENA's counters, for the metrics
     journal.py        the system journal to CloudWatch Logs
     trade.py          the test trade of `deploy verify`
 """

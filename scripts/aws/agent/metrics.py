@@ -14,7 +14,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from ipaddress import ip_address, ip_network
 
-from . import records
+from . import allowances, records
 from .configuration import READY_PORT
 from .problems import SEVERITIES, Problem, Timers
 from .system import Failure, operate, run, settings, start_helper
@@ -168,6 +168,7 @@ def publish_for_ever() -> None:
     known = settings()
     earlier: Samples = []
     timers = Timers()
+    exceeded: Counter[str] = Counter()
     while True:
         samples: Samples = []
         try:
@@ -178,6 +179,10 @@ def publish_for_ever() -> None:
                 values = of_exchange(
                     samples, earlier, known["RANGE"], lambda: operate("cluster")["cluster"]["sequence"]
                 )
+                exceeded_before = exceeded
+                exceeded = allowances.read()
+                for name, packets in allowances.growth(exceeded, exceeded_before).items():
+                    data.append(datum("portcullis_allowance_exceeded_packets", packets, known, allowance=name))
             earlier = samples
             data += [datum(name, value, known) for name, value in values.items()]
             put = ["cloudwatch", "put-metric-data", "--namespace", "portcullis", "--metric-data", json.dumps(data)]

@@ -268,6 +268,7 @@ class Deployment:
         watch = stacks(read(), {"Records": "yes", "SecondRegion": "yes"})["watch"]
         wanted = set(re.findall(r"portcullis_\w+", str(watch.resources())))
         wanted -= {"portcullis_test", "portcullis_problem"}  # A healthy venue has neither.
+        wanted.remove("portcullis_allowance_exceeded_packets")  # Containers have no ENA card.
         with contextlib.suppress(TimeoutError):
             wait("metrics", lambda: wanted <= self.machines.metrics.keys(), 120)
         assert wanted <= self.machines.metrics.keys(), f"nobody publishes {wanted - self.machines.metrics.keys()}"

@@ -18,7 +18,7 @@ from collections import defaultdict
 from pathlib import Path
 from unittest import mock
 
-from agent import exchange, follower, journal, metrics, problems, records, tuning, volume
+from agent import allowances, exchange, follower, journal, metrics, problems, records, tuning, volume
 from agent.configuration import Place, for_host, to_toml
 from agent.system import Failure
 from cfnlint.decode.cfn_yaml import loads
@@ -104,17 +104,18 @@ class Configuration(unittest.TestCase):
     def test_tune_host_turns_off_interrupt_moderation_on_both_interfaces(self):
         files, _ = self.prepare(Place("b", HOSTS, "", "10.40.16.12"))
         options = files[TUNING_UNIT].split("--apply")[1].split()  # Without it, the script only prints.
-        ethtool = subprocess.CompletedProcess([], 0, "Adaptive RX: on  TX: n/a\nrx-usecs: 20\n")
+        ethtool = subprocess.CompletedProcess([], 0, "Adaptive RX: on  TX: n/a\nrx-usecs: 20\ntx-usecs: 64\n")
         with (
             mock.patch.object(sys, "argv", ["tune-host", *options]),
             mock.patch("subprocess.run", return_value=ethtool),
             mock.patch("shutil.which"),
             mock.patch("os.path.exists"),
+            mock.patch("os.path.realpath", return_value="/sys/bus/pci/drivers/ena"),
             contextlib.redirect_stdout(io.StringIO()) as output,
         ):
             runpy.run_path(str(FOLDER / "../tune-host"))
         for interface in ("ens5", "ens6"):
-            self.assertIn(f"ethtool -C {interface} adaptive-rx off rx-usecs 0", output.getvalue())
+            self.assertIn(f"ethtool -C {interface} adaptive-rx off rx-usecs 0 tx-usecs 0", output.getvalue())
 
     def test_the_recorder_logs_on_to_msk(self):
         known = defaultdict(str, DAYS="40", KAFKA="b-1:9094,b-2:9094", KAFKA_LOGIN="arn")
@@ -275,6 +276,18 @@ portcullis_consumer_problem{consumer="recorder records",kind="RetentionFails",se
         for now_s, overdue in ((0, 0), (300, 2)):
             pages, warnings, *kinds = metrics.of_problems(samples, timers, now_s, known)
             self.assertEqual((pages["Value"], warnings["Value"], kinds), (0, overdue, [kind]))
+
+    def test_the_allowances_count_what_the_ena_cards_have_added(self) -> None:
+        cards = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for card, driver in {"ens5": "ena", "ens6": "ena", "eth0": "virtio_net"}.items():
+            (cards / card / "device").mkdir(parents=True)
+            (cards / card / "device/driver").symlink_to(driver)
+        shown = " pps_allowance_exceeded: {}\n bw_in_allowance_exceeded: 4\n conntrack_allowance_available: 9\n"
+        ethtool = mock.Mock(side_effect=[*map(shown.format, (1, 2, 11, 22)), Failure("no ethtool")])
+        with mock.patch.multiple(allowances, CARDS=cards, run=ethtool), contextlib.redirect_stderr(io.StringIO()):
+            before, now, failed = (allowances.read() for _ in range(3))
+        self.assertEqual(allowances.growth(now, before), {"pps": 30, "bw_in": 0})
+        self.assertEqual(allowances.growth(now, failed), {})
 
     def test_the_worst_store_counts(self):
         samples = metrics.parse('portcullis_records_up{store="a"} 1\nportcullis_records_up{store="b"} 0')

@@ -7,6 +7,7 @@ When the input ends, for whatever reason, the agent kills its programs, undoes t
 import json
 import os
 import platform
+import re
 import select
 import shutil
 import signal
@@ -22,6 +23,7 @@ from typing import Any
 # A broken network does not end the input. No load takes this long.
 SILENCE_MAX_S = 1800
 CHUNK_BYTES = 1 << 20
+CARDS = Path("/sys/class/net")
 
 
 class Agent:
@@ -87,6 +89,17 @@ class Agent:
                 cpu_ns += int(file.read_text().split()[0])
         steal_ms = int(Path("/proc/stat").read_text().split()[8]) * 1000 // os.sysconf("SC_CLK_TCK")
         return {"cpu_ns": cpu_ns, "steal_ms": steal_ms, "elapsed_ns": time.monotonic_ns()}
+
+    def allowances(self) -> dict[str, int]:
+        """Counters of the packets that EC2 has queued or dropped, summed over the ENA cards. Empty without one."""
+        ethtool = shutil.which("ethtool") or shutil.which("/usr/sbin/ethtool")
+        counters: dict[str, int] = {}
+        for card in CARDS.iterdir():
+            if ethtool and (card / "device/driver").resolve().name == "ena":
+                shown = subprocess.run([ethtool, "-S", card.name], capture_output=True, text=True, check=False).stdout
+                for name, count in re.findall(r"(\w+_allowance_exceeded): (\d+)", shown):
+                    counters[name] = counters.get(name, 0) + int(count)
+        return counters
 
     def at_exit(self, command: list[str]) -> None:
         self.last_commands.append(command)

@@ -31,6 +31,8 @@ def write(testbed: Testbed, results: Results, settings_note: str, out: Path, pyt
     deliveries = tables.table(feed.HEADER, rows)
     page = [HEAD, *(f'<p class="warning">{html.escape(text)}</p>' for text in warnings(results))]
     page += [as_html(machines), f"<p>{html.escape(method(testbed))} {html.escape(settings_note)}</p>"]
+    if results.allowances and not any(results.allowances.values()):
+        page.append("<p>No host has exceeded a network allowance of EC2.</p>")
     if results.orders:
         page += ["<h2>Order entry</h2>", as_html(orders), f"<p>{open_loop.SATURATION_DEFINITION}</p>"]
         if python:
@@ -52,6 +54,10 @@ def warnings(results: Results) -> Iterator[str]:
         yield "The run was interrupted. Only the completed rates are shown."
     yield from (f"Not measured: {name}: {reason}" for name, reason in results.refused.items())
     yield from (f"Failed: {name}: {reason}" for name, reason in results.failed.items())
+    for measurement, counters in results.allowances.items():
+        if counters:
+            counts = ", ".join(f"{count} {name}" for name, count in counters.items())
+            yield f"EC2 has queued or dropped packets of {measurement}: {counts}"
 
 
 def hosts_table(testbed: Testbed) -> str:

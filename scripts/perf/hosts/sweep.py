@@ -1,6 +1,8 @@
 """Raises the rate for the floor, each transport and each delivery of the feed, until it is saturated or fails."""
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 from ..bench import Result
@@ -23,6 +25,8 @@ class Results:
     # Reasons, by the name of the curve.
     refused: dict[str, str] = field(default_factory=dict)
     failed: dict[str, str] = field(default_factory=dict)
+    # The growth of ENA's counters, by measurement and then by host and counter. Empty outside of EC2.
+    allowances: dict[str, Counter[str]] = field(default_factory=dict)
     is_complete: bool = False
 
     def is_open(self, name: str) -> bool:
@@ -41,7 +45,8 @@ def sweep(testbed: Testbed, names: Sequence[str], rates: Sequence[int], results:
         for _ in testbed.bench.each_round(f"{rate} requests/s"):
             for name in list(rounds):
                 try:
-                    rounds[name].append(measure(testbed, name, rate))
+                    with counting_allowances(testbed, f"{name} at {rate} requests/s", results):
+                        rounds[name].append(measure(testbed, name, rate))
                 except ProgramFailure as failure:
                     has_run = rounds.pop(name) or name in results.orders
                     if isinstance(failure, Refusal) and name in TRANSPORTS and not has_run:
@@ -56,6 +61,28 @@ def sweep(testbed: Testbed, names: Sequence[str], rates: Sequence[int], results:
             else:
                 results.orders.setdefault(name, []).append(Point(rate, measured))
     results.is_complete = True
+
+
+def allowances(testbed: Testbed) -> Counter[str]:
+    hosts = (testbed.client, *testbed.venues)
+    return Counter({f"{name} on {one.name}": count for one in hosts for name, count in one.call("allowances").items()})
+
+
+@contextmanager
+def counting_allowances(testbed: Testbed, measurement: str, results: Results) -> Iterator[None]:
+    """Also counts for a program that fails, because dropped packets may be the cause."""
+    before = allowances(testbed)
+
+    def count() -> None:
+        if before:
+            results.allowances.setdefault(measurement, Counter()).update(allowances(testbed) - before)
+
+    try:
+        yield
+    except ProgramFailure:  # After any other exception, a host may not respond.
+        count()
+        raise
+    count()
 
 
 def measure(testbed: Testbed, name: str, rate: int) -> Result:
