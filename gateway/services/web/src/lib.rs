@@ -267,7 +267,9 @@ impl App {
     /// Whether this partition takes orders; otherwise why not.
     fn readiness(&self) -> Result<(), &'static str> {
         self.fitness()?;
-        if self.trading.as_ref().is_some_and(|trading| !trading.entry.is_ready()) {
+        // A failover must not take all instances out of the load balancer.
+        let is_cut_off = |entry: &Entry| !entry.is_ready() && !entry.is_failing_over();
+        if self.trading.as_ref().is_some_and(|trading| is_cut_off(&trading.entry)) {
             return Err("this instance is not logged on to the venue for order entry");
         }
         // Until then, a request that is signed now might have been executed before the snapshot.

@@ -40,6 +40,10 @@ const CANCEL_RESERVE: usize = 2000;
 const MESSAGE_BYTES_MAX: usize = 8192;
 /// Pause before the next host is tried.
 const RETRY: Duration = Duration::from_millis(100);
+/// The same during a failover.
+const FAILOVER_RETRY: Duration = Duration::from_millis(10);
+/// For so long, a lost connection counts as a failover. Requests wait meanwhile.
+const FAILOVER_MAX: Duration = Duration::from_secs(3);
 /// Time to connect, to log on, and for a response after a request's deadline.
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// HeartBtInt (108).
@@ -113,6 +117,8 @@ struct State {
     /// Empty until it has been sent.
     mark: String,
     is_marked: bool,
+    /// When the last working connection was lost.
+    lost_at: Option<Instant>,
     /// The log has rules with `WebNotice`.
     has_web_notices: bool,
 }
@@ -139,6 +145,11 @@ impl Entry {
     /// Whether requests leave at once.
     pub fn is_ready(&self) -> bool {
         self.state().is_marked
+    }
+
+    /// Whether it has only just lost its connection. Other instances then have too.
+    pub(crate) fn is_failing_over(&self) -> bool {
+        self.state().lost_at.is_some_and(|at| at.elapsed() < FAILOVER_MAX)
     }
 
     /// The requests that wait for the connection, and their limit.
@@ -276,21 +287,26 @@ impl Entry {
                 ),
             }
             let mut connection = Connection { venue: &venue, number: 0, out: Vec::new() };
-            let error = match self.serve(host, &mut connection, &mut queue).await {
-                Ok(()) => return,
-                Err(error) if error.kind() == LOGON_REJECTED => {
+            let Err(error) = self.serve(host, &mut connection, &mut queue).await else { return };
+            let is_rejected = error.kind() == LOGON_REJECTED;
+            let error = match is_rejected {
+                true => {
                     format!("orders to {host}: logon as {}: {error}; {}", venue.session, diagnose())
                 }
-                Err(error) => format!("orders to {host}: {error}"),
+                false => format!("orders to {host}: {error}"),
             };
-            if std::mem::take(&mut self.state().is_marked) {
+            if self.is_ready() {
+                let mut state = self.state();
+                state.is_marked = false;
+                state.lost_at = Some(Instant::now());
                 reported.clear();
             }
             if !reported.contains(&error) {
                 tracing::warn!("{error}. Retrying");
                 reported.insert(error);
             }
-            tokio::time::sleep(RETRY).await;
+            let is_urgent = self.is_failing_over() && !is_rejected;
+            tokio::time::sleep(if is_urgent { FAILOVER_RETRY } else { RETRY }).await;
         }
     }
 
