@@ -43,7 +43,9 @@ pub(crate) fn wait_for_descriptors<const N: usize>(
     }
 }
 
-/// A level-triggered epoll, which nobody reads. It is readable while one of its sockets is ready.
+const INPUT: EventFlags = EventFlags::IN.union(EventFlags::RDHUP);
+
+/// A level-triggered epoll. It is readable while one of its sockets is ready.
 #[derive(Clone)]
 pub(crate) struct Poller(Arc<OwnedFd>);
 
@@ -55,13 +57,23 @@ impl Poller {
     }
 
     pub(crate) fn add(&self, socket: impl AsFd) -> io::Result<()> {
-        Ok(epoll::add(&self.0, socket, EventData::new_u64(0), EventFlags::IN)?)
+        Ok(epoll::add(&self.0, socket, EventData::new_u64(0), INPUT)?)
     }
 
     /// Sets whether room in the socket counts as ready, too.
     pub(crate) fn await_room(&self, socket: impl AsFd, awaits_room: bool) -> io::Result<()> {
-        let flags = if awaits_room { EventFlags::IN | EventFlags::OUT } else { EventFlags::IN };
+        let flags = if awaits_room { INPUT | EventFlags::OUT } else { INPUT };
         Ok(epoll::modify(&self.0, socket, EventData::new_u64(0), flags)?)
+    }
+
+    /// Whether the peer has closed one of the sockets. Their input stays.
+    pub(crate) fn has_closed_socket(&self) -> bool {
+        let mut events = [std::mem::MaybeUninit::<epoll::Event>::uninit(); 4];
+        let is_closed = |&epoll::Event { flags, .. }: &epoll::Event| {
+            flags.intersects(EventFlags::RDHUP | EventFlags::HUP)
+        };
+        let ready = epoll::wait(&self.0, &mut events, Some(&Timespec::default()));
+        ready.is_ok_and(|(ready, _)| ready.iter().any(is_closed))
     }
 
     /// Closing a socket is not enough, because a forked process may still have it.

@@ -132,3 +132,35 @@ fn the_library_stops_replacing_a_connection_that_is_only_slow() {
         .unwrap();
     client.wait_for_cancels(testkit::WAIT_TIMEOUT).unwrap();
 }
+
+#[test]
+fn a_request_of_the_library_reaches_the_venue_after_a_pause_without_a_poll() {
+    use sbe_schemas::header::{Message, fill_text};
+    use sbe_schemas::order_entry::NewOrder;
+    use sbe_schemas::types::{Decimal8Null, OrdType, Side, TimeInForce};
+    use venue_client::{Client, Options, Secret};
+    let sandbox = Sandbox::start("--no-market");
+    let options = Options::new(sandbox.address("/sbe"), "IDLE", Secret::Hmac(b"any".into()));
+    let mut client = Client::open(options, testkit::WAIT_TIMEOUT).unwrap();
+    let acme = client.instrument("ACME").unwrap().info;
+    let mut seller = sandbox.log_on("SELLER");
+    seller.order("offer", "2", "1", "0.01");
+    seller.expect("150=0");
+    sandbox.control("disconnect --session IDLE");
+    std::thread::sleep(std::time::Duration::from_millis(200)); // The pause.
+    let order = NewOrder {
+        cl_ord_id: fill_text(b"bid").unwrap(),
+        instrument: acme.instrument,
+        side: Side::Buy.into(),
+        ord_type: OrdType::Limit.into(),
+        time_in_force: TimeInForce::ImmediateOrCancel.into(),
+        price: Decimal8Null::new(Some(acme.tick_size.get())),
+        order_qty: acme.lot_size,
+        stop_px: Decimal8Null::NULL,
+        display_qty: Decimal8Null::NULL,
+        min_qty: Decimal8Null::NULL,
+        ..Message::ZERO
+    };
+    client.send(order).unwrap();
+    seller.expect("150=F");
+}

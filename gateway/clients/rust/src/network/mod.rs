@@ -42,6 +42,11 @@ pub trait Network {
     /// The attempt has failed at once.
     fn connect(&mut self, endpoint: Endpoint) -> io::Result<Self::Stream>;
 
+    /// Whether the peer has closed a connection. It reads nothing.
+    fn has_closed_connection(&self) -> bool {
+        false
+    }
+
     /// Whether a client that is dropped may still use its connections, and wait for them.
     fn may_wait(&self) -> bool {
         false

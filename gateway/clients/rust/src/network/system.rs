@@ -63,6 +63,10 @@ impl Network for SystemNetwork {
         })
     }
 
+    fn has_closed_connection(&self) -> bool {
+        self.poller.has_closed_socket()
+    }
+
     /// A forked child would take its parent's reports.
     fn may_wait(&self) -> bool {
         std::process::id() == self.process_id

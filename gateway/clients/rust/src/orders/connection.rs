@@ -27,6 +27,8 @@ pub(super) struct Connection<S> {
     /// Steady times of the last bytes in each direction.
     pub(super) received_at: u64,
     pub(super) sent_at: u64,
+    /// When it was last read, or checked for its end.
+    pub(super) checked_at: u64,
     /// The stream has taken some bytes, so it is connected.
     pub(super) has_sent: bool,
     /// The last flush has found no room, and the network wakes the caller when there is some.
@@ -46,6 +48,7 @@ impl<S: Read + Write> Connection<S> {
             output: Vec::with_capacity(OUTPUT_BYTES),
             received_at: now.steady,
             sent_at: now.steady,
+            checked_at: now.steady,
             has_sent: false,
             is_blocked: false,
             stream,
@@ -84,6 +87,7 @@ impl<S: Read + Write> Connection<S> {
 
     /// Reads once. `false`: nothing has arrived.
     pub(super) fn read(&mut self, now: Now) -> Result<bool, String> {
+        self.checked_at = now.steady;
         self.input.copy_within(self.unread.clone(), 0);
         self.unread = 0..self.unread.len();
         match self.stream.read(&mut self.input[self.unread.end..]) {

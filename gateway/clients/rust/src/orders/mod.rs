@@ -1,10 +1,11 @@
-//! A session that outlives its connections. This file has what a program calls; it never blocks.
+//! A session that outlives its connections. This file has what a program calls.
 //!
 //! - `turn.rs`: reads the connection, and watches its deadlines; `reports.rs`: handles a report
 //! - `recovery.rs`: what follows a logon: repeats, and the steps of a reset
 //! - `search.rs`: finds the leader; `connection.rs`: one connection
 //! - `history.rs`, `echo.rs`: open requests; `queries.rs`: responses that are lists
 //! - `cancels.rs`, `cancel_request.rs`, `identity.rs`: make a cancel end its order
+//! - `pause.rs`: a request that meets a connection which was closed while nobody polled
 //! - `leaving.rs`: logout and drop
 //! - `blocking.rs`: the calls with a timeout
 
@@ -17,6 +18,7 @@ pub(crate) mod history;
 mod identity;
 mod leaving;
 pub(crate) mod options;
+mod pause;
 pub(crate) mod queries;
 mod recovery;
 mod reports;
@@ -116,6 +118,8 @@ pub struct Client<N: Network = SystemNetwork> {
     has_connected: bool,
     /// The program has got `Disconnected`, and not yet `Reconnected`.
     is_interrupted: bool,
+    /// When a request has found the connection closed. It ends when the program polls that.
+    found_closed_at: Option<u64>,
     /// Those since the last report.
     takeovers: usize,
     logout_begun_at: Option<u64>,
@@ -151,6 +155,7 @@ impl<N: Network> Client<N> {
             frame: Vec::with_capacity(2 * REQUEST_BYTES_MAX),
             has_connected: false,
             is_interrupted: false,
+            found_closed_at: None,
             takeovers: 0,
             logout_begun_at: None,
             end: None,
@@ -172,6 +177,9 @@ impl<N: Network> Client<N> {
             Some(queued) => {
                 self.cancels.on_event_polled(self.events_polled);
                 self.events_polled += 1;
+                if matches!(queued.event, Event::Disconnected(_)) {
+                    self.found_closed_at = None;
+                }
                 Ok(Some(queued.event))
             }
             None => self.check_not_ended().map(|()| None),
@@ -197,11 +205,13 @@ impl<N: Network> Client<N> {
         self.established.as_ref().is_some_and(|established| !established.reads_previous)
     }
 
-    /// Whether the operating system has all that was queued, or the connection is lost.
+    /// Whether the operating system has all that was queued, or the connection is lost. One that
+    /// was closed during a pause of the program is first replaced, if a host accepts that.
     pub fn is_flushed(&self) -> bool {
-        self.established.as_ref().is_none_or(|established| {
-            established.connection.output.is_empty() && !established.connection.is_blocked
-        })
+        !self.is_resuming()
+            && self.established.as_ref().is_none_or(|established| {
+                established.connection.output.is_empty() && !established.connection.is_blocked
+            })
     }
 
     /// The error for a caller who stops waiting for `awaited`, with the state of each host.
@@ -232,11 +242,15 @@ impl<N: Network> Client<N> {
 
     /// Sends a request, after those that are queued. Returns its number.
     ///
+    /// It waits only if the venue has closed the connection while the program did not poll: then it
+    /// logs on again, for at most 2 s.
+    ///
     /// # Errors
     /// As [`Self::queue`].
     pub fn send(&mut self, request: impl Request) -> Result<u64, Error> {
         let number = self.queue(request)?;
         self.flush();
+        self.await_resumption();
         Ok(number)
     }
 
@@ -255,7 +269,7 @@ impl<N: Network> Client<N> {
             Err(Error::invalid(format_args!("the request has more than {REQUEST_BYTES_MAX} bytes")))
         } else if let Some(cancel) = Cancel::of(message) {
             Ok(self.queue_cancel(cancel, message))
-        } else if self.is_connected() {
+        } else if self.is_connected() || self.found_closed_at.is_some() {
             self.identities.on_request(self.memory.next_request, message);
             self.cancels.on_other_request(message);
             Ok(self.queue_message(

@@ -121,6 +121,13 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
         }
     }
 
+    /// Whether each host was tried in vain.
+    pub(super) fn has_failed_everywhere(&self) -> bool {
+        self.attempts.is_empty()
+            && !self.hosts.is_empty()
+            && self.hosts.values().all(|host| !host.cause.is_empty())
+    }
+
     /// Why each host has failed.
     pub(super) fn causes(&self) -> impl Iterator<Item = String> {
         let tried = self.hosts.iter().filter(|(_, host)| !host.cause.is_empty());

@@ -59,6 +59,7 @@ impl<N: Network> Client<N> {
             // The next read finds the end too, after the reports that precede it.
             established.may_have_input = true;
         }
+        self.check_after_pause(now_ns);
     }
 
     /// The time until [`Self::turn`] has work, unless the network wakes the caller earlier.
