@@ -1,6 +1,6 @@
-//! A market maker for ACME on the demo venue: it joins the best prices of others with one lot.
+//! A market maker for ETH-USD in the demo: it joins the best prices of others with one lot.
 //!
-//! `cargo run --example market_maker -- [HOSTS LINE_A LINE_B SNAPSHOT]`
+//! `cargo run --example market_maker -- [HOSTS LINE_A LINE_B SNAPSHOT [SYMBOL]]`
 
 use signal_hook::consts::{SIGINT, SIGTERM};
 use std::io::Write;
@@ -29,7 +29,9 @@ fn main() -> Result<(), AnyError> {
     let mut feed = Feed::open(&groups)?;
     let options = Options::new(&argument(0), "BINARY1", Secret::Hmac(b"binary1".into()));
     let mut client = Client::open(options, TIMEOUT)?;
-    let acme = client.instrument("ACME").ok_or("the venue has no ACME")?.info;
+    let usual_symbol = if std::env::args().len() == 1 { "ETH-USD" } else { "ACME" };
+    let symbol = std::env::args().nth(5).unwrap_or(usual_symbol.into());
+    let info = client.instrument(&symbol).ok_or("the venue has no such symbol")?.info;
 
     let is_stopped = Arc::new(AtomicBool::new(false));
     for signal in [SIGINT, SIGTERM] {
@@ -37,20 +39,19 @@ fn main() -> Result<(), AnyError> {
         signal_hook::flag::register_conditional_shutdown(signal, 1, is_stopped.clone())?;
         signal_hook::flag::register(signal, is_stopped.clone())?;
     }
-    let result = make_market(&mut client, &mut feed, &acme, &is_stopped);
+    let result = make_market(&mut client, &mut feed, &info, &is_stopped);
     // The logout waits for the cancel, and fails if a quote may have stayed.
-    let left = cancel_quotes(&mut client).and_then(|_| client.log_out(TIMEOUT));
-    left?;
+    cancel_quotes(&mut client).and_then(|_| client.log_out(TIMEOUT))?;
     result
 }
 
 fn make_market(
     client: &mut Client,
     feed: &mut Feed,
-    acme: &oe::InstrumentInfo,
+    info: &oe::InstrumentInfo,
     is_stopped: &AtomicBool,
 ) -> Result<(), AnyError> {
-    let mut position = recover(client, acme)?;
+    let mut position = recover(client, info)?;
     let mut wanted = [None, None];
     let mut quoted = None;
     let mut retry_at = None;
@@ -74,7 +75,7 @@ fn make_market(
                         continue;
                     }
                 },
-                Event::ReportsLost { .. } => position = recover(client, acme)?,
+                Event::ReportsLost { .. } => position = recover(client, info)?,
                 _ => {}
             }
             writeln!(std::io::stdout(), "position {}", Decimal8::new(position))?;
@@ -85,13 +86,13 @@ fn make_market(
         }
         // A book that is not live has no prices, which pulls the quote.
         while feed.poll(Duration::ZERO)?.is_some() {
-            wanted = [Side::Buy, Side::Sell].map(|side| best_of_others(feed, acme, side));
+            wanted = [Side::Buy, Side::Sell].map(|side| best_of_others(feed, info, side));
         }
-        let lots = position / acme.lot_size.get();
+        let lots = position / info.lot_size.get();
         let bid = if lots < POSITION_LOTS_MAX { wanted[0] } else { None };
         let offer = if lots > -POSITION_LOTS_MAX { wanted[1] } else { None };
         if quoted != Some([bid, offer]) && client.is_connected() {
-            quote(client, acme, [bid, offer])?;
+            quote(client, info, [bid, offer])?;
             quoted = Some([bid, offer]);
         }
     }
@@ -99,25 +100,25 @@ fn make_market(
 }
 
 /// Pulls the quotes of an earlier run, and reads the position. It includes every fill so far.
-fn recover(client: &mut Client, acme: &oe::InstrumentInfo) -> Result<i64, AnyError> {
+fn recover(client: &mut Client, info: &oe::InstrumentInfo) -> Result<i64, AnyError> {
     cancel_quotes(client)?;
     let positions = client.positions(TIMEOUT)?;
     while client.try_poll()?.is_some() {}
-    let row = positions.iter().find(|row| row.instrument == acme.instrument);
+    let row = positions.iter().find(|row| row.instrument == info.instrument);
     let position = row.map_or(0, |row| row.position.get());
     writeln!(std::io::stdout(), "position {}", Decimal8::new(position))?;
     Ok(position)
 }
 
 /// A level with a single lot may be this program's own.
-fn best_of_others(feed: &Feed, acme: &oe::InstrumentInfo, side: Side) -> Option<i64> {
-    let mut levels = feed.book(acme.instrument.get())?.levels(side);
-    Some(levels.find(|level| level.qty > acme.lot_size.get().into())?.price.get())
+fn best_of_others(feed: &Feed, info: &oe::InstrumentInfo, side: Side) -> Option<i64> {
+    let mut levels = feed.book(info.instrument.get())?.levels(side);
+    Some(levels.find(|level| level.qty > info.lot_size.get().into())?.price.get())
 }
 
 fn quote(
     client: &mut Client,
-    acme: &oe::InstrumentInfo,
+    info: &oe::InstrumentInfo,
     [bid, offer]: [Option<i64>; 2],
 ) -> Result<u64, Error> {
     let block = oe::MassQuote {
@@ -126,11 +127,11 @@ fn quote(
         ..oe::MassQuote::ZERO
     };
     let entry = oe::MassQuoteQuotes {
-        instrument: acme.instrument,
+        instrument: info.instrument,
         bid_price: Decimal8Null::new(bid),
-        bid_qty: acme.lot_size,
+        bid_qty: info.lot_size,
         offer_price: Decimal8Null::new(offer),
-        offer_qty: acme.lot_size,
+        offer_qty: info.lot_size,
     };
     client.send(MassQuote { block, quotes: &[entry] })
 }
