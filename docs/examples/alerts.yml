@@ -1,5 +1,5 @@
 # Prometheus alerts for the jobs "portcullis", "portcullis-records" and "portcullis-web". See docs/monitoring.md.
-# With several partitions, give each target of the venue the label `partition`.
+# With several partitions, give each target of the venue the label `partition`. alertmanager.yml has inhibit rules.
 #
 # The first three groups check from outside what no process can report itself. The last has an alert for each kind of
 # `portcullis_problem`. It is silent for programs of release 0.3.0 or earlier, which lack that metric.
@@ -35,6 +35,16 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "More than one host reports that it is the leader{{ with $labels.partition }} in partition {{ . }}{{ end }}."
+      - alert: ElectionsRepeat
+        # A rolling restart needs at most one election for each host. A new host begins at term 0.
+        expr: >
+          max by (job, partition) (portcullis_cluster_term)
+          - min_over_time(max by (job, partition) (portcullis_cluster_term > 0)[15m:15s])
+          > count by (job, partition) (up)
+        labels: { severity: warning }
+        annotations:
+          summary: "There were {{ $value }} elections in 15 minutes{{ with $labels.partition }} in partition {{ . }}{{ end }}."
+          remedy: "Look for crashes, stalls and lost connections in the logs of the former leaders."
   - name: portcullis-records
     rules:
       - alert: RecorderIsDown
@@ -46,7 +56,11 @@ groups:
   - name: portcullis-web
     rules:
       - alert: WebIsDown
-        expr: up{job="portcullis-web"} == 0 or portcullis_web_ready == 0
+        # An outage of the venue inhibits only the alert with `state`. A process that keeps crashing never has that label.
+        expr: >
+          up{job="portcullis-web"} == 0
+          or (portcullis_web_ready == 0 and min_over_time(up[2m]) == 0)
+          or ignoring (state) label_replace(portcullis_web_ready == 0, "state", "not ready", "", "")
         for: 1m
         labels: { severity: page }
         annotations:

@@ -25,6 +25,26 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: portcullis, instance: a }
             exp_annotations: { summary: a does not respond. }
+  - name: partition 1 restarts or replaces each host while it leads, and four leaders of partition 2 crash
+    interval: 1m
+    input_series:
+      - { series: 'portcullis_cluster_term{job="j",partition="1",instance="a"}', values: 7 0 8 9 10x20 }
+      - { series: 'up{job="j",partition="1",instance="a"}', values: 1x25 }
+      - { series: 'portcullis_cluster_term{job="j",partition="1",instance="b"}', values: 7 8 0 9 10x20 }
+      - { series: 'up{job="j",partition="1",instance="b"}', values: 1x25 }
+      - { series: 'portcullis_cluster_term{job="j",partition="1",instance="c"}', values: 7 8 9 0 10x20 }
+      - { series: 'up{job="j",partition="1",instance="c"}', values: 1x25 }
+      - { series: 'portcullis_cluster_term{job="j",partition="2",instance="a"}', values: 7 8 9 10 11x20 }
+      - { series: 'up{job="j",partition="2",instance="a"}', values: 1x25 }
+      - { series: 'portcullis_cluster_term{job="j",partition="2",instance="b"}', values: 7 8 9 10 11x20 }
+      - { series: 'up{job="j",partition="2",instance="b"}', values: 1x25 }
+      - { series: 'portcullis_cluster_term{job="j",partition="2",instance="c"}', values: 7 8 9 10 11x20 }
+      - { series: 'up{job="j",partition="2",instance="c"}', values: 1x25 }
+    promql_expr_test:
+      - expr: count by (partition) (count_over_time(ALERTS{alertname="ElectionsRepeat",alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: [{ labels: '{partition="2"}', value: 1 }]
+      - { expr: 'ALERTS{alertname="ElectionsRepeat"}', eval_time: 20m }
   - name: slow orders
     interval: 1m
     input_series:
@@ -159,13 +179,13 @@ tests:
               summary: >-
                 An auction's price is outside its range, and the auction waits for the operator.
                 Partition: 1. Affected: Z.
-              remedy: Check the price with `portcullis operate show instruments`, and release it with `uncross SYMBOL`.
+              remedy: Check the price with `portcullis operate --partition all show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`.
           - exp_labels: { severity: page, job: portcullis, partition: "2" }
             exp_annotations:
               summary: >-
                 An auction's price is outside its range, and the auction waits for the operator.
                 Partition: 2. Affected: A, B, C, D, E, F, G, H, I, J, … (12 in all).
-              remedy: Check the price with `portcullis operate show instruments`, and release it with `uncross SYMBOL`.
+              remedy: Check the price with `portcullis operate --partition all show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`.
       - alertname: RecorderHasLostTheVenue
         eval_time: 1m
         exp_alerts:

@@ -5,7 +5,7 @@ standard_checks=(examples features)
 static_checks=(rustfmt clippy public-api)
 # These share the lock of target/debug.
 compiler_checks=("${static_checks[@]}" doc-tests subscriber public-api-checker fuzz-targets)
-computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions-growth instructions)
+computing_checks=(loom lint alert-rules inhibit-rules benchmark-rules test-runner instructions-growth instructions)
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
 program_checks+=(perf-hosts lifecycle-partitions upgrade-users tutorial manual guests guests-oldest-kernel)
@@ -48,6 +48,7 @@ run_check() { # NAME
     loom) job "$1" env RUSTFLAGS="--cfg loom" cargo test --quiet -p loom-tests --target-dir "$target/loom" ;;
     lint) job "$1" scripts/lint ;;
     alert-rules) job_with promtool "$1" promtool test rules docs/examples/alerts_test.yml ;;
+    inhibit-rules) job "$1" scripts/tools/test-inhibit-rules ;;
     benchmark-rules) job "$1" python3 -B -m unittest scripts.perf.test_{rules,quick,fan_out,availability} ;;
     test-runner) job "$1" python3 -B -m unittest scripts.tools.test_runner ;;
     instructions-growth) job_with valgrind "$1" scripts/instructions-growth ;;
