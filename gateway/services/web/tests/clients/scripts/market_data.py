@@ -8,7 +8,7 @@ import ccxt.pro
 from binance import AsyncClient, BinanceSocketManager, DepthCacheManager
 from binance.client import Client
 
-from pointed import HTTP, PATIENCE, STREAMS, here
+from pointed import PATIENCE, configure_python_binance, here
 
 
 def ccxt_rest():
@@ -41,8 +41,7 @@ async def ccxt_streams():
 
 
 def binance_rest():
-    client = Client(ping=False)
-    client.API_URL = f"{HTTP}/api"
+    client = Client()
     assert client.ping() == {} and client.get_server_time()["serverTime"] > 0
     assert client.get_symbol_info("BTCUSD")["quoteAsset"] == "USD"
     assert client.get_order_book(symbol="BTCUSD", limit=5)["bids"]
@@ -54,12 +53,8 @@ def binance_rest():
 
 
 async def binance_streams():
-    AsyncClient.API_URL = f"{HTTP}/api"
-    BinanceSocketManager.STREAM_URL = f"{STREAMS}/"
     client = AsyncClient()
-    client.API_URL = f"{HTTP}/api"
     sockets = BinanceSocketManager(client)
-    sockets.STREAM_URL = f"{STREAMS}/"
     names = ["btcusd@trade", "btcusd@aggTrade", "btcusd@kline_1m", "btcusd@miniTicker", "btcusd@bookTicker"]
     try:
         async with sockets.multiplex_socket(names) as stream:
@@ -77,6 +72,7 @@ async def binance_streams():
     print("python-binance, WebSocket: good")
 
 
+configure_python_binance()
 ccxt_rest()
 asyncio.run(ccxt_streams())
 binance_rest()

@@ -7,7 +7,7 @@ import ccxt.pro
 from binance import AsyncClient, BinanceSocketManager
 from binance.client import Client
 
-from pointed import HTTP, PATIENCE, STREAMS, here
+from pointed import PATIENCE, configure_python_binance, here
 
 KEY = {"apiKey": "CLIENT3", "secret": "client3"}
 BTC = "BTC/USD"
@@ -53,11 +53,8 @@ async def ccxt_streams():
 
 
 async def python_binance():
-    client = Client("CLIENT4", "client4", ping=False)
-    client.API_URL = f"{HTTP}/api"
+    client = Client("CLIENT4", "client4")
     sockets = AsyncClient("CLIENT4", "client4")
-    sockets.API_URL = f"{HTTP}/api"
-    sockets.ws_api._url = f"{STREAMS}/ws-api/v3"
     try:
         async with BinanceSocketManager(sockets).user_socket() as user:
             order = client.order_limit_buy(symbol="BTCUSD", quantity="0.5", price="40000")
@@ -68,9 +65,11 @@ async def python_binance():
     client.cancel_order(symbol="BTCUSD", orderId=order["orderId"])
     assert client.get_order(symbol="BTCUSD", orderId=order["orderId"])["status"] == "CANCELED"
     assert client.get_account()["balances"]
+    assert isinstance(client.get_all_coins_info(), list)  # From /sapi.
     print("python-binance: good")
 
 
+configure_python_binance()
 ccxt_rest()
 asyncio.run(ccxt_streams())
 asyncio.run(python_binance())
