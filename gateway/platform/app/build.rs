@@ -1,4 +1,5 @@
 //! Sets `PORTCULLIS_VERSION`, which `--version` prints: `0.2.0 (2977f49)` in a release build.
+//! Also passes on the level of optimisation.
 
 use std::path::Path;
 use std::process::Command;
@@ -20,6 +21,8 @@ fn main() {
         }
     }
     println!("cargo::rustc-env=PORTCULLIS_VERSION={version}");
+    let level = std::env::var("OPT_LEVEL").expect("set by Cargo");
+    println!("cargo::rustc-env=PORTCULLIS_OPT_LEVEL={level}");
 }
 
 /// What git prints. `None`: it is not installed, or these sources are not a clone.

@@ -109,6 +109,9 @@ fn draw(before: &Seen, now: &Seen) -> String {
         let stage = stage.replace('_', " ");
         let _ = writeln!(out, "{stage:<18}{count:>10}{p50:>10.1}{p99:>10.1}");
     }
+    if let Some(conditions) = now.timings["timing_conditions"].as_str() {
+        let _ = writeln!(out, "with {conditions}");
+    }
 
     let rows = |table: &Value| table["rows"].as_array().cloned().unwrap_or_default();
     let mut sessions = rows(&now.sessions);

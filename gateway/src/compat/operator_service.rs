@@ -97,7 +97,9 @@ impl Operator {
         Ok(match line.split_once(' ').unwrap_or((line, "")) {
             ("cluster", arguments) => cluster_command(arguments, self.cluster.as_ref()),
             ("status", "") => HealthRow::of(&self.health).table(),
-            ("timings", "") => HostReply::Timings(self.stages.json()).into_json(),
+            ("timings", "") => {
+                HostReply::Timings { stages: self.stages.json(), conditions: None }.into_json()
+            }
             ("log-level", level) => host::done(set_level(level)).into_json(),
             ("show", arguments) => {
                 let of =

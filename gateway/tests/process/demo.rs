@@ -129,6 +129,20 @@ fn the_script_keeps_the_records_apart_from_the_venue() {
 }
 
 #[test]
+fn records_that_had_no_limit_get_none() {
+    let mut demo = with_services();
+    demo.start(&["--quiet"], "\nready\n");
+    demo.await_page(9007, "/status", r#""healthy":true"#);
+    assert!(demo.end("TERM"), "{}", demo.log());
+    let path = demo.directory.join("portcullis-data/records.toml");
+    let file = || std::fs::read_to_string(&path).unwrap();
+    assert!(file().contains("keep_days = 1"));
+    std::fs::write(&path, file().replace("keep_days = 1", "")).unwrap();
+    demo.start(&["--quiet"], "\nready\n");
+    assert!(!file().contains("keep_days ="));
+}
+
+#[test]
 fn it_opens_the_two_partitions_of_release_0_3_0() {
     continue_released_demo("demo-84a04c31");
 }
@@ -157,15 +171,23 @@ fn continue_released_demo(fixture: &str) {
 
 #[test]
 fn a_taken_port_is_named_and_only_one_of_the_venue_ends_it() {
-    let mut demo = Demo::new();
+    let mut demo = with_services();
     let sbe = TcpListener::bind(demo.address(9002)).unwrap();
     demo.start(&[], "port 9002 of");
     assert!(!demo.end("0"));
+    let advice = demo.log();
+    let offset = advice.split("--port-offset ").nth(1).unwrap().trim();
+    demo.start(&["--quiet", "--port-offset", offset], "\nready\n");
+    demo.await_page(8080 + offset.parse::<u16>().unwrap(), "/ready", "");
+    assert!(demo.end("INT"), "{}", demo.log());
     drop(sbe);
 
     let _web = TcpListener::bind(demo.address(8080)).unwrap();
     demo.start(&["--quiet", "--halted"], "\nready\n");
-    assert!(demo.log().contains("not running: port 8080 of"));
+    assert!(demo.log().contains(&format!("http://{}", demo.address(8081))));
+    assert!(demo.log().contains("keep_days = 1"), "a second start keeps the limit");
+    let screen = demo.run("top --once");
+    assert!(screen.contains("durability disk"), "{screen}");
     assert!(demo.run("operate status").contains("operator"));
     demo.run(&format!("demo --address {}", Demo::new().ip));
     let file = std::fs::read_to_string(demo.directory.join("portcullis-data/demo.toml")).unwrap();

@@ -46,12 +46,14 @@ pub struct StatusWithProblems {
     pub status: VenueStatus,
     /// Of all hosts and consumers, most urgent first. Partition 1 adds those of the others.
     pub current_problems: Vec<CurrentProblem>,
+    /// What `timings` depend on, as text: the durability, and whether the build is unoptimised.
+    pub timing_conditions: Option<String>,
 }
 
 impl StatusWithProblems {
     /// Both in one response.
     pub fn new(status: VenueStatus, current_problems: Vec<CurrentProblem>) -> Self {
-        Self { status, current_problems }
+        Self { status, current_problems, timing_conditions: None }
     }
 }
 

@@ -110,7 +110,8 @@ impl Core {
             }
             Line::Status => self.status_line().await?,
             Line::Timings => {
-                HostReply::Timings(self.leading().ok_or_else(|| self.not_leader())?.stages.json())
+                let stages = self.leading().ok_or_else(|| self.not_leader())?.stages.json();
+                HostReply::Timings { stages, conditions: Some(self.timing_conditions()) }
             }
             _ => return Ok(None),
         };

@@ -13,6 +13,7 @@ use admin::tables::Role;
 use engine::Engine;
 use serde_json::json;
 use std::time::Duration;
+use storage::journal::Durability;
 
 /// After this timeout, the status omits the engine's values.
 const ENGINE_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
@@ -43,7 +44,20 @@ impl Core {
             sequence: host.committed_seq(),
             time_ms: host.utc_ns() / 1_000_000,
         };
-        StatusWithProblems::new(status, problems)
+        let mut status = StatusWithProblems::new(status, problems);
+        status.timing_conditions = Some(self.timing_conditions());
+        status
+    }
+
+    /// Each of them can multiply the latency.
+    pub(crate) fn timing_conditions(&self) -> String {
+        let durability = match self.fixed.config.host.durability {
+            Durability::Disk => "durability disk (each commit waits for the device)",
+            Durability::Process => "durability process",
+            Durability::None => "durability none",
+        };
+        let build = if app::IS_OPTIMISED { "" } else { ", unoptimised build" };
+        format!("{durability}{build}")
     }
 
     /// `operate status`. Scripts find the leader with it.

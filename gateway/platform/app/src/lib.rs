@@ -14,3 +14,7 @@ pub mod post;
 
 /// Version of the programs; a release build also names its commit.
 pub const VERSION: &str = env!("PORTCULLIS_VERSION");
+
+/// Whether the times of this build say anything about the product.
+#[doc(hidden)]
+pub const IS_OPTIMISED: bool = !matches!(env!("PORTCULLIS_OPT_LEVEL").as_bytes(), b"0" | b"1");

@@ -1,13 +1,12 @@
 //! The demo of a cluster: three hosts, which are restarted as a service manager would.
 
-use super::files::{CLUSTER_HOSTS, VenueFile};
-use super::{check_unused, operate, own_name, serve, venue_options};
+use super::files::{CLUSTER_HOSTS, Place, VenueFile};
+use super::{check_unused, operate, own_name, ports, serve, venue_options};
 use crate::server::supervisor::FIRST_START_OPTIONS;
 use crate::server::supervisor::process::{POLL, Supervised, stop_all};
 use anyhow::Context;
 use std::ffi::OsString;
 use std::io::{self, Write};
-use std::net::Ipv4Addr;
 use std::path::Path;
 use std::process::Child;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,11 +15,14 @@ use std::time::Duration;
 /// Long enough for another host to take over.
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 
-pub(super) fn run(address: Ipv4Addr, directory: &Path, stop: &AtomicBool) -> anyhow::Result<()> {
+pub(super) fn run(place: Place, directory: &Path, stop: &AtomicBool) -> anyhow::Result<()> {
+    CLUSTER_HOSTS.iter().try_for_each(|name| check_unused(&directory.join(name)))?;
+    let files_at = |place| -> anyhow::Result<Vec<_>> {
+        (0..CLUSTER_HOSTS.len() as u16).map(|at| VenueFile::of_host(place, at)).collect()
+    };
+    ports::check(place, files_at)?;
     let mut fix_addresses = Vec::new();
-    for (at, name) in (0..).zip(CLUSTER_HOSTS) {
-        let file = VenueFile::of_host(address, at)?;
-        check_unused(&file, &directory.join(name))?;
+    for (file, name) in files_at(place)?.iter().zip(CLUSTER_HOSTS) {
         file.write(&directory.join(name).with_extension("toml"))?;
         fix_addresses.push(format!("{} ({name})", file.listeners[0].fix.listen));
     }
@@ -50,10 +52,12 @@ fn watch(
             }
             host.keep_running(stop, || spawn_host(directory, name, &options))?;
         }
-        if !is_ready && are_all_voting(&directory.join(CLUSTER_HOSTS[0])) {
+        if !is_ready
+            && let Some(leader) = leader_of_whole_cluster(&directory.join(CLUSTER_HOSTS[0]))
+        {
             is_ready = true;
             options.retain(|option| !FIRST_START_OPTIONS.iter().any(|it| option == it));
-            print_next_steps(directory, fix)?;
+            print_next_steps(directory, fix, &leader)?;
         }
         std::thread::sleep(5 * POLL);
     }
@@ -72,18 +76,20 @@ fn spawn_host(directory: &Path, name: &str, options: &[OsString]) -> io::Result<
     Ok(process)
 }
 
-fn are_all_voting(data: &Path) -> bool {
+/// `None`: not all hosts vote yet.
+fn leader_of_whole_cluster(data: &Path) -> Option<String> {
     let response = app::operator::request(data, "cluster").unwrap_or_default();
     let cluster = &response["cluster"];
     let hosts = cluster["hosts"].as_array().into_iter().flatten();
-    cluster["leader"].is_string()
-        && hosts.filter(|host| host["part"] == "voter").count() == CLUSTER_HOSTS.len()
+    let is_whole = hosts.filter(|host| host["part"] == "voter").count() == CLUSTER_HOSTS.len();
+    cluster["leader"].as_str().filter(|_| is_whole).map(Into::into)
 }
 
-fn print_next_steps(directory: &Path, fix: &str) -> io::Result<()> {
+fn print_next_steps(directory: &Path, fix: &str, leader: &str) -> io::Result<()> {
     operate(&directory.join(CLUSTER_HOSTS[0])).arg("cluster").status()?;
     let directory = directory.display();
     let program = own_name();
+    let survivor = CLUSTER_HOSTS[usize::from(leader == CLUSTER_HOSTS[0])];
     writeln!(
         io::stdout(),
         "
@@ -91,8 +97,8 @@ Three hosts are ready. The leader accepts orders: FIX on {fix}.
 In another terminal:
 
   python3 docs/examples/keep_trading.py    # a client that knows all three
-  kill -9 $(cat {directory}/a.pid)    # the cluster fails over, and a rejoins
-  {program} operate --data {directory}/b cluster
+  kill -9 $(cat {directory}/{leader}.pid)    # the cluster fails over, and {leader} rejoins
+  {program} operate --data {directory}/{survivor} cluster
 
 Logs are in {directory}. Ctrl-C stops all."
     )

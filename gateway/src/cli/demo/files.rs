@@ -23,6 +23,18 @@ const LOG_STREAM_PORT: u16 = 9005;
 const MAKER_FIRM: u16 = 7;
 const TAKER_FIRM: u16 = 8;
 
+/// What a new demo keeps. Later starts take these keys from the previous files.
+const KEEP_DAYS: i64 = 1;
+const HISTORY_MIB: i64 = 256;
+const MESSAGES_KEPT: i64 = 1_000_000;
+
+/// Where a demo listens.
+#[derive(Clone, Copy)]
+pub(super) struct Place {
+    pub(super) address: Ipv4Addr,
+    pub(super) port_offset: u16,
+}
+
 /// The simulated market of a partition. It has its own sessions, so that an outage stalls no other.
 pub(super) struct Market {
     pub(super) maker: String,
@@ -75,6 +87,7 @@ struct PartitionHosts {
 
 pub(super) struct VenueFile {
     tables: Value,
+    pub(super) place: Place,
     /// By partition.
     pub(super) listeners: Vec<Listeners>,
 }
@@ -121,8 +134,8 @@ impl Listeners {
 }
 
 impl VenueFile {
-    pub(super) fn with_markets(address: Ipv4Addr, partitions: u16) -> anyhow::Result<Self> {
-        let mut file = Self::built_in(address, 0, partitions)?;
+    pub(super) fn with_markets(place: Place, partitions: u16) -> anyhow::Result<Self> {
+        let mut file = Self::built_in(place, 0, partitions)?;
         set(&mut file.tables["host"], "secrets_key", SECRETS_KEY)?;
         for partition in 1..=partitions.into() {
             Market::of(partition).add_to(&mut file.tables, partition)?;
@@ -131,16 +144,18 @@ impl VenueFile {
     }
 
     /// For the host at this position in [`CLUSTER_HOSTS`].
-    pub(super) fn of_host(address: Ipv4Addr, at: u16) -> anyhow::Result<Self> {
-        let mut file = Self::built_in(address, at * HOST_PORT_DISTANCE, 1)?;
+    pub(super) fn of_host(place: Place, at: u16) -> anyhow::Result<Self> {
+        let mut file = Self::built_in(place, at * HOST_PORT_DISTANCE, 1)?;
         set(&mut file.tables["host"], "durability", "process")?;
-        let log_stream = |at| SocketAddrV4::new(address, LOG_STREAM_PORT + at * HOST_PORT_DISTANCE);
+        let first_port = LOG_STREAM_PORT + place.port_offset;
+        let log_stream =
+            |at| SocketAddrV4::new(place.address, first_port + at * HOST_PORT_DISTANCE);
         let hosts = CLUSTER_HOSTS.into_iter().zip((0..).map(log_stream)).collect();
         set(&mut file.tables, "cluster", Cluster { name: CLUSTER_HOSTS[usize::from(at)], hosts })?;
         Ok(file)
     }
 
-    fn built_in(address: Ipv4Addr, port_offset: u16, partitions: u16) -> anyhow::Result<Self> {
+    fn built_in(place: Place, host_offset: u16, partitions: u16) -> anyhow::Result<Self> {
         let mut tables = Value::from(demo_with_partitions(partitions).parse::<Table>()?);
         let listen = SocketAddrV4::new(Ipv4Addr::LOCALHOST, LOG_STREAM_PORT);
         set(
@@ -148,23 +163,38 @@ impl VenueFile {
             "log_stream",
             LogStream { listen, key: HOSTS_KEY, read_keys: [READ_KEY] },
         )?;
-        relocate(&mut tables, address, port_offset);
+        relocate(&mut tables, place, host_offset);
         let further = tables.get("partition").and_then(Value::as_array).into_iter().flatten();
         let listeners = [&tables].into_iter().chain(further).cloned().map(Value::try_into);
-        Ok(Self { listeners: listeners.collect::<Result<_, _>>()?, tables })
+        Ok(Self { listeners: listeners.collect::<Result<_, _>>()?, tables, place })
+    }
+
+    /// Bounds the disk use of a new venue. An existing one keeps what its file at `path` has.
+    pub(super) fn limit_history(&mut self, path: &Path) -> anyhow::Result<()> {
+        let is_new = !path.with_file_name("journal").exists();
+        let previous = read(path);
+        for (table, key, limit) in
+            [("feed", "history_mib", HISTORY_MIB), ("host", "messages_kept", MESSAGES_KEPT)]
+        {
+            let earlier = || previous.as_ref()?.get(table)?.get(key)?.as_integer();
+            if let Some(value) = is_new.then_some(limit).or_else(earlier) {
+                set(&mut self.tables[table], key, value)?;
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn write(&self, path: &Path) -> anyhow::Result<()> {
         write(path, &self.tables)
     }
 
-    /// Writes the recorder's file. `database` is in the demo's directory.
+    /// Writes the recorder's file. `database` is in the demo's directory. Returns `keep_days`.
     pub(super) fn write_recorder(
         &self,
         path: &Path,
         listen: SocketAddr,
         database: &Path,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<Option<i64>> {
         let mut tables = Value::from(toml! {
             [venue]
             key = READ_KEY
@@ -175,7 +205,14 @@ impl VenueFile {
         set(&mut tables, "listen", listen)?;
         set(&mut tables["store"][0], "sqlite", database)?;
         self.set_hosts(&mut tables, |listeners| listeners.log_stream.listen)?;
-        write(path, &tables)
+        let is_new = !database.metadata().is_ok_and(|file| file.len() > 0);
+        let earlier = || read(path)?.get("store")?.get(0)?.get("keep_days")?.as_integer();
+        let keep_days = is_new.then_some(KEEP_DAYS).or_else(earlier);
+        if let Some(days) = keep_days {
+            set(&mut tables["store"][0], "keep_days", days)?;
+        }
+        write(path, &tables)?;
+        Ok(keep_days)
     }
 
     pub(super) fn write_web_accounts(&self, path: &Path, data: &Path) -> anyhow::Result<()> {
@@ -198,21 +235,23 @@ impl VenueFile {
     }
 }
 
-/// Moves all listeners to this address. Each address has its own multicast groups.
-fn relocate(value: &mut Value, address: Ipv4Addr, port_offset: u16) {
+/// Moves all listeners to this place. Each place has its own feed, which a cluster's hosts share.
+fn relocate(value: &mut Value, place: Place, host_offset: u16) {
+    let Place { address, port_offset } = place;
     match value {
         Value::Table(table) => {
-            table.iter_mut().for_each(|(_, it)| relocate(it, address, port_offset))
+            table.iter_mut().for_each(|(_, it)| relocate(it, place, host_offset))
         }
-        Value::Array(rows) => rows.iter_mut().for_each(|it| relocate(it, address, port_offset)),
+        Value::Array(rows) => rows.iter_mut().for_each(|it| relocate(it, place, host_offset)),
         Value::String(text) => match text.parse::<SocketAddrV4>() {
             Ok(group) if group.ip().is_multicast() => {
                 let middle_octets = (address.to_bits() ^ Ipv4Addr::LOCALHOST.to_bits()) & 0xFFFF;
                 let moved = Ipv4Addr::from_bits(group.ip().to_bits() ^ (middle_octets << 8));
-                *text = SocketAddrV4::new(moved, group.port()).to_string();
+                *text = SocketAddrV4::new(moved, group.port() + port_offset).to_string();
             }
             Ok(listener) => {
-                *text = SocketAddrV4::new(address, listener.port() + port_offset).to_string()
+                *text = SocketAddrV4::new(address, listener.port() + port_offset + host_offset)
+                    .to_string()
             }
             Err(_) => {}
         },
@@ -232,9 +271,15 @@ fn rows<'a>(tables: &'a mut Value, name: &str) -> &'a mut Vec<Value> {
     tables[name].as_array_mut().expect("the demo has such tables")
 }
 
+/// `None`: no earlier start has left a usable file.
+fn read(path: &Path) -> Option<Table> {
+    toml::from_slice(&sys::fs::file::read(path).ok()?).ok()
+}
+
 fn write(path: &Path, tables: &Value) -> anyhow::Result<()> {
     let text = format!(
-        "# Each start of `portcullis demo` replaces this file.\n{}",
+        "# Each start of `portcullis demo` replaces this file.\n\
+         # It takes over only keep_days, history_mib and messages_kept.\n{}",
         toml::to_string(tables)?
     );
     sys::fs::file::write(path, &text).with_context(|| format!("cannot write {}", path.display()))

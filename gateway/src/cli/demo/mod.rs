@@ -1,17 +1,18 @@
 //! `portcullis demo`: the demo venue with a simulated market, the web gateway and the recorder.
 //!
-//! `files.rs` writes their configuration, `services.rs` runs the last two, and `cluster.rs` is the
-//! demo of three hosts.
+//! `files.rs` writes their configuration, `services.rs` runs the last two, `ports.rs` finds their
+//! ports, and `cluster.rs` is the demo of three hosts.
 
 mod cluster;
 mod files;
+mod ports;
 mod services;
 
 use crate::server::supervisor::process::{
     POLL, Supervised, catch_stop, read_output, stop_all, this_program,
 };
 use anyhow::{Context, bail, ensure};
-use files::{MARKET_KEY, Market, VenueFile};
+use files::{MARKET_KEY, Market, Place, VenueFile};
 use services::Services;
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -25,7 +26,8 @@ use sys::fs::file::DataDir;
 const DATABASE: &str = "records.db";
 /// The options that the venue does not get as they are: without a value, and with one.
 const OWN_FLAGS: [&str; 2] = ["--quiet", "--cluster"];
-const OWN_OPTIONS: [&str; 5] = ["--address", "--build", "--data", "--partitions", "--records"];
+const OWN_OPTIONS: [&str; 6] =
+    ["--address", "--build", "--data", "--partitions", "--port-offset", "--records"];
 
 /// The options that `demo` has beyond those of `serve`.
 #[derive(Debug, clap::Args)]
@@ -36,9 +38,13 @@ pub struct DemoArgs {
     /// Run only a cluster of three hosts on this machine, and restart a host that ends.
     #[arg(long, conflicts_with = "config")]
     cluster: bool,
-    /// Listen on another loopback address, such as 127.0.0.2, if a port is taken.
+    /// Listen on another loopback address, such as 127.0.0.2.
     #[arg(long, default_value = "127.0.0.1", conflicts_with_all = ["config", "print_config"])]
     address: Ipv4Addr,
+    /// Add this number to all ports, if one is taken.
+    #[arg(long, value_name = "NUMBER", default_value_t = 0, conflicts_with_all = ["config", "print_config"])]
+    #[arg(value_parser = clap::value_parser!(u16).range(..=i64::from(ports::OFFSET_MAX)))]
+    port_offset: u16,
     /// A shell command that builds the web gateway and the recorder while the venue runs.
     #[arg(long, hide = true)]
     build: Option<String>,
@@ -71,19 +77,22 @@ pub fn run(
         "the demo's passwords are public, so --address must be in 127.0.0.0/8"
     );
     let stop = catch_stop()?;
+    let place = Place { address: args.address, port_offset: args.port_offset };
     if args.cluster {
         if partitions.is_some() {
             tracing::warn!("--cluster does not use --partitions");
         }
         let data = data.map_or_else(|| default_directory(1), Path::to_owned);
-        cluster::run(args.address, &data.join("cluster"), &stop)?;
+        cluster::run(place, &data.join("cluster"), &stop)?;
         return Ok(ExitCode::SUCCESS);
     }
     let data = data.map_or_else(|| default_directory(partitions.unwrap_or(1)), Path::to_owned);
     let partitions = partitions.unwrap_or_else(|| partitions_in(&data));
-    let file = VenueFile::with_markets(args.address, partitions)?;
-    check_unused(&file, &data)?;
+    check_unused(&data)?;
+    ports::check(place, |place| Ok(vec![VenueFile::with_markets(place, partitions)?]))?;
+    let mut file = VenueFile::with_markets(place, partitions)?;
     let path = data.join("demo.toml");
+    file.limit_history(&path)?;
     file.write(&path)?;
     let database = choose_database(&data, args.records.as_deref())?;
 
@@ -162,6 +171,10 @@ impl Demo<'_> {
             "feed",
             format_args!("{} listen --book --config {}", own_name(), config.display()),
         )?;
+        print_place(
+            "operator",
+            format_args!("{} operate --data {} status", own_name(), self.data.display()),
+        )?;
         match &self.args.build {
             Some(command) => self.services.build(command),
             None => self.start_services(),
@@ -206,19 +219,11 @@ fn partitions_in(data: &Path) -> u16 {
 }
 
 /// The files of a demo that runs must not be replaced.
-fn check_unused(file: &VenueFile, data: &Path) -> anyhow::Result<()> {
-    file.listeners.iter().flat_map(files::Listeners::addresses).try_for_each(check_port)?;
+fn check_unused(data: &Path) -> anyhow::Result<()> {
     let is_locked = data.exists()
         && DataDir::lock(data).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock);
     ensure!(!is_locked, "a venue runs in {}; stop it, or choose another --data", data.display());
     Ok(())
-}
-
-fn check_port(address: SocketAddr) -> anyhow::Result<()> {
-    let fix =
-        "stop the program that has it (`ss -ltnp`), or choose another --address, such as 127.0.0.2";
-    let describe = || format!("port {} of {} is taken; {fix}", address.port(), address.ip());
-    sys::tcp::free_address(address).map(drop).with_context(describe)
 }
 
 fn serve(file: &Path, data: &Path) -> Command {

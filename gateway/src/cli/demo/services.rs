@@ -1,7 +1,7 @@
 //! The demo's recorder and web gateway. The venue also runs if one of them cannot.
 
 use super::files::{READ_KEY, SECRETS_KEY, VenueFile};
-use super::{check_port, operate, print_place, spawn};
+use super::{operate, ports, print_place, spawn};
 use crate::cli::http::http_body;
 use crate::server::supervisor::process::{POLL, Supervised, stop_all};
 use anyhow::Context;
@@ -71,13 +71,19 @@ impl Services {
     }
 
     fn start_recorder(&mut self, file: &VenueFile, database: &Path) -> anyhow::Result<()> {
-        let listen = SocketAddr::new(file.listeners[0].fix.listen.ip(), RECORDER_PORT);
-        check_port(listen)?;
+        let listen = ports::free_from(file.place, RECORDER_PORT)?;
         let path = database.with_file_name("records.toml");
-        file.write_recorder(&path, listen, database)?;
-        self.run("portcullis-records", |command| command.arg("run").arg(path))?;
+        let keep_days = file.write_recorder(&path, listen, database)?;
+        self.run("portcullis-records", |command| command.arg("run").arg(&path))?;
         await_tables(listen);
-        Ok(print_place("records", format_args!("the SQLite database {}", database.display()))?)
+        print_place("records", format_args!("the SQLite database {}", database.display()))?;
+        if let Some(days) = keep_days {
+            print_place(
+                "",
+                format_args!("older rows expire: keep_days = {days} in {}", path.display()),
+            )?;
+        }
+        Ok(())
     }
 
     fn start_web(
@@ -86,8 +92,7 @@ impl Services {
         data: &Path,
         records: Option<&Path>,
     ) -> anyhow::Result<()> {
-        let listen = SocketAddr::new(file.listeners[0].fix.listen.ip(), WEB_PORT);
-        check_port(listen)?;
+        let listen = ports::free_from(file.place, WEB_PORT)?;
         let accounts = data.join("web-accounts.toml");
         file.write_web_accounts(&accounts, data)?;
         create_admin_key(data)?;

@@ -19,7 +19,10 @@ pub enum HostReply {
         problems: Vec<CurrentProblem>,
     },
     Consumers(Vec<ConsumerStatus>),
-    Timings(Value),
+    Timings {
+        stages: Value,
+        conditions: Option<String>,
+    },
     Cluster(Overview),
 }
 
@@ -39,7 +42,9 @@ impl HostReply {
                     ["name", "seq", "connected", "retainedBytes", "retainedBytesMax", "lost"];
                 json!({"ok": true, "columns": columns, "rows": rows, "more": false})
             }
-            Self::Timings(timings) => json!({"ok": true, "timings": timings}),
+            Self::Timings { stages, conditions } => {
+                json!({"ok": true, "timings": stages, "timing_conditions": conditions})
+            }
             Self::Cluster(overview) => json!({"ok": true, "cluster": overview}),
         }
     }

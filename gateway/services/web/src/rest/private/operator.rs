@@ -36,6 +36,8 @@ responses! {
         instruments: Vec<InstrumentStatus>,
         /// Latency by stage; null unless the venue is on this host
         timings: Option<BTreeMap<String, StageLatency>>,
+        /// What they depend on: the durability, and whether the build is unoptimised
+        timing_conditions: Option<String>,
         /// As `portcullis operate cluster` has it; null unless a node of a cluster is on this host
         cluster: Option<Map<String, Value>>,
         /// As in the status of the admin API
@@ -124,6 +126,7 @@ pub(super) async fn status(
 ) -> Result<VenueStatus, ApiError> {
     parameters.finish()?;
     let timings = read(request, "timings", "timings").await;
+    let timing_conditions = read(request, "timings", "timing_conditions").await;
     let cluster = read(request, "cluster", "cluster").await;
     let of_venue = read(request, "status", "current_problems").await;
     let current_problems = crate::monitoring::diagnosis::with_own(request.app, of_venue);
@@ -134,6 +137,7 @@ pub(super) async fn status(
     let instruments = 0..engine.instruments().len();
     Ok(VenueStatus {
         is_ready,
+        timing_conditions,
         may_change: !request.caller.read_only,
         time: exchange.time(),
         sequence: engine.seq(),
