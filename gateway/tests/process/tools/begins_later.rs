@@ -263,7 +263,8 @@ fn what_a_snapshot_counts_on_in_an_message_store_is_asked_for() {
     assert_eq!((code, hashes(&reported)), (1, live), "{reported}");
     assert_eq!(reported["outboxes"]["behind"][0]["session"], 1, "{reported}");
     let (code, reported) = snapshot_json("verify", &venue.data());
-    assert!(code == 1 && reported["begunFrom"].is_null(), "{reported}");
+    // A start would go on without those reports.
+    assert!(code == 1 && reported["begunFrom"] == reported["snapshots"][0]["file"], "{reported}");
     let wrong = reported["snapshots"][0]["wrong"].as_str().unwrap();
     assert!(wrong.contains("sessions/1/1.out does not have message"), "{wrong}");
     fs::write(&path, &whole).unwrap();

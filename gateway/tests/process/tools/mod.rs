@@ -191,6 +191,11 @@ fn beside_a_running_venue_a_journal_is_never_called_damaged() {
     assert!(lines[0]["seq"].as_u64().unwrap() > 20_000);
 }
 
+/// As if the venue had crashed before it recorded one.
+fn forget_synced_position(venue: &Venue) {
+    std::fs::remove_file(venue.data().join("log.synced")).unwrap();
+}
+
 #[test]
 fn a_torn_end_is_no_damage_and_rot_is() {
     let venue = traded();
@@ -198,6 +203,8 @@ fn a_torn_end_is_no_damage_and_rot_is() {
     // The last batch is truncated: the log is shorter and valid.
     let last = end(&venue) - 512;
     flip(&venue, last + 100);
+    assert_eq!(venue.journal_json("verify", &[]).0, 1, "the stop has synced that batch");
+    forget_synced_position(&venue);
     let (code, lines) = venue.journal_json("verify", &[]);
     assert_eq!((code, &lines[0]["end"]["kind"]), (0, &"torn".into()), "{}", lines[0]);
     assert_eq!(lines[0]["commands"], commands - 1);
@@ -229,11 +236,16 @@ fn what_verify_calls_damaged_a_start_rejects_and_nothing_else() {
     let (segment, used) = (first_segment(&venue), end(&venue));
     let whole = std::fs::read(&segment).unwrap();
     let (mut dice, mut verdicts) = (Dice(1), [0, 0, 0]);
-    for n in 0..16 {
+    let synced = std::fs::read(venue.data().join("log.synced")).unwrap();
+    for n in 0..24 {
         // In a header, among commands or in the padding, and often in the last batch.
         let block = if n % 4 == 0 { used / 512 - 1 } else { dice.below(used / 512) };
         let at = 512 * block + [dice.below(64), 64 + dice.below(100), dice.below(512)][n % 3];
         flip(&venue, at);
+        std::fs::write(venue.data().join("log.synced"), &synced).unwrap();
+        if n < 16 {
+            forget_synced_position(&venue);
+        }
         let (code, lines) = venue.journal_json("verify", &[]);
         let (printed, torn) = (&lines[0], lines[0]["end"]["kind"] == "torn");
         venue.spawn();
