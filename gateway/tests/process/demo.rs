@@ -100,7 +100,7 @@ fn with_services() -> Demo {
 fn it_trades_shows_and_records_and_a_kill_leaves_nothing() {
     let mut demo = with_services();
     demo.start(&["--data", "my data", "--build", "true"], "with the operator console");
-    assert!(demo.log().contains(&format!("{} as CLIENT1", demo.address(9001))));
+    assert!(demo.log().contains(&format!("{} as CLIENT3", demo.address(9001))));
     demo.await_page(8080, "/api/v3/trades?symbol=BTCUSD", "price");
     demo.await_page(9007, "/status", r#""healthy":true"#);
     assert!(demo.directory.join("my data/records.db").exists());

@@ -159,8 +159,13 @@ impl Demo<'_> {
             }
         }
         writeln!(io::stdout(), "\nThe demo runs until Ctrl-C. Connect to:")?;
-        let logon = "as CLIENT1 with the password client1, TargetCompID PORTCULLIS";
+        // The examples use CLIENT1 and CLIENT2, whose numbers a new engine would not know.
+        let logon = "as CLIENT3 with the password client3, TargetCompID PORTCULLIS";
         print_place("FIX", format_args!("{} {logon}", first.fix.listen))?;
+        print_place(
+            "",
+            format_args!("FIX 4.4 with ResetOnLogon=Y; symbols BTC-USD, ETH-USD, ACME"),
+        )?;
         print_place(
             "SBE",
             format_args!("{} as BINARY1 with the HMAC key binary1", first.sbe.listen),

@@ -132,3 +132,15 @@ fn by_default_the_log_names_the_option_and_price_lists_a_symbol() {
     });
     assert_eq!(log.matches("--lenient").count(), 4, "{log}");
 }
+
+#[test]
+fn only_a_first_logon_with_an_old_store_gets_advice() {
+    let log = log_of("--no-market", |sandbox| {
+        let _new = sandbox.log_on("NEW");
+        let mut old = FixClient::connect(sandbox.address("/fix"), "OLD");
+        old.next_out = 9;
+        old.log_on();
+    });
+    assert_eq!(log.matches("ResetOnLogon=Y").count(), 1, "{log}");
+    assert!(log.contains("OLD logs on with MsgSeqNum 9"), "{log}");
+}

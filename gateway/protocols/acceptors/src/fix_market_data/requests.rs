@@ -216,12 +216,8 @@ impl Request<'_, '_> {
         let depth = depth.and_then(|depth| usize::try_from(depth).ok());
         let depth = depth.filter(|depth| *depth <= DEPTH_MAX);
         let depth = depth.ok_or((b'5', &b"MarketDepth is 0 (all), or 1 to 100 levels"[..]))?;
-        let incremental = match self.fields.get(tag::MD_UPDATE_TYPE) {
-            Some(b"1") => true,
-            Some(_) => false,
-            None if once => false,
-            None => return Err((b'6', b"a subscription needs an MDUpdateType")),
-        };
+        // Without the field, each message has the whole state, which any client can use.
+        let incremental = self.fields.get(tag::MD_UPDATE_TYPE) == Some(b"1");
         let aggregated = self.fields.get(tag::AGGREGATED_BOOK) != Some(b"N");
         if !aggregated && depth != 0 {
             return Err((b'5', b"order by order (266=N) comes in full depth only (264=0)"));

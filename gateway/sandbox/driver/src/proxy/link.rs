@@ -168,7 +168,7 @@ impl Link {
         let is_logon = matches!(message.kind, Kind::Logon | Kind::Negotiate);
         self.is_search = message.kind == Kind::Negotiate && !message.is_reset;
         if is_logon && self.session.is_empty() {
-            self.admit(message.comp_id.clone().unwrap_or_default(), shared);
+            self.admit(&message, shared);
         }
         if self.protocol == Protocol::Fix {
             self.adapt_header(&mut frame, is_logon, shared);
@@ -287,13 +287,22 @@ impl Link {
     }
 
     /// The venue rejects a client that could not be made a member.
-    fn admit(&mut self, comp_id: String, shared: &mut Shared<'_>) {
+    fn admit(&mut self, logon: &Message, shared: &mut Shared<'_>) {
+        let comp_id = logon.comp_id.clone().unwrap_or_default();
         let access = if self.protocol == Protocol::Sbe { Access::Sbe } else { Access::Fix };
         if comp_id != WEB_SESSION {
             match shared.members.admit(shared.venue, &comp_id, access) {
                 Ok(member) => {
                     self.is_signed = !member.has_credentials;
-                    member.ports.insert(self.port);
+                    let is_first = member.ports.insert(self.port);
+                    if let (true, Access::Fix, Some(number @ 2..)) = (is_first, access, logon.seq) {
+                        tracing::warn!(
+                            "sandbox: {comp_id} logs on with MsgSeqNum {number}, but this sandbox \
+                             begins at 1. Its engine may reject the logon, or resend the orders \
+                             of an earlier run\n  fix: set ResetOnLogon=Y (141=Y), or delete the \
+                             engine's message store"
+                        );
+                    }
                 }
                 Err(error) => tracing::warn!("sandbox: {error:#}"),
             }

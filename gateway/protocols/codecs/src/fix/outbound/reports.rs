@@ -443,7 +443,9 @@ fn write_mass_cancel(
 fn business_reject(w: &mut Writer<'_>, m: &oe::BusinessReject) {
     let ref_msg_type = text(&m.ref_msg_type);
     let ref_id = text(&m.ref_id);
-    let message_text = texts::business_rejected(m.reason, m.throttled != 0);
+    let message_text = texts::other_port(m.reason, ref_msg_type)
+        .filter(|_| m.throttled == 0)
+        .unwrap_or_else(|| texts::business_rejected(m.reason, m.throttled != 0));
     let reason = texts::business_reject_reason(m.reason).into();
     session::business_reject(w, m.ref_seq_num.get(), ref_msg_type, ref_id, reason, message_text);
 }

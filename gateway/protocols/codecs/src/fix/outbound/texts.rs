@@ -84,6 +84,12 @@ pub fn field_fault(fault: FieldFault) -> &'static [u8] {
     }
 }
 
+/// Text (58) for a request that only the port for market data serves.
+pub(super) fn other_port(reason: u8, msg_type: &[u8]) -> Option<&'static [u8]> {
+    let is_for_market_data = reason == 3 && matches!(msg_type, b"V" | b"e" | b"g" | b"x");
+    is_for_market_data.then_some(b"Unsupported Message Type: send it to the FIX market data port")
+}
+
 /// Text (58) of a BusinessMessageReject, by BusinessRejectReason (380).
 pub fn business_rejected(reason: u8, throttled: bool) -> &'static [u8] {
     match reason {
