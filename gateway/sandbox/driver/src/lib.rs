@@ -37,6 +37,7 @@ mod controls;
 mod directory;
 mod driver;
 mod feed;
+mod grid;
 mod http;
 mod listing;
 pub mod market;

@@ -22,6 +22,7 @@ pub(crate) const DEMO: &str = "DEMO";
 const FIRST_FIRM: usize = 1001;
 /// What an account gets of every asset.
 const FUNDS: &str = "100000000";
+const AMPLE_FUNDS: &str = "1000000000000";
 const TRADES_KEPT: usize = 1000;
 /// Of one member. A client that puts something else than an account into tag 1 reaches it.
 const ACCOUNTS_MAX: usize = 10_000;
@@ -223,7 +224,7 @@ impl Members {
                 // A request may have named one that could not be created.
                 if venue.get(Kind::Account, &account)?.is_some() {
                     venue.command(Command::Deposit(Funds {
-                        amount: FUNDS.into(),
+                        amount: funds(venue, asset).into(),
                         asset: asset.into(),
                         account,
                     }))?;
@@ -279,8 +280,13 @@ fn credential(is_sbe: bool) -> Fields {
 
 /// The table of a funded account that every session of its firm can use.
 fn account(venue: &Venue, firm: usize, name: &str) -> anyhow::Result<Value> {
-    let deposit: Fields = assets(venue)?.into_iter().map(|asset| (asset, json!(FUNDS))).collect();
+    let deposit: Fields =
+        assets(venue)?.iter().map(|asset| (asset.clone(), json!(funds(venue, asset)))).collect();
     Ok(json!({"name": name, "firm": firm, "funded": true, "shared": true, "deposit": deposit}))
+}
+
+fn funds(venue: &Venue, asset: &str) -> &'static str {
+    if venue.ample_assets.contains(asset) { AMPLE_FUNDS } else { FUNDS }
 }
 
 fn assets(venue: &Venue) -> anyhow::Result<Vec<String>> {

@@ -144,3 +144,27 @@ fn only_a_first_logon_with_an_old_store_gets_advice() {
     assert_eq!(log.matches("ResetOnLogon=Y").count(), 1, "{log}");
     assert!(log.contains("OLD logs on with MsgSeqNum 9"), "{log}");
 }
+
+#[test]
+fn the_first_order_of_a_symbol_limits_no_later_one() {
+    let sandbox = Sandbox::start(LENIENT);
+    let mut client = sandbox.log_on("MINE");
+    for (symbol, first_price, quantity, price) in [
+        ("DBK", "15.5", "0.5", "15.502"),
+        ("ZNH7", "110.5", "1", "110.5078125"),
+        ("ETHUSD", "1", "0.00012345", "3000"),
+        ("USD/JPY", "150", "5000000", "150.123"),
+        ("SHIB-USDT", "0.00001", "5000000000", "0.00000987"),
+        ("BTC-KRW", "90000000", "2", "90000000.5"),
+    ] {
+        for (id, quantity, price) in [("a", "1", first_price), ("b", quantity, price)] {
+            let terms = format!("55={symbol}|54=1|38={quantity}|40=2|44={price}");
+            client.send("D", &format!("11={id}{symbol}|{terms}|60=NOW|"));
+            let report = client.expect_skipping(&format!("11={id}{symbol}"));
+            assert!(report.has("150=0"), "{report:?}");
+        }
+    }
+    // The makers keep to cents and whole shares.
+    client.send("D", "11=taker|55=DBK|54=1|38=5000|40=1|60=NOW|");
+    assert!(client.expect_skipping("11=taker 150=F 31=15.66").number("32") > 0);
+}

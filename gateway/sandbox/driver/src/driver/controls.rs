@@ -3,7 +3,8 @@
 
 use crate::controls::{Control, Target};
 use crate::driver::Sandbox;
-use crate::listing::{self, Grid};
+use crate::grid::Fineness;
+use crate::listing;
 use crate::market::Instrument;
 use crate::proxy::faults::Fault;
 use crate::proxy::rejects::Reason;
@@ -46,7 +47,15 @@ impl Sandbox {
                 });
             }
             Control::Price { symbol, price } => {
-                listing::list(&self.venue, &self.members, &symbol, price, Grid::Fine)?;
+                let fineness = if self.options.lenient { Fineness::Open } else { Fineness::Fine };
+                listing::list(
+                    &mut self.venue,
+                    &self.members,
+                    &mut self.market,
+                    &symbol,
+                    price,
+                    fineness,
+                )?;
                 self.market.move_to(&symbol, price, now_ns)?;
                 self.proxy.leniency.on_price(&symbol);
                 return Ok(self.market.status()[&symbol].take());

@@ -4,7 +4,8 @@ use crate::controls::{Access, Lines};
 use crate::directory::Directory;
 use crate::driver::Sandbox;
 use crate::feed::Feed;
-use crate::listing::{self, Grid};
+use crate::grid::Fineness;
+use crate::listing;
 use crate::market::{Behaviour, Logons, Market, PRICES};
 use crate::members::Members;
 use crate::options::{ClockMode, MANUAL_START_NS, Options, Service};
@@ -119,10 +120,17 @@ impl Sandbox {
             apply(&self.venue, &mut self.members, file)
                 .with_context(|| format!("--apply {}", file.display()))?;
         }
-        let grid = if self.options.lenient { Grid::Fine } else { Grid::Plain };
+        let fineness = if self.options.lenient { Fineness::Open } else { Fineness::Plain };
         for (symbol, price) in &self.options.price {
-            listing::list(&self.venue, &self.members, symbol, *price, grid)
-                .with_context(|| format!("--price {symbol}"))?;
+            listing::list(
+                &mut self.venue,
+                &self.members,
+                &mut self.market,
+                symbol,
+                *price,
+                fineness,
+            )
+            .with_context(|| format!("--price {symbol}"))?;
         }
         let given = self.options.price.iter().map(|(symbol, price)| (&symbol[..], *price));
         if !self.options.no_market {

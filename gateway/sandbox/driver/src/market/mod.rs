@@ -12,6 +12,7 @@ pub(crate) use book::Behaviour;
 pub(crate) use prices::Random;
 pub(crate) use trader::{Instrument, Order};
 
+use crate::grid::{Fineness, Grid};
 use crate::values::Decimal;
 use anyhow::{Context, ensure};
 use book::Book;
@@ -21,7 +22,7 @@ use sbe_schemas::internal::{NS_PER_S, ONE};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Side, TimeInForce};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use trader::Trader;
 
@@ -64,6 +65,8 @@ pub(crate) struct Market {
     seed: u64,
     /// Of books that are added.
     behaviour: Behaviour,
+    /// Instruments with [`Fineness::Open`]. The market still uses the usual steps for their price.
+    pub(crate) open_symbols: BTreeSet<String>,
     /// Time of the last step.
     pub(crate) stepped_ns: u64,
 }
@@ -90,6 +93,7 @@ impl Market {
             lasting_quotes: BTreeMap::new(),
             seed,
             behaviour,
+            open_symbols: BTreeSet::new(),
             stepped_ns: now_ns,
         })
     }
@@ -130,6 +134,17 @@ impl Market {
         time_ns: u64,
     ) -> anyhow::Result<()> {
         self.add(symbol, price)?;
+        if self.open_symbols.contains(symbol) {
+            let listed = self.instrument(symbol)?;
+            let usual = Grid::of(symbol, price, Fineness::Fine);
+            self.book(symbol)?.instrument = Instrument {
+                tick: usual.tick.max(listed.tick),
+                lot: usual.lot.max(listed.lot),
+                // The sum of a side is limited, and clients need most of it.
+                quantity_max: listed.quantity_max.min(usual.quantity_max / 10),
+                ..listed
+            };
+        }
         self.book(symbol).map(|book| book.fair.set(price.to_f64(), time_ns))
     }
 

@@ -70,6 +70,8 @@ pub(crate) struct Venue {
     pub(crate) data: PathBuf,
     /// Key of its log stream and of its stored secrets.
     pub(crate) secret: String,
+    /// Assets of unknown value, of which accounts get far more than of others.
+    pub(crate) ample_assets: std::collections::BTreeSet<String>,
 }
 
 impl Venue {
@@ -93,6 +95,7 @@ impl Venue {
         let start = Start { config, clock: settings.clock, directory: settings.directory.into() };
         let addresses = serde_json::from_str(&exchange(&mut input, &mut output, &start)?)?;
         Ok(Self {
+            ample_assets: Default::default(),
             process,
             input,
             output,

@@ -6,7 +6,8 @@ mod orders;
 
 pub(super) use orders::Orders;
 
-use crate::listing::{self, Grid};
+use crate::grid::{Fineness, Grid};
+use crate::listing;
 use crate::market::Market;
 use crate::members::Members;
 use crate::options::Options;
@@ -126,14 +127,14 @@ impl Leniency {
             .iter()
             .filter_map(|tag| terms.parsed(*tag))
             .find(|price| *price > Decimal(0));
-        let grid = if price.is_some() { Grid::Fine } else { Grid::AnyPrice };
+        let has_price = price.is_some();
         let price = price.unwrap_or(DEFAULT_PRICE);
-        let is_new = listing::list(venue, members, symbol, price, grid)?;
-        if is_new && grid == Grid::AnyPrice {
+        let is_new = listing::list(venue, members, market, symbol, price, Fineness::Open)?;
+        if is_new && !has_price {
             self.unpriced.insert(symbol.into());
         }
-        if is_new || grid == Grid::Fine && self.unpriced.remove(symbol) {
-            let price = market_price(terms, price);
+        if is_new || has_price && self.unpriced.remove(symbol) {
+            let price = market_price(symbol, terms, price);
             tracing::info!("sandbox: {symbol} is listed at {price}; the control `price` moves it");
             if self.has_market {
                 market.move_to(symbol, price, venue.now_ns())?;
@@ -209,10 +210,12 @@ impl Leniency {
 }
 
 /// A first limit order rests 1 % from its market, so that the client can replace and cancel it.
-fn market_price(terms: &Fields, Decimal(price): Decimal) -> Decimal {
+fn market_price(symbol: &str, terms: &Fields, Decimal(price): Decimal) -> Decimal {
+    let tick = Grid::of(symbol, Decimal(price), Fineness::Fine).tick;
+    let distance = price / 100 / tick * tick;
     match (terms.get(40), terms.get(54)) {
-        (Some(b"2"), Some(b"1")) => Decimal(price.saturating_add(price / 100)),
-        (Some(b"2"), Some(_)) => Decimal(price - price / 100),
+        (Some(b"2"), Some(b"1")) => Decimal(price.saturating_add(distance)),
+        (Some(b"2"), Some(_)) => Decimal(price - distance),
         _ => Decimal(price),
     }
 }
