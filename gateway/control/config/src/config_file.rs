@@ -51,6 +51,7 @@ pub struct ConfigFile {
 #[derive(Deserialize)]
 struct Options {
     venue: VenueOptions,
+    #[serde(default)]
     feed: FeedOptions,
     host: HostKeys,
 }

@@ -57,6 +57,7 @@ pub mod partitions;
 mod permissions;
 pub mod planning;
 mod reference_data;
+mod required_keys;
 mod terms;
 pub(crate) mod warnings;
 
@@ -90,7 +91,8 @@ pub struct Config {
     pub tls: Option<Tls>,
     /// Market data over FIX.
     pub fix_market_data: Option<FixMarketData>,
-    /// Multicast market data.
+    /// Multicast market data; absent: for this host only.
+    #[serde(default = "Feed::on_this_host")]
     pub feed: Feed,
     /// The log for followers; absent: none.
     pub log_stream: Option<LogStream>,
@@ -179,12 +181,13 @@ impl Config {
         let mut config = config_file::tables_of(text).map_err(|error| {
             let problem = config_file::with_option_keys(error.message().replace('\n', " "));
             let is_missing = problem.starts_with("missing field");
-            // A missing table is reported at the start of the file.
-            let is_table = is_missing && error.span().is_some_and(|span| span.is_empty());
+            if is_missing && let Some(all) = required_keys::missing_in(text, file) {
+                return all;
+            }
             vec![ConfigError {
                 file: file.into(),
                 line: None,
-                key: if is_table { "(the file)".into() } else { place_of(&error, text) },
+                key: place_of(&error, text),
                 problem,
                 fix: format!(
                     "{}; `portcullis serve --print-config` shows common keys, and \

@@ -81,6 +81,22 @@ pub struct Tally {
     effects: BTreeMap<String, (String, usize)>,
 }
 
+/// A misspelt asset is a new one, so the operator must see their names.
+fn notes_on_assets(names: &BTreeSet<String>) -> Vec<String> {
+    let names = Vec::from_iter(names.iter().map(String::as_str));
+    let mut notes = vec![format!("the new assets are {}", names.join(", "))];
+    let mut by_capitals = BTreeMap::new();
+    for name in names {
+        if let Some(other) = by_capitals.insert(name.to_ascii_uppercase(), name) {
+            notes.push(format!(
+                "warning: {other} and {name} differ only in case, and are two assets; if they are \
+                 one, use one spelling"
+            ));
+        }
+    }
+    notes
+}
+
 impl Tally {
     /// Counts a change of an import of `kind`.
     pub fn add(&mut self, kind: Kind, Change { key, before, after, effects }: Change) {
@@ -122,6 +138,7 @@ impl Tally {
         let implied = self.implied.iter();
         let mut notes: Vec<_> =
             implied.map(|(kind, ids)| format!("new {}s: {}", kind.name(), ids.len())).collect();
+        notes.extend(self.implied.get(&Kind::Asset).into_iter().flat_map(notes_on_assets));
         let (raised, effects) = &self.limits;
         if !raised.is_empty() {
             notes.push("raises the limits to make room".into());
@@ -155,4 +172,18 @@ pub fn send(
     let line = empty.replacen(&format!("\"{table}\":[]"), &format!("\"{table}\":[{rows}]"), 1);
     let line = Some(line).filter(|line| line.len() <= REQUEST_BYTES_MAX);
     local_encoded(data, &request, line.ok_or(Failure::TooLarge))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn new_assets_are_named_and_a_second_spelling_gets_a_warning() {
+        let mut tally = Tally::default();
+        tally.implied.insert(Kind::Asset, ["EUR", "XAU", "eur"].map(Into::into).into());
+        let notes = tally.notes();
+        assert_eq!(notes[..2], ["new assets: 3", "the new assets are EUR, XAU, eur"]);
+        assert!(notes[2].starts_with("warning: EUR and eur differ only in case"));
+    }
 }

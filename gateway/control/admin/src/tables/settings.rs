@@ -18,8 +18,11 @@ pub struct Venue {
     pub comp_id: String,
     /// Number of the market segment that this process runs; 1 in a file with `[[partition]]`
     /// tables.
+    ///
+    /// Default: 1.
     #[serde(skip_serializing)]
     #[schemars(skip)]
+    #[serde(default = "partition")]
     pub partition: u32,
     /// When day orders expire.
     ///
@@ -32,11 +35,15 @@ pub struct Venue {
     pub time_zone: Option<String>,
     /// Smallest HeartBtInt (108) accepted; a public venue would use 5.
     ///
+    /// Default: 1.
     /// Range: 1 to `heartbeat_max_s`.
+    #[serde(default = "heartbeat_min_s")]
     pub heartbeat_min_s: u32,
     /// Largest HeartBtInt (108) accepted.
     ///
+    /// Default: 3600.
     /// Range: up to 86400.
+    #[serde(default = "heartbeat_max_s")]
     pub heartbeat_max_s: u32,
     /// Shortest dead-man timer (5023) accepted.
     ///
@@ -94,6 +101,18 @@ pub struct Venue {
     /// Range: up to 86400000.
     /// See docs/rulebook.md#42-recovery.
     pub reopen_ms: Option<u32>,
+}
+
+fn partition() -> u32 {
+    1
+}
+
+fn heartbeat_min_s() -> u32 {
+    1
+}
+
+fn heartbeat_max_s() -> u32 {
+    3600
 }
 
 fn dead_man_min_ms() -> u32 {

@@ -59,11 +59,15 @@ pub struct Feed {
     pub own_thread: Option<bool>,
     /// Heartbeat interval of an idle feed.
     ///
+    /// Default: 1000.
     /// Range: 1 or more.
+    #[serde(default = "heartbeat_ms")]
     pub heartbeat_ms: u64,
     /// Time from one snapshot cycle to the next.
     ///
+    /// Default: 1000.
     /// Range: 1 or more.
+    #[serde(default = "snapshot_ms")]
     pub snapshot_ms: u64,
     /// Approximate size of the history on disk. Whole files are deleted, oldest first.
     ///
@@ -104,6 +108,28 @@ pub struct Feed {
     /// Range: 0 to 256; needs `replay`.
     #[serde(default)]
     pub unicast_leases_max: u16,
+}
+
+impl Feed {
+    /// For a file without the table: the groups that `portcullis listen` joins by default.
+    pub(crate) fn on_this_host() -> Self {
+        let table = toml::toml! {
+            a = "239.255.42.1:9101"
+            b = "239.255.42.2:9102"
+            snapshot = "239.255.42.3:9103"
+            interface = "127.0.0.1"
+            ttl = 0
+        };
+        table.try_into().expect("the other keys have defaults")
+    }
+}
+
+fn heartbeat_ms() -> u64 {
+    1000
+}
+
+fn snapshot_ms() -> u64 {
+    1000
 }
 
 fn history_mib() -> u64 {

@@ -62,10 +62,15 @@ pub struct Host {
     /// How connections are read and written; `auto` uses io_uring where the host allows it, and
     /// `xdp` bypasses the kernel.
     ///
+    /// Default: `auto`.
     /// See docs/xdp.md.
+    #[serde(default = "transport")]
     pub transport: Transport,
     /// `fused`: gateway and engine share a thread; `split`: each has its own; `auto`: fused on one
     /// or two physical cores, or under a CPU quota below three; see also `dedicated`.
+    ///
+    /// Default: `auto`.
+    #[serde(default = "placement")]
     pub placement: Placement,
     /// `auto`: idle hot threads spin briefly, or longer if they are pinned, then sleep; `poll`:
     /// busy polling, which takes a core for each.
@@ -191,6 +196,14 @@ pub struct Host {
     /// See docs/transports.md#load-balancers.
     #[serde(default)]
     pub trusted_proxies: Vec<String>,
+}
+
+fn transport() -> Transport {
+    Transport::Auto
+}
+
+fn placement() -> Placement {
+    Placement::Auto
 }
 
 /// A core, or several.
