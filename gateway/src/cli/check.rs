@@ -74,6 +74,7 @@ fn print_valid(
     let mut warnings = config.warnings();
     warnings.extend(config.passed_expiries(utc_now_ns()));
     warnings.extend(file.isolation_warning());
+    warnings.extend(config.certificates().ok().flatten().and_then(|loaded| loaded.warning()));
     // Only a warning: the file may be meant for another host.
     let mut warn = |ConfigError { key, problem, fix, .. }| {
         warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));

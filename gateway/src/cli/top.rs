@@ -131,14 +131,27 @@ fn draw(before: &Seen, now: &Seen) -> String {
     let mut instruments = rows(&now.instruments);
     let _ = writeln!(out, "\n{} instruments", instruments.len());
     instruments.sort_by_key(|instrument| std::cmp::Reverse(instrument["shownOrders"].as_u64()));
-    for i in instruments.iter().take(ROWS) {
-        let [symbol, phase, bid, offer, last] =
-            ["symbol", "phase", "bid", "offer", "last"].map(|column| text(&i[column]));
-        let orders = i["shownOrders"].to_string();
-        let _ = writeln!(
-            out,
-            "  {symbol:<18}{phase:<20}{bid:>12}{offer:>12}  last{last:>12}{orders:>8} orders"
-        );
+    instruments.truncate(ROWS);
+    out + &instrument_lines(&instruments)
+}
+
+/// Each column is as wide as its longest value, so that a line fits 80 columns.
+fn instrument_lines(instruments: &[Value]) -> String {
+    let mut rows = vec![["", "phase", "bid", "offer", "last", "orders"].map(String::from)];
+    for instrument in instruments {
+        let [symbol, phase, bid, offer, last] = ["symbol", "phase", "bid", "offer", "last"]
+            .map(|column| text(&instrument[column]).to_owned());
+        rows.push([symbol, phase, bid, offer, last, instrument["shownOrders"].to_string()]);
+    }
+    let mut out = String::new();
+    for row in &rows {
+        out.push(' ');
+        for (column, cell) in row.iter().enumerate() {
+            let width = rows.iter().map(|row| row[column].len()).max().unwrap_or(0);
+            let is_number = column >= 2;
+            out += &if is_number { format!(" {cell:>width$}") } else { format!(" {cell:<width$}") };
+        }
+        out.push('\n');
     }
     out
 }
@@ -184,4 +197,19 @@ fn longest_of(times: &[(f64, u64)], share: f64) -> f64 {
 
 fn text(value: &Value) -> &str {
     value.as_str().unwrap_or("-")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_symbol_in_an_auction_fits_80_columns() {
+        let instrument = serde_json::json!({
+            "symbol": "1000000SHIB-USDT", "phase": "volatility-auction", "bid": "0.00001234",
+            "offer": "0.00001235", "last": "0.00001234", "shownOrders": 1_000_000,
+        });
+        let lines = instrument_lines(&[instrument]);
+        assert_eq!(Vec::from_iter(lines.lines().map(str::len)), [78, 78]);
+    }
 }

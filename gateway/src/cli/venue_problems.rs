@@ -3,7 +3,7 @@
 use admin::current_problems::CurrentProblem;
 use admin::envelope::{Operation, Request};
 use admin::{Caller, Query};
-use problems::ProblemKind;
+use problems::{ProblemKind, Severity};
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::Path;
@@ -40,6 +40,9 @@ pub(super) fn of_earlier_release(health: &Value) -> Vec<CurrentProblem> {
 
 /// On standard error: like warnings, they stay out of the table that scripts read.
 pub(super) fn print(problems: &[CurrentProblem]) {
+    if problems.iter().all(|problem| problem.known_severity() == Severity::Advice) {
+        eprintln!("the venue is healthy");
+    }
     for problem in problems {
         eprintln!("{problem}\n  remedy: {}", problem.remedy);
     }

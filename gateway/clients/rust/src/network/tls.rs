@@ -90,6 +90,28 @@ fn unusable(path: &Path, cause: impl std::fmt::Display) -> Error {
     Error::invalid(format_args!("TLS: {}: {cause}", path.display()))
 }
 
+/// How the cause begins if the venue's certificate is not accepted.
+pub(crate) const BAD_CERTIFICATE: &str = "TLS: invalid peer certificate";
+
+fn describe(error: &rustls::Error) -> String {
+    use rustls::CertificateError as Fault;
+    let rustls::Error::InvalidCertificate(fault) = error else { return format!("TLS: {error}") };
+    let fix = match fault {
+        Fault::NotValidForName | Fault::NotValidForNameContext { .. } => {
+            "connect by a name in its subjectAltName, or set server_name"
+        }
+        Fault::ExpiredContext { .. } | Fault::NotValidYetContext { .. } => {
+            "check this host's clock, or have the venue renew it"
+        }
+        Fault::Other(other) if other.to_string().contains("CaUsedAsEndEntity") => {
+            "the venue uses an authority's certificate as its own. Create it with `-addext \
+             basicConstraints=critical,CA:FALSE`"
+        }
+        _ => "set ca_file to the certificate of its issuer",
+    };
+    format!("{BAD_CERTIFICATE}: {fault}; {fix}")
+}
+
 pub(super) struct Tls {
     session: ClientConnection,
     tcp: Tcp,
@@ -107,7 +129,7 @@ impl Read for Tls {
             self.session.read_tls(&mut self.tcp)?;
             self.session
                 .process_new_packets()
-                .map_err(|error| io::Error::other(format!("TLS: {error}")))?;
+                .map_err(|error| io::Error::other(describe(&error)))?;
         }
     }
 }

@@ -17,6 +17,7 @@ use super::search::{Found, Logon, Search, rejection};
 use super::{Client, Established, Event};
 use crate::Error;
 use crate::network::Network;
+use crate::network::tls::BAD_CERTIFICATE;
 use crate::waiting::nanos;
 use sbe_client::Memory;
 use sbe_schemas::internal::NS_PER_S;
@@ -31,6 +32,15 @@ impl<N: Network> Client<N> {
     pub(super) fn continue_search(&mut self, now: Now) {
         let Some(search) = &mut self.search else { return };
         let Some(found) = search.turn(&mut self.network, &self.options, self.memory, now) else {
+            // A session that has worked waits for the venue to correct its certificate.
+            if !self.has_connected
+                && search.has_failed_everywhere()
+                && search.causes().all(|cause| cause.contains(BAD_CERTIFICATE))
+                && self.network.unresolved().is_empty()
+            {
+                let causes = Vec::from_iter(search.causes()).join("; ");
+                self.finish(Err(Error::disconnected(causes)));
+            }
             return;
         };
         let logon = search.logon;

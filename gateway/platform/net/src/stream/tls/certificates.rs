@@ -13,6 +13,7 @@ use std::time::Duration;
 use sys::fs::file;
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 use x509_cert::der::Decode;
+use x509_cert::ext::pkix::{BasicConstraints, SubjectAltName};
 
 /// The files are checked at most this often.
 const LOOK_EVERY_NS: u64 = 1_000_000_000;
@@ -82,6 +83,24 @@ impl Certificates {
         let seen = state_of(&files);
         let (config, validity) = read(&files)?;
         Ok(Self { files, config, validity, seen, next_look_ns: 0, has_failed: false })
+    }
+
+    /// Why the client libraries would reject the certificate, although other clients accept it.
+    #[doc(hidden)]
+    pub fn warning(&self) -> Option<String> {
+        let chain = certificates(Part::Certificate, &self.files.certificate).ok()?;
+        let own = x509_cert::Certificate::from_der(chain.first()?).ok()?.tbs_certificate;
+        let is_authority = own.get::<BasicConstraints>().ok()?.is_some_and(|(_, it)| it.ca);
+        let has_names = own.get::<SubjectAltName>().ok()?.is_some();
+        let fault = match (is_authority, has_names) {
+            (true, _) => "is the certificate of an authority",
+            (false, false) => "has no subjectAltName",
+            (false, true) => return None,
+        };
+        Some(format!(
+            "tls.certificate {fault}, so the client libraries reject it; give `openssl req` the \
+             options -addext basicConstraints=critical,CA:FALSE -addext subjectAltName=DNS:NAME"
+        ))
     }
 
     /// For new connections.
