@@ -8,6 +8,8 @@ from typing import Any, TypeVar
 T = TypeVar("T")
 Json = dict[str, Any]
 TIMEOUT_S = 60
+# These problems depend on the machine that runs the test.
+MACHINE_PROBLEMS = {"DiskNearlyFull"}
 
 
 class Failure(Exception):
@@ -45,6 +47,14 @@ def same(subject: str, found: object, expected: object) -> None:
         lines = [f"\n  {key}: found {found.get(key)}, expected {expected.get(key)}" for key in keys[:8]]
         raise Mismatch(f"{subject}: {len(keys)} differences{''.join(lines)}")
     raise Mismatch(f"{subject}: found {found}, expected {expected}")
+
+
+def no_problems(status: Json) -> None:
+    """Requires that a response to `operate status` lists only advice."""
+    if not status.get("ok"):
+        raise Mismatch(f"no status: {status}")
+    problems = [problem for problem in status["current_problems"] if problem["severity"] != "advice"]
+    same("problems", [problem for problem in problems if problem["kind"] not in MACHINE_PROBLEMS], [])
 
 
 def wait_for(subject: str, attempt: Callable[[], T | None]) -> T:

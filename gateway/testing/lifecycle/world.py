@@ -111,6 +111,12 @@ class World:
             wait_for("partition 2 to catch up", self._has_caught_up)
         return response
 
+    def execute_on_each_host(self, word: str) -> None:
+        """Repeats a command that reads one host's file. The others would report drift."""
+        for host in self.rig.running_hosts(1):
+            self.admin.next_host = host
+            self.execute(Command(word, [word]))
+
     def addressed(self, command: Command) -> Command:
         """Bookings and their approvals go to the selected partition. Partition 1 passes on the other commands."""
         is_local = command.booking or command.reversal or command.label in ("approve", "reject")

@@ -1,6 +1,7 @@
 """What happens to the exchange, one module per subject. Importing a module registers its actions."""
 
 from actions import (
+    backups,
     cluster,
     credentials,
     customers,
@@ -21,6 +22,7 @@ from actions.registry import STEPS
 
 __all__ = [
     "STEPS",
+    "backups",
     "cluster",
     "credentials",
     "customers",

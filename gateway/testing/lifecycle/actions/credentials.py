@@ -36,6 +36,7 @@ def reload_secrets(world: World) -> None:
     session.synchronize()
     world.rig.key_file.write_text(secret)
     world.execute(Command("reload-secrets", ["reload-secrets"]))
+    world.execute_on_each_host("reload-secrets")
     _adopt_secret(world, session, secret)
 
 

@@ -29,6 +29,7 @@ def list_from_files(world: World) -> None:
     for host in world.rig.all_hosts:
         host.file.write_text(host.file.read_text() + toml_table("instrument", fields))
     world.execute(Command("add-instruments", ["add-instruments"], edits=[("instrument", fields["symbol"], fields)]))
+    world.execute_on_each_host("add-instruments")
     _open(world, fields["symbol"])
     if len(_listed(world)) > 1:
         _delist(world, _listed(world)[0])

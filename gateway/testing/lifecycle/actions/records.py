@@ -69,7 +69,8 @@ def disaster_drill(world: World) -> None:
     rewound = done.stdout.count(f"lost trades: {len(lost)}\n")
     require(done.returncode == 0 and rewound == len(_store_names(rig)), f"{lost}: {done}")
     if len(rig.partitions) > 1:
-        _reconcile(world)
+        warnings = reconcile(world)
+        require("is lost" in warnings, f"`reopen` does not warn of the lost transfer: {warnings}")
     rig.heal()
     cross(world)
     if len(rig.partitions) > 1:
@@ -135,15 +136,21 @@ def _restore(world: World) -> None:
         done = rig.records(*words)
         require(done.returncode == 0, f"{done}")
     shutil.rmtree(replica)
+    found_again(world)
+
+
+def found_again(world: World) -> None:
+    """Starts the selected partition, of whose hosts only the first has data: a restored copy."""
+    rig = world.rig
     world.feed.expect_new_epoch()
     halted = ["--halted"] if len(rig.partitions) > 1 else []
     for host in rig.hosts:
-        host.start(*halted, *(["--first-host"] if host is rig.hosts[0] else []))
+        host.start(*halted, *(["--first-host", "--restored"] if host is rig.hosts[0] else []))
     rig.leader()
 
 
-def _reconcile(world: World) -> None:
-    """Follows "After a restore" in docs/outages.md."""
+def reconcile(world: World) -> str:
+    """Follows "After a restore" in docs/outages.md. Returns the warnings of `reopen`."""
     rig = world.rig
     sessions = [session for member in world.members for session in (member.fix, member.sbe)]
     notices = [session.restore_notices + 1 for session in sessions]
@@ -158,9 +165,10 @@ def _reconcile(world: World) -> None:
 
     wait_for("the reconciliation", has_reconciled)
     response = world.execute(market("reopen"))
-    require("is lost" in str(response["warnings"]) and is_applied_everywhere(response), f"reopen: {response}")
+    require(is_applied_everywhere(response), f"reopen: {response}")
     world.settle()
     same("notices of the restore", [session.restore_notices for session in sessions], notices)
+    return str(response.get("warnings"))
 
 
 def _trade_unrecorded(world: World) -> set[int]:

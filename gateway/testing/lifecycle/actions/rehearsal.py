@@ -10,6 +10,7 @@ from functools import partial
 from actions.credentials import await_key
 from actions.customers import Customer, trade_as_customers
 from actions.members import replace_member
+from actions.records import found_again
 from actions.registry import steps_for
 from actions.settings import end_day, make_room
 from actions.trading import cross, fill_log, trade, while_trading
@@ -155,8 +156,7 @@ def move_to_second_region(world: World, follower: Process) -> None:
     require(has_caught_up(), "the stopped follower's copy is damaged")
     copy.rename(rig.hosts[0].data)
     _change_addresses(rig)
-    for host in rig.hosts:
-        host.start(*(["--first-host"] if host is rig.hosts[0] else []))
+    found_again(world)
     wait_for("three voters", lambda: [member["part"] for member in rig.members(rig.leader())] == ["voter"] * 3)
     rig.heal()
     same("the log id", rig.operate(rig.leader(), "cluster")["cluster"]["logId"], before["logId"])

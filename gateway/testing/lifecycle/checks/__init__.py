@@ -3,7 +3,7 @@
 `coverage` and `planted` test the test itself, at the end of a run.
 """
 
-from checks import admin, credentials, feed, records, support, transfers, web
+from checks import admin, credentials, feed, problems, records, support, transfers, web
 from checks.registry import verify
 
-__all__ = ["admin", "credentials", "feed", "records", "support", "transfers", "verify", "web"]
+__all__ = ["admin", "credentials", "feed", "problems", "records", "support", "transfers", "verify", "web"]

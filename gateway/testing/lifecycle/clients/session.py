@@ -56,14 +56,14 @@ class Session(ABC):
     def synchronize_with(self, partition: int) -> None:
         self._request(next(_request_ids), partial(self._send_status_request, FIRST_SYMBOLS[partition]))
 
-    def send_filler(self, count: int) -> None:
+    def send_filler(self, count: int, partition: int = 1) -> None:
         """Sends a burst of requests that change nothing, and receives their responses. No host may fail meanwhile."""
-        self.synchronize_with(1)
+        self.synchronize_with(partition)
         cl_ord_id = next(_request_ids)
         self.is_traced = False
         for _ in range(count):
-            self._send_status_request(FIRST_SYMBOLS[1], cl_ord_id)
-        self.synchronize_with(1)
+            self._send_status_request(FIRST_SYMBOLS[partition], cl_ord_id)
+        self.synchronize_with(partition)
         self.is_traced = True
         del self.answers[cl_ord_id]
 

@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 
 from clients.transport import is_ready, request
-from expect import Json, require, wait_for
+from expect import TIMEOUT_S, Json, eventually, no_problems, require, wait_for
 from rig import PROJECT
 from rig.process import Host, Process
 
@@ -41,6 +41,11 @@ class ReleasedVenue:
         """The recorder's status."""
         self.recorder.require_no_exit()
         return list(json.loads(request(self.recorder.http, "GET", "/status")[1]))
+
+    def await_no_problems(self) -> None:
+        data = self.hosts[1].directory / "data"
+        command = [str(self.binaries / "portcullis"), "operate", "--data", str(data), "--json", "status"]
+        eventually(lambda: no_problems(json.loads(subprocess.check_output(command, timeout=TIMEOUT_S))))
 
     def _start_hosts(self) -> None:
         config = (self.hosts[1].directory / "venue.toml").read_text()
