@@ -128,7 +128,7 @@ def delete(aws: Aws, name: str, venue: str) -> None:
     if first := stack.parameters.get("FirstRegion"):
         say(f"if {first} still has the exchange, run `deploy network Peering=` and `deploy records CopyTo=` there")
         dismiss = f"sudo portcullis operate --data /var/lib/portcullis consumers remove {follower.NAME}"
-        say(f"then end the problem StandbyIsDown, on each host that reports it: {dismiss}")
+        say(f"then end the problem StandbyIsDown on one host of each partition: {dismiss}")
 
 
 def delete_one(aws: Aws, name: str, stack: Stack) -> None:

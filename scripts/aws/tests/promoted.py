@@ -210,9 +210,23 @@ class Drill:
         self.end_copy(3)
         self.book(3, "withdrawal 23 USD from=1/B")
         self.trade_everywhere()
+        self.dismiss_the_standby()
         for instance in self.cloud.instances.values():
             if instance.region == FIRST:
                 self.cloud.terminate(instance)
+
+    def dismiss_the_standby(self) -> None:
+        """As after `deploy delete second-region`."""
+
+        def is_reported() -> bool:
+            found = {(one["kind"], one["subject"], one["partition"]) for one in self.problems()}
+            return found >= {("StandbyIsDown", follower.NAME, partition) for partition in PARTITIONS}
+
+        wait("each partition misses its standby", is_reported, 60, 1)
+        for partition in PARTITIONS:
+            self.operate(f"consumers remove {follower.NAME}", partition)
+        self.await_no_problems()
+        self.say("the standby is dismissed")
 
     def check_balances(self) -> None:
         booked: Counter[str] = Counter()
