@@ -78,8 +78,13 @@ impl CurrentProblem {
         self.partition = partition;
         let Some(number @ 2..) = partition else { return };
         for command in ["cluster", "consumers", "drift"] {
-            let directed = format!("operate --partition {number} {command}");
-            self.remedy = self.remedy.replace(&format!("operate {command}"), &directed);
+            let plain = format!("operate {command}");
+            if self.remedy.contains(&plain) {
+                let directed = format!("operate --partition {number} {command}");
+                self.remedy = self.remedy.replace(&plain, &directed);
+                self.remedy +=
+                    " If that partition has its own hosts, run it there, without the option.";
+            }
         }
     }
 

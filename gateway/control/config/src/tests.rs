@@ -269,9 +269,9 @@ fn what_a_session_and_an_instrument_say_reaches_the_log() {
 #[test]
 fn a_missing_table_or_key_is_to_be_added() {
     for (text, place) in [
-        (String::new(), "(the file)"),
-        (DEMO[..DEMO.find("[feed]").expect("a feed")].to_owned(), "(the file)"),
-        (edited(|demo| demo.remove("feed.ttl")), "`[feed]`"),
+        (String::new(), "venue.comp_id"),
+        (DEMO[..DEMO.find("\n[fix]").expect("a table")].to_owned(), "fix.listen"),
+        (edited(|demo| demo.remove("feed.ttl")), "feed.ttl"),
     ] {
         let error = Config::parse(&text, "x.toml").expect_err(place);
         assert!(error.key.ends_with(place) && error.fix.starts_with("add it"), "{error}");

@@ -344,8 +344,9 @@ pub fn serve(
     }
     sandbox::attach(&app.admission.pool);
     let served = runtime.block_on(connections::serve(app, &source, address, admin_listen, tls));
-    // Calls to a venue that does not respond must not delay the exit.
-    runtime.shutdown_background();
+    // Calls to a venue that does not respond must not delay the exit. A shutdown would make a task
+    // panic that returns from such a call and then uses a timer.
+    std::mem::forget(runtime);
     served
 }
 

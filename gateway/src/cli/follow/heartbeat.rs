@@ -54,16 +54,16 @@ pub(super) fn parse_name(text: &str) -> Result<String, &'static str> {
 }
 
 fn choose_name(file: &Path, given: Option<&str>, instance: u32) -> anyhow::Result<String> {
-    let kept = match std::fs::read_to_string(file) {
+    let kept = match sys::fs::file::read(file) {
         Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
-        read => read?,
+        read => String::from_utf8(read?)?,
     };
     let name = match given.unwrap_or(kept.trim()) {
         "" => default_name(instance),
         text => parse_name(text).map_err(|why| anyhow!(why))?,
     };
     if name != kept.trim() {
-        std::fs::write(file, format!("{name}\n"))?;
+        sys::fs::file::write(file, &format!("{name}\n"))?;
     }
     Ok(name)
 }

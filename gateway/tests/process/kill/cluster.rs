@@ -142,6 +142,7 @@ fn a_cluster_is_rebuilt_from_one_truncated_host() {
     wait_until("the orders are listed", || {
         cluster.hosts[leader].operate("show orders")["rows"].as_array().map(Vec::len) == Some(31)
     });
+    cluster.hosts[leader].await_healthy();
     // The new members reject the old directories, too.
     let second = &mut cluster.hosts[1];
     second.kill_9();

@@ -108,6 +108,8 @@ fn a_read_only_key_rotates_while_the_venue_runs() {
     let end = end_of_log(&venue.data());
     Copy::with_key(&venue, &standby, &format!("text:{NEW}"), &["--once"]).wait();
     assert!(end_of_log(&standby) >= end);
+    let _standby = Copy::with_key(&venue, &standby, &format!("text:{NEW}"), &[]);
+    venue.await_healthy();
 }
 
 #[test]
@@ -131,4 +133,5 @@ fn the_member_key_rotates_by_rolling_restarts() {
     }
     let accepted = [KEY, NEW, READER].map(|text| status(&address, &key(text)).is_ok());
     assert_eq!(accepted, [false, true, true]);
+    cluster.hosts[0].await_healthy();
 }

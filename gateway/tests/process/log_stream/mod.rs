@@ -81,6 +81,7 @@ fn a_copy_has_the_same_log_and_takes_over_from_a_lost_host() {
         }
         let epoch = |venue: &Venue| std::fs::read(venue.data().join("journal/feed.epoch")).unwrap();
         assert!(epoch(&lost) < epoch(&standby), "subscribers may have seen more than the copy");
+        standby.await_healthy();
     }
 }
 

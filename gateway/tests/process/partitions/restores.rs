@@ -77,6 +77,7 @@ fn a_restored_second_partition_loses_no_funds_and_repeats_no_trade_id() {
     let mut buyer = log_on(one.address(), "CLIENT1");
     log_on(one.address(), "CLIENT2").send("D", &bid("t", "ACME").replace("54=1", "54=2"));
     assert!(buyer.expect("35=8 150=F 11=a").number("527") > lost_id);
+    one.await_healthy();
 }
 
 #[test]
@@ -136,6 +137,7 @@ fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others()
         client.send("D", &bid(symbol, symbol));
         client.expect(&format!("35=8 150=0 55={symbol}"));
     }
+    one.await_healthy();
 }
 
 #[test]

@@ -65,6 +65,7 @@ fn a_cluster_keeps_its_orders_through_every_change_of_its_hosts() {
     rig.await_exit("d", "was removed");
     rig.trade();
     assert_eq!(rig.members("a").len(), 3);
+    rig["a"].await_healthy();
 }
 
 #[test]
@@ -89,6 +90,7 @@ fn one_survivor_recovers_from_a_lost_quorum() {
     rig.trade();
     let after = rig["c"].operate("cluster")["cluster"].take();
     assert_eq!((&after["logId"], after["timeline"].as_u64()), (&before["logId"], Some(2)));
+    rig["a"].await_healthy();
 
     rig.kill("c");
     rig.copy(("c", "data.old"), ("c", "data"));

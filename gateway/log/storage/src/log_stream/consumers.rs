@@ -15,11 +15,11 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use sys::RealDisk;
 use sys::tcp::encrypted::{SharedKey, connect};
 use sys::threads::clock::utc_now_ns;
-use sys::timeouts::{with_slack, with_slack_ns};
+use sys::timeouts::with_slack;
 
 const FILE: &str = "consumers.json";
 const NAMES_MAX: usize = 64;
@@ -27,7 +27,7 @@ const NAME_BYTES_MAX: usize = 64;
 /// Snapshots that the venue keeps for itself.
 const OWN_SNAPSHOTS: usize = 2;
 /// A consumer acknowledges every second, and counts as disconnected after this time.
-const SILENCE_NS: u64 = 5_000_000_000;
+const SILENCE_MAX: Duration = Duration::from_secs(5);
 const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What a consumer reports to the venue.
@@ -77,11 +77,14 @@ pub(super) struct Entry {
     updated_ns: u64,
     /// The entry stays, so that another host's table does not bring the consumer back.
     is_removed: bool,
+    /// When this host has learnt of the last update. `updated_ns` can be from a wrong clock.
+    #[serde(skip)]
+    heard: Option<Instant>,
 }
 
 impl Entry {
     fn is_connected(&self) -> bool {
-        !self.is_removed && utc_now_ns().abs_diff(self.updated_ns) < with_slack_ns(SILENCE_NS)
+        !self.is_removed && self.heard.is_some_and(|at| at.elapsed() < with_slack(SILENCE_MAX))
     }
 
     /// A position in another timeline may lie beyond the fork.
@@ -91,6 +94,7 @@ impl Entry {
 
     fn touch(&mut self) {
         self.updated_ns = utc_now_ns().max(self.updated_ns + 1);
+        self.heard = Some(Instant::now());
     }
 }
 
@@ -133,10 +137,10 @@ impl Consumers {
             let fix = "remove it; running consumers register again";
             io::Error::other(format!("{}: damaged\n  fix: {fix}", path.display()))
         };
-        let table: Table = match files::read(&RealDisk, &path)? {
-            Some(json) => serde_json::from_slice(&json).map_err(damaged)?,
-            None => Table::new(),
-        };
+        let mut table = Table::new();
+        if let Some(json) = files::read(&RealDisk, &path)? {
+            merge(&mut table, serde_json::from_slice(&json).map_err(damaged)?);
+        }
         let saved = Mutex::new(table.clone());
         let table = Mutex::new(table);
         Ok(Self { data: data.to_owned(), partition, limit, table, saved })
@@ -313,7 +317,9 @@ impl Consumers {
 fn merge(own: &mut Table, other: Table) {
     for (name, entry) in other {
         if own.get(&name).is_none_or(|known| known.updated_ns < entry.updated_ns) {
-            own.insert(name, entry);
+            // A consumer that a restore has registered was never there.
+            let heard = (entry.updated_ns != 0).then(Instant::now);
+            own.insert(name, Entry { heard, ..entry });
         }
     }
 }

@@ -28,15 +28,28 @@ impl Lobby {
     /// # Errors
     /// The address cannot be used.
     pub fn open(address: SocketAddr, key: SharedKey, shared: Arc<Shared>) -> io::Result<Self> {
+        Self::with_keys(address, vec![key], shared)
+    }
+
+    /// With the read-only keys too, a consumer does not take this host for one with another key.
+    ///
+    /// # Errors
+    /// The address cannot be used.
+    #[doc(hidden)]
+    pub fn with_keys(
+        address: SocketAddr,
+        keys: Vec<SharedKey>,
+        shared: Arc<Shared>,
+    ) -> io::Result<Self> {
         let (listener, _) = EncryptedListener::open(address)?;
         let stop = Arc::<AtomicBool>::default();
         let stopped = Arc::clone(&stop);
         let thread = spawn("lobby", move || {
             while !stopped.load(Ordering::Acquire) {
                 let Some((peer, _)) = listener.accept(POLL_INTERVAL) else { continue };
-                let key = key.clone();
+                let keys = keys.clone();
                 let shared = Arc::clone(&shared);
-                spawn("follower", move || drop(respond(peer, &key, &shared)));
+                spawn("follower", move || drop(respond(peer, &keys, &shared)));
             }
         });
         Ok(Self { stop, thread: Some(thread) })
@@ -50,8 +63,8 @@ impl Drop for Lobby {
     }
 }
 
-fn respond(peer: Unproven, key: &SharedKey, shared: &Shared) -> io::Result<()> {
-    let (mut sender, mut receiver) = peer.prove(key)?;
+fn respond(peer: Unproven, keys: &[SharedKey], shared: &Shared) -> io::Result<()> {
+    let (_, (mut sender, mut receiver)) = peer.prove_any(keys)?;
     if receiver.receive(with_slack(REQUEST_TIMEOUT))? == Some(&[Kind::Status as u8]) {
         sender.put(&[&[Kind::Status as u8], &serde_json::to_vec(&shared.status())?])?;
     }

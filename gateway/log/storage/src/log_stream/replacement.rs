@@ -13,8 +13,9 @@ use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use crate::lost_end::LossMarks;
 use crate::truncation::files;
 use anyhow::{Context, bail};
+use std::io;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
+use sys::fs::file::remove_tree;
 use sys::{Disk, RealDisk};
 
 const INCOMING: &str = "incoming";
@@ -116,7 +117,7 @@ fn move_folders(data: &Path, kept: &Path) -> io::Result<()> {
 }
 
 fn move_folder(folder: &str, from: &Path, to: &Path) -> io::Result<()> {
-    fs::rename(from.join(folder), to.join(folder))?;
+    RealDisk.rename(&from.join(folder), &to.join(folder))?;
     RealDisk.sync_dir(to)?;
     RealDisk.sync_dir(from)
 }
@@ -126,20 +127,12 @@ fn move_folder(folder: &str, from: &Path, to: &Path) -> io::Result<()> {
 fn remove_superseded(data: &Path, last: &Path) -> io::Result<()> {
     let epoch_prefix = format!("{KEPT_PREFIX}{}-", stored_epoch(&RealDisk, data)?);
     let log = Identity::read(&RealDisk, data)?;
-    for entry in fs::read_dir(data.join(REPLACED))? {
-        let entry = entry?;
-        let path = entry.path();
-        let has_same_epoch = entry.file_name().to_string_lossy().starts_with(&epoch_prefix);
+    for path in RealDisk.list(&data.join(REPLACED), "")? {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        let has_same_epoch = name.starts_with(&epoch_prefix);
         if has_same_epoch && path != last && Identity::read(&RealDisk, &path)? == log {
             remove_tree(&path)?;
         }
     }
     Ok(())
-}
-
-fn remove_tree(path: &Path) -> io::Result<()> {
-    match fs::remove_dir_all(path) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-        removed => removed,
-    }
 }

@@ -281,6 +281,18 @@ pub fn open_to_append(path: &Path) -> io::Result<std::fs::File> {
     std::fs::File::options().create(true).append(true).open(path)
 }
 
+/// Removes a directory with all that it has, if it exists.
+///
+/// # Errors
+/// An error of the file system.
+#[doc(hidden)]
+pub fn remove_tree(path: &Path) -> io::Result<()> {
+    match std::fs::remove_dir_all(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        removed => removed,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

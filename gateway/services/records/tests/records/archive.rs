@@ -355,6 +355,7 @@ fn an_archive_that_is_ahead_of_a_restore_is_rewound_and_continued() {
     );
     recorder.start();
     recorder.await_current(&venue);
+    venue.await_healthy();
     venue.kill_9();
     stop_at_the_end(&venue, &mut recorder);
     recorder.run("verify archive").unwrap();

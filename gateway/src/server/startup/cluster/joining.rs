@@ -55,7 +55,8 @@ impl Host {
             shared.set_status(Status { founder: Some(founder.into()), ..Status::default() })
         };
         publish(&support.founder);
-        let _lobby = Lobby::open(listen, self.key.clone(), Arc::clone(&shared))
+        let keys = [&self.key].into_iter().chain(&self.read_keys).cloned().collect();
+        let _lobby = Lobby::with_keys(listen, keys, Arc::clone(&shared))
             .with_context(|| format!("log_stream.listen: cannot listen on {listen}"))?;
         let mut knows_cluster = is_unfinished(data)?;
         let mut is_announced = false;

@@ -54,6 +54,7 @@ const KEPT_BYTES: usize = 64 << 20;
 pub(super) struct Host {
     table: Table,
     key: SharedKey,
+    read_keys: Vec<SharedKey>,
     durability: Durability,
     stall_ms: u64,
     /// `None`: it begins the cluster.
@@ -115,7 +116,8 @@ impl Host {
         let key = config.log_stream_key(log_stream)?;
         let durability = config.host.durability;
         let stall_ms = config.host.stall_ms;
-        let mut host = Self { table: table.clone(), key, durability, stall_ms, vote };
+        let read_keys = config.read_keys(log_stream)?;
+        let mut host = Self { table: table.clone(), key, read_keys, durability, stall_ms, vote };
         let is_member = host.vote.is_some();
         let is_whole = !is_unfinished(data)?;
         host.check_membership(data).with_context(|| path.to_string())?;
@@ -164,7 +166,7 @@ impl Host {
         begun_batch: Option<u64>,
         bell: Doorbell,
     ) -> anyhow::Result<(Replica, u64, Links)> {
-        let Self { table, key, durability, stall_ms, vote } = self;
+        let Self { table, key, read_keys: _, durability, stall_ms, vote } = self;
         // The members of a cluster of an earlier version all derive the same id.
         let oldest =
             vote.as_ref().and_then(|vote| vote.state.members.iter().map(|member| member.id).min());

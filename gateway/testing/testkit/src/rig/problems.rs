@@ -23,6 +23,21 @@ pub fn await_cleared(kind: &str, mut list: impl FnMut() -> Value) {
 }
 
 impl Venue {
+    /// Waits for an empty list, apart from advice and from what depends on the machine's disk.
+    #[track_caller]
+    pub fn await_healthy(&self) {
+        let is_harmless = |it: &Value| it["severity"] == "advice" || it["kind"] == "DiskNearlyFull";
+        let mut printed = Value::Null;
+        wait_until("no problem is left", || {
+            let problems = self.problems();
+            if problems != printed {
+                eprintln!("problems: {problems}");
+                printed = problems;
+            }
+            printed.as_array().is_some_and(|all| all.iter().all(is_harmless))
+        });
+    }
+
     /// As `operate status` has them.
     pub fn problems(&self) -> Value {
         self.operate("status")["current_problems"].clone()
