@@ -30,9 +30,17 @@ pub(crate) fn list(
             new_assets.push(asset);
         }
     }
-    let tables: Fields = serde_json::from_value(json!({"instrument": [table]}))?;
-    venue.command(Command::Import(tables))?;
+    let tables_of =
+        |table: &Value| serde_json::from_value::<Fields>(json!({"instrument": [table]}));
+    let mut imported = table.clone();
     if fineness == Fineness::Open {
+        imported["quantity_max"] = json!("1");
+    }
+    venue.command(Command::Import(tables_of(&imported)?))?;
+    if fineness == Fineness::Open {
+        // Only an import raises the venue's limits, and only `apply` accepts so many lots. A side
+        // of the book then has room for 23 billion units.
+        venue.command(Command::Apply(tables_of(&table)?))?;
         market.open_symbols.insert(symbol.into());
         venue.ample_assets.extend(new_assets.iter().map(ToString::to_string));
     }
