@@ -6,6 +6,7 @@ Never uses the decimal context: its precision, rounding and traps belong to the 
 from __future__ import annotations
 
 import math
+import operator
 import os
 import re
 from collections.abc import Sequence
@@ -14,6 +15,7 @@ from enum import IntEnum
 from typing import TypeVar
 
 E = TypeVar("E", bound=IntEnum)
+T = TypeVar("T")
 
 PLACES = 8
 FIXED_MAX = 2**63 - 1
@@ -22,8 +24,19 @@ NO_PRICE = -(2**63)
 DECIMAL_TEXT = re.compile(r"[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d{1,9})?", re.ASCII)
 
 
+def unwrap_integer(value: T) -> T | int:
+    """An `int` for an integer of another type, such as NumPy's. Any other value is unchanged."""
+    if isinstance(value, int) or not hasattr(value, "__index__"):
+        return value
+    try:
+        return operator.index(value)
+    except TypeError:
+        return value  # An array also has the method. The caller's error names the argument.
+
+
 def to_fixed(value: Decimal | int | str, name: str) -> int:
     """The value in units of 10^-8."""
+    value = unwrap_integer(value)
     if isinstance(value, bool) or not isinstance(value, (Decimal, int, str)):
         raise TypeError(f"{name} must be a Decimal, int or str, not {type(value).__name__}")
     if isinstance(value, str) and not DECIMAL_TEXT.fullmatch(value):
@@ -66,6 +79,7 @@ def to_optional_decimal(value: Decimal | int | str | None, name: str, default: D
 
 
 def to_unsigned(value: int, bits: int, name: str) -> int:
+    value = unwrap_integer(value)
     if isinstance(value, bool) or not isinstance(value, int):
         raise TypeError(f"{name} must be an int, not {type(value).__name__}")
     if not 0 <= value < 1 << bits:
@@ -75,7 +89,7 @@ def to_unsigned(value: int, bits: int, name: str) -> int:
 
 def to_member(kind: type[E], value: int) -> E:
     """A value from the report of a newer venue may have no name. An argument must have one."""
-    member = kind(value)
+    member = kind(unwrap_integer(value))
     if member.name not in kind.__members__:
         raise ValueError(f"{value!r} is not a valid {kind.__name__}")
     return member
@@ -83,6 +97,7 @@ def to_member(kind: type[E], value: int) -> E:
 
 def to_milliseconds(seconds: float, name: str) -> int:
     """Rounds up, because 0 disables some timers."""
+    seconds = unwrap_integer(seconds)
     if isinstance(seconds, bool) or not isinstance(seconds, (int, float)):
         raise TypeError(f"{name} must be a number of seconds, not {type(seconds).__name__}")
     if not 0 <= seconds <= 2**32 // 1000:

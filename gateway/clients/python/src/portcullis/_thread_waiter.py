@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import select
 import time
@@ -22,7 +23,11 @@ PIPE_BYTES = 65536
 
 
 class ThreadWaiter:
-    def __init__(self, handle: Handle, select_ready: SelectReady = tuple) -> None:
+    def __init__(
+        self, handle: Handle, select_ready: SelectReady = tuple, do_other_work: Callable[[], float] = lambda: math.inf
+    ) -> None:
+        """Each poll calls `do_other_work` without the lock, and again by the time that it returns."""
+        self._do_other_work = do_other_work
         self._handle = handle
         self._select_ready = select_ready
         # The reader of each thread that sleeps in `poll`.
@@ -35,6 +40,7 @@ class ThreadWaiter:
         """Calls `take` under the lock until it has an item, for which `reader` wakes it. `None`: the time is over."""
         deadline = deadline_after(timeout)
         while True:
+            wake_at = min(deadline, self._do_other_work())
             with self._handle.lock:
                 item = take()
                 if item is not None or time.monotonic() >= deadline:
@@ -42,7 +48,7 @@ class ThreadWaiter:
                 waker = self._spare_wakers.pop() if self._spare_wakers else Waker()
                 self._sleepers[waker] = reader()
             try:
-                self._sleep(min(deadline - time.monotonic(), SLEEP_MAX_S), waker)
+                self._sleep(min(wake_at - time.monotonic(), SLEEP_MAX_S), waker)
             finally:
                 del self._sleepers[waker]
                 self._spare_wakers.append(waker)

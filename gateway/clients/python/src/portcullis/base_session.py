@@ -120,6 +120,8 @@ class BaseSession:
         connect.lost_as_not_applied = self._LOST_AS_NOT_APPLIED
 
         self._timeout = timeout
+        self._keepalive_s: float = options.keepalive_ms / 1000
+        self._has_dead_man = bool(options.dead_man_ms)
         self._id_prefix = os.urandom(8).hex()
         self._ids = itertools.count(1)
         # A quote's id becomes part of a ClOrdID, so it must differ from those of earlier runs.

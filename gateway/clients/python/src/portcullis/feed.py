@@ -6,6 +6,7 @@ import threading
 
 from ._feed_input import Interest
 from ._handle import SelectReady
+from ._keep_alive import keep_sessions_alive
 from ._native import library
 from ._readers import BookReader
 from ._thread_waiter import ThreadWaiter
@@ -31,7 +32,10 @@ __all__ = [
 
 
 class Feed(BaseFeed):
-    """The order books of one partition. Threads may share it."""
+    """The order books of one partition. Threads may share it.
+
+    A poll or iteration also keeps alive the `Session`s that its thread used last.
+    """
 
     _waiter: ThreadWaiter
 
@@ -74,4 +78,4 @@ class Feed(BaseFeed):
         self._waiter.wake_pollers()
 
     def _on_opened(self, select_ready: SelectReady) -> None:
-        self._waiter = ThreadWaiter(self._handle, select_ready)
+        self._waiter = ThreadWaiter(self._handle, select_ready, keep_sessions_alive)

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import TypeVar
 
 from . import messages
+from ._keep_alive import KeepAlive
 from ._query import QueryKind
 from ._thread_waiter import ThreadWaiter
 from .base_session import BaseSession
@@ -19,8 +20,11 @@ _Row = TypeVar("_Row")
 class Session(BaseSession):
     """Finds the leader, logs on and reads the instruments. Threads may share it.
 
-    Poll within every `keepalive` interval: there is no background thread. Leaving a `with` block logs out and
-    closes. After an exception it only closes, which the venue sees as a disconnect.
+    Poll within every `keepalive` interval: there is no background thread. Without `dead_man`, it is enough that
+    the thread that used the session last waits on a `Feed`.
+
+    Leaving a `with` block logs out and closes.
+    After an exception it only closes, which the venue sees as a disconnect.
     """
 
     _LOST_AS_NOT_APPLIED = True
@@ -46,6 +50,7 @@ class Session(BaseSession):
 
     def poll(self, timeout: float | None = None) -> Report | None:
         """The next report, or `None` after `timeout` seconds. Without a connection it searches the leader."""
+        self._keep_alive.move_to_this_thread()
         return self._waiter.poll(self._take_report, timeout)
 
     def refresh_instruments(self) -> None:
@@ -71,6 +76,7 @@ class Session(BaseSession):
 
     def flush(self) -> None:
         """Sends what is queued, and waits while the venue takes no more. A poll reports a lost connection."""
+        self._keep_alive.move_to_this_thread()
         self._waiter.wait_until(self._is_flushed, self._timeout)
 
     def wait_for_cancels(self, timeout: float | None = None) -> None:
@@ -78,6 +84,7 @@ class Session(BaseSession):
 
         `DisconnectedError`: one is unconfirmed. `RejectedError`: one has failed, in a report that was not polled.
         """
+        self._keep_alive.move_to_this_thread()
         seconds = self._timeout if timeout is None else timeout
         self._check_in_time(self._waiter.wait_until(self._are_cancels_done, seconds))
 
@@ -91,6 +98,8 @@ class Session(BaseSession):
 
     def fileno(self) -> int:
         """A descriptor that is readable when a poll has work. Do not read or close it."""
+        # A report that a feed's poll had read would not wake the caller's event loop.
+        self._keep_alive.is_enabled = False
         return self._handle.fileno()
 
     def next_deadline(self) -> float:
@@ -109,11 +118,17 @@ class Session(BaseSession):
 
     def _on_started(self) -> None:
         self._waiter = ThreadWaiter(self._handle)
+        self._keep_alive = KeepAlive(self._handle, self._waiter, self._keepalive_s)
+        self._keep_alive.is_enabled = not self._has_dead_man
+        self._keep_alive.move_to_this_thread()
         try:
             self._check_in_time(self._waiter.wait_until(self._is_ready, self._timeout))
         except BaseException:
             self.close()
             raise
+
+    def _check_caller(self) -> None:
+        self._keep_alive.move_to_this_thread()
 
     def _on_queued(self, flush: bool) -> None:
         if not flush:
@@ -126,6 +141,7 @@ class Session(BaseSession):
     def _query(
         self, kind: QueryKind, row_type: type[_Row], *, symbol: str | None = None, account: str | None = None
     ) -> list[_Row]:
+        self._keep_alive.move_to_this_thread()
         with self._begin_query(kind, symbol, account) as query:
             self._check_in_time(self._waiter.wait_until(query.is_complete, self._timeout))
             return query.read_rows(row_type)
