@@ -70,7 +70,8 @@ async function operatorStatus() {
   };
   const caller = { caller: credentials.key, role: mayChange ? "operator" : "viewer" };
   const health = { leads: isReady, current_problems: rest.currentProblems };
-  return { ...caller, ...health, time_ms: Date.now(), sequence, timings, cluster, usage, sessions, instruments };
+  const latency = { timings, timing_conditions: rest.timingConditions };
+  return { ...caller, ...health, ...latency, time_ms: Date.now(), sequence, cluster, usage, sessions, instruments };
 }
 
 /**

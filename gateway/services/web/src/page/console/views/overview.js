@@ -4,7 +4,7 @@
 import { createTable } from "../../common/table.js";
 import { tabs } from "../../common/tabs.js";
 import { clock } from "../../common/time.js";
-import { h, setChildren } from "../../shared.js";
+import { h, setChildren, setText } from "../../shared.js";
 import { session, singlePartition } from "../api.js";
 import { reviewReopen } from "../forms/market.js";
 import { createLineChart } from "../line-chart.js";
@@ -41,6 +41,9 @@ const series = (name, colour, of) => ({
   points: monitor.samples.map((sample) => ({ time: sample.time, value: of(sample) })),
 });
 
+/** The stage, and what its latency depends on. An older venue reports no conditions. */
+const latencyNote = () => [sentence(stage), monitor.status.timing_conditions].filter(Boolean).join(", with ");
+
 function tiles() {
   const { status, samples, isStale } = monitor;
   const { usage, cluster, leads } = status;
@@ -58,7 +61,7 @@ function tiles() {
       sample?.commands === undefined ? "–" : rate(sample.commands),
       `Sequence ${number(status.sequence)}`,
     ),
-    tile("Latency p99", p99 === undefined ? "–" : duration(p99), sentence(stage)),
+    tile("Latency p99", p99 === undefined ? "–" : duration(p99), latencyNote()),
     tile("Open orders", number(usage?.open_orders), usage && `of ${number(usage.orders_max)}${where}`),
     tile("Sessions connected", number(usage?.sessions_connected), usage && `of ${number(usage.sessions)}${where}`),
   ];
@@ -153,6 +156,7 @@ export function overview({ signal }) {
     format: duration,
     signal,
   });
+  const caption = h("small", { class: "chart-caption muted" });
   const { hosts, consumers, connections, links, events } = createTables();
   const problems = createProblemList();
   const summary = h("div", { class: "tiles" });
@@ -181,6 +185,7 @@ export function overview({ signal }) {
     reopen.hidden = isStale || !canReopen();
     throughput.redraw();
     latency.redraw();
+    setText(caption, latencyNote());
   };
   const spans = h(
     "div",
@@ -203,7 +208,9 @@ export function overview({ signal }) {
   };
   updates.addEventListener("change", show, { signal });
   show();
-  const charts = columns(card("Throughput", throughput.element), card("Latency", latency.element, stages));
+  const latencyCard = card("Latency", latency.element, stages);
+  latencyCard.append(caption);
+  const charts = columns(card("Throughput", throughput.element), latencyCard);
   const source = isPartitioned() && badge(`figures of partition ${singlePartition()}`, "");
   const title = heading("Overview", [source], reopen, spans);
   return [title, problems.element, summary, charts, health, card("Events", events.element)];
