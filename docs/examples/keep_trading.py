@@ -17,7 +17,7 @@ from datetime import datetime, timezone
 arguments = argparse.ArgumentParser()
 arguments.add_argument("hosts", nargs="*", default=["9001", "9011", "9021"], help="HOST:PORT or PORT")
 arguments.add_argument("--seconds", type=float, default=float("inf"), help="end after this time")
-arguments.add_argument("--name", default="CLIENT3", help="SenderCompID")
+arguments.add_argument("--name", default="CLIENT2", help="SenderCompID")
 options = arguments.parse_args()
 end = time.monotonic() + options.seconds
 

@@ -1,6 +1,8 @@
-"""A market maker for ACME on the demo venue: it joins the best prices of others with one lot.
+"""A market maker for ETH-USD in the demo: it joins the best prices of others with one lot.
 
-python market_maker.py [HOSTS LINE_A LINE_B SNAPSHOT]
+python market_maker.py [HOSTS LINE_A LINE_B SNAPSHOT [SYMBOL]]
+
+With addresses, the default symbol is ACME.
 """
 
 from __future__ import annotations
@@ -23,9 +25,9 @@ REQUOTE_AFTER = {ReportKind.TRADE, ReportKind.BUST, ReportKind.RECONNECTED, Repo
 
 
 class MarketMaker:
-    def __init__(self, session: AsyncSession) -> None:
+    def __init__(self, session: AsyncSession, symbol: str) -> None:
         self.session = session
-        self.acme = session.instruments["ACME"]
+        self.info = session.instruments[symbol]
         self.position = Decimal(0)
         self.is_recovering = True
         self.best_bid: Decimal | None = None
@@ -59,7 +61,7 @@ class MarketMaker:
                 self.needs_retry = True
 
     async def follow_book(self, feed: AsyncFeed) -> None:
-        async for _, book in feed.books("ACME", depth=10):
+        async for _, book in feed.books(self.info.symbol, depth=10):
             # A book that is not live has no prices, which pulls the quote.
             self.best_bid = self.best_of_others(book.bids if book else ())
             self.best_offer = self.best_of_others(book.asks if book else ())
@@ -79,12 +81,12 @@ class MarketMaker:
         rows = await self.session.positions()
         while await self.session.poll(0):
             pass
-        self.position = next((row.wide_position for row in rows if row.instrument == self.acme.number), Decimal(0))
+        self.position = next((row.wide_position for row in rows if row.instrument == self.info.number), Decimal(0))
         self.is_recovering = False
 
     def best_of_others(self, levels: tuple[Level, ...]) -> Decimal | None:
         """A level with a single lot may be this program's own."""
-        return next((level.price for level in levels if level.quantity > self.acme.lot), None)
+        return next((level.price for level in levels if level.quantity > self.info.lot), None)
 
     def requote(self) -> None:
         print("position", self.position, flush=True)
@@ -92,10 +94,10 @@ class MarketMaker:
         self.quote()
 
     def quote(self) -> None:
-        lot = self.acme.lot
+        lot = self.info.lot
         bid = self.best_bid if self.position < POSITION_LOTS_MAX * lot else None
         offer = self.best_offer if self.position > -POSITION_LOTS_MAX * lot else None
-        wanted = Quote("ACME", bid, lot, offer, lot)
+        wanted = Quote(self.info.symbol, bid, lot, offer, lot)
         if self.is_recovering or wanted == self.quoted:
             return
         # Without a connection, RECONNECTED brings the next attempt.
@@ -108,15 +110,15 @@ def signed_quantity(fill: Report) -> Decimal:
     return fill.last_quantity if fill.side == Side.BUY else -fill.last_quantity
 
 
-async def main(hosts: str, line_a: str, line_b: str, snapshot: str) -> None:
+async def main(hosts: str, line_a: str, line_b: str, snapshot: str, symbol: str = "ACME") -> None:
     async with AsyncFeed(line_a, line_b, snapshot, interface="127.0.0.1") as feed:
         async with AsyncSession(hosts, "BINARY1", hmac_key="binary1", timeout=TIMEOUT_S) as session:
-            maker = asyncio.create_task(MarketMaker(session).run(feed))
+            maker = asyncio.create_task(MarketMaker(session, symbol).run(feed))
             asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, maker.cancel)
             await maker
 
 
 if __name__ == "__main__":
-    arguments = sys.argv[1:]
+    arguments = sys.argv[1:] or [*DEMO, "ETH-USD"]
     with contextlib.suppress(KeyboardInterrupt, asyncio.CancelledError):
         asyncio.run(main(*arguments, *DEMO[len(arguments) :]))
