@@ -20,6 +20,7 @@ sustained.py      latency of long open-loop runs at a fixed rate, beside their f
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py
 throughput.py     closed-loop throughput
+threads.py        CPU time of the busiest threads in two builds
 latency.py        one order in flight, beside its baseline
 components.py     partitions, failover, engine, worst cases and recovery
 instructions.py   the recorded instruction counts

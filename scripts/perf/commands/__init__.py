@@ -17,6 +17,7 @@ COMMANDS = {
     "records": "the recorder and its databases; compares layouts or releases",
     "rival": "other FIX servers, exchange-core and Aeron Cluster",
     "sustained": "the saturation rate: the highest that holds, with snapshots and the shadow engine keeping up",
+    "threads": "CPU time of the busiest threads on the realistic flow; compares two builds",
     "web": "the web gateway",
 }
 
