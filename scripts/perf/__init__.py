@@ -34,6 +34,7 @@ fix_open_loop.py  portcullis beside Philadelphia and Artio in an open loop
 fix_servers.py    portcullis beside other FIX servers in a closed loop
 engines.py        the engine beside exchange-core
 cluster.py        three nodes beside Aeron Cluster
+cluster_latency.py  the same in an open loop, and beside a floor
 readme.py         the README's figures, copied from the page
 hosts/            the curves and the feed across hosts
 """

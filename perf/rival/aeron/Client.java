@@ -1,11 +1,12 @@
-// A closed-loop client for the cluster of Member.java. One thread sends, receives and runs the
+// A client for the cluster of Member.java. One thread sends, receives and runs the
 // client's media driver. scripts/perf-rival builds and runs it.
 //
 //   Client AERON_DIR INGRESS_ENDPOINTS ORDER ACKNOWLEDGEMENT CANCEL CONFIRMATION
 //
 // The last four are message lengths in bytes. As in `portcullis-perf load`, the response to an
 // order triggers a cancel, and the response to a cancel the next order. Each line on standard input,
-// `DEPTH WARMUP_SECONDS SECONDS`, starts a run, whose result is one line of JSON.
+// `DEPTH WARMUP_SECONDS SECONDS`, starts a run, whose result is one line of JSON. `RATE/s` in
+// place of the depth makes it an open loop, in which orders and cancels alternate.
 import io.aeron.Aeron;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.agrona.DirectBuffer;
@@ -61,7 +63,7 @@ public final class Client implements EgressListener {
                 .egressChannel(Member.ANY_PORT));
     }
 
-    private String run(int depth, double warmupSeconds, double seconds) {
+    private String runClosedLoop(int depth, double warmupSeconds, double seconds) {
         latency.reset();
         due[0] = depth;
         due[1] = 0;
@@ -72,6 +74,29 @@ public final class Client implements EgressListener {
             send(1);
             poll();
         }
+        return finish(endNs);
+    }
+
+    /** Poisson arrivals. Latency counts from the scheduled time, so it includes back pressure. */
+    private String runOpenLoop(int rate, double warmupSeconds, double seconds) {
+        latency.reset();
+        SplittableRandom random = new SplittableRandom(1);
+        long dueNs = System.nanoTime();
+        measureFromNs = dueNs + (long) (warmupSeconds * 1e9);
+        long endNs = measureFromNs + (long) (seconds * 1e9);
+        int step = 0;
+        while (dueNs < endNs) {
+            while (dueNs < Math.min(System.nanoTime(), endNs) && offer(step, dueNs)) {
+                step = 1 - step;
+                dueNs += (long) (-Math.log(1 - random.nextDouble()) * 1e9 / rate);
+            }
+            poll();
+        }
+        return finish(endNs);
+    }
+
+    /** Waits for all responses, and returns the result. */
+    private String finish(long endNs) {
         while (inFlight > 0) {
             if (System.nanoTime() > endNs + TIMEOUT_NS) {
                 throw new IllegalStateException(inFlight + " requests got no response");
@@ -79,11 +104,12 @@ public final class Client implements EgressListener {
             poll();
         }
         return String.format(
-                "{\"leader\": %d, \"answered\": %d, \"answered_per_s\": %d, "
+                "{\"leader\": %d, \"answered\": %d, \"answered_per_s\": %d, \"due_per_s\": %d, \"lost\": 0, "
                         + "\"latency\": {\"p50_ns\": %d, \"p99_ns\": %d, \"p99_9_ns\": %d, \"max_ns\": %d}}",
                 cluster.leaderMemberId(),
                 latency.getTotalCount(),
                 (long) (latency.getTotalCount() * 1e9 / (lastResponseNs - measureFromNs)),
+                (long) (latency.getTotalCount() * 1e9 / (endNs - measureFromNs)),
                 latency.getValueAtPercentile(50),
                 latency.getValueAtPercentile(99),
                 latency.getValueAtPercentile(99.9),
@@ -91,16 +117,21 @@ public final class Client implements EgressListener {
     }
 
     private void send(int step) {
+        while (due[step] > 0 && offer(step, System.nanoTime())) {
+            due[step]--;
+        }
+    }
+
+    /** False under back pressure. */
+    private boolean offer(int step, long sentNs) {
+        request.putLong(0, sentNs);
         request.putInt(Member.RESPONSE_LENGTH_OFFSET, lengths[2 * step + 1]);
         request.putInt(STEP_OFFSET, step);
-        while (due[step] > 0) {
-            request.putLong(0, System.nanoTime());
-            if (cluster.offer(request, 0, lengths[2 * step]) < 0) {
-                return;
-            }
-            due[step]--;
-            inFlight++;
+        if (cluster.offer(request, 0, lengths[2 * step]) < 0) {
+            return false;
         }
+        inFlight++;
+        return true;
     }
 
     private void poll() {
@@ -135,8 +166,12 @@ public final class Client implements EgressListener {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = input.readLine()) != null; ) {
             String[] fields = line.split(" ");
-            int depth = Integer.parseInt(fields[0]);
-            System.out.println(client.run(depth, Double.parseDouble(fields[1]), Double.parseDouble(fields[2])));
+            int load = Integer.parseInt(fields[0].replace("/s", ""));
+            double warmupSeconds = Double.parseDouble(fields[1]);
+            double seconds = Double.parseDouble(fields[2]);
+            System.out.println(fields[0].endsWith("/s")
+                    ? client.runOpenLoop(load, warmupSeconds, seconds)
+                    : client.runClosedLoop(load, warmupSeconds, seconds));
         }
     }
 }

@@ -7,6 +7,7 @@ import sys
 COMMANDS = {
     "availability": "REST requests through a whole deployment, while the leader and a web gateway are killed",
     "clients": "the round trip of an order through the C library and through the Rust client",
+    "cluster": "open-loop latency of three hosts, beside Aeron Cluster and a floor",
     "docs": "regenerate the figures of docs/performance.md and the README",
     "fanout": "market data with up to 100 subscribers of unicast, TCP and FIX; compares builds",
     "full": "run most measurements once, and keep their results in a directory",

@@ -29,6 +29,7 @@ from pathlib import Path
 from .. import (
     accounts,
     cluster,
+    cluster_latency,
     components,
     curves,
     disk,
@@ -101,6 +102,11 @@ def realistic_latency(bench: Bench, args: Namespace) -> str:
     return f"{realistic.generate(bench, cores(bench, args))}\n\n{machine(bench)}"
 
 
+def replicated_latency(bench: Bench, args: Namespace) -> str:
+    seconds = max(bench.seconds, bench.scaled(cluster_latency.SECONDS))
+    return cluster_latency.generate(bench, args.rates or cluster_latency.RATES, seconds)
+
+
 def sustained_rate(bench: Bench, args: Namespace, flow: str) -> str:
     plan = replace(rate_options.plan(args, flow), book=bench.scaled(Plan.book, FLOWS[flow].book_min))
     return rate_report.generate(bench, plan)
@@ -116,6 +122,7 @@ BLOCKS = {
     "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
     "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
     "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
+    "cluster-latency": Block(450, replicated_latency),
     "throughput": Block(30, lambda bench, _: throughput.generate(bench)),
     "latency": Block(45, lambda bench, args: latency.generate(bench, cores(bench, args))),
     "fix-open-loop": Block(150, lambda bench, args: fix_open_loop.generate(bench, loop(bench, args), args.page)),
@@ -133,7 +140,7 @@ BLOCKS = {
     "sustained-rate": Block(1400, lambda bench, args: sustained_rate(bench, args, "market")),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts"}
-NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "fix-open-loop", "curves"}
+NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", "fix-open-loop", "curves"}
 UNPUBLISHED = {"disk", "sustained", "sustained-rate"}
 # Beside the page; it has the blocks that the page lacks.
 SERVICES_PAGE = "performance-services.md"

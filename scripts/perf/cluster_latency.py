@@ -1,0 +1,80 @@
+"""Open-loop latency of three hosts at ordinary rates, beside Aeron Cluster and a floor that only forwards."""
+
+import json
+from collections.abc import Sequence
+from contextlib import ExitStack
+
+from . import cluster, rivals, tables, waiting
+from .bench import WARM_UP_S, Bench, Result
+from .open_loop import Point
+from .processes import run, warn
+
+RATES = (1000, 10_000)
+SECONDS = 10
+FLOOR = "floor, FIX"
+FLOOR_OPTION = "--floor-replicated"
+PERCENTILES = ("p50", "p99")
+
+# The result of each cluster at one rate.
+Round = dict[str, Result]
+
+
+def generate(bench: Bench, rates: Sequence[int], seconds: float) -> str:
+    has_floor = FLOOR_OPTION in run([bench.perf, "load", "--help"])
+    if not has_floor:
+        warn(f"the floor is left out, because {bench.perf} has no {FLOOR_OPTION}")
+    rounds: dict[int, list[Round]] = {rate: [] for rate in rates}
+    for _ in bench.each_round("cluster latency"):
+        aeron = measure_aeron(bench, rates, seconds) if rivals.has_java() else {}
+        for rate in rates:
+            rounds[rate].append(measure_own(bench, rate, seconds, has_floor=has_floor) | aeron.get(rate, {}))
+    rows = [row(name, rate, rounds[rate]) for rate in rates for name in rounds[rate][0]]
+    table = tables.table(["requests/s", "cluster", "p50 µs", "p99 µs", "p50 / floor", "p99 / floor"], rows)
+    notes = tables.paragraph(
+        f"{bench.method()} of {seconds:g} s. All hosts and the client share {bench.cores} cores.",
+        f"The idle strategy of portcullis's leader is `{waiting.of_venue(rounds[rates[0]][0]['portcullis, SBE'])}`.",
+        f"Aeron {rivals.version('aeron')} and its client poll, and cannot block." if rivals.has_java() else "",
+    )
+    return f"{table}\n\n{notes}"
+
+
+def measure_own(bench: Bench, rate: int, seconds: float, *, has_floor: bool) -> Round:
+    load = f"--hosts {cluster.MEMBERS} --sessions 1 --mix order-cancel --arrivals poisson --rate {rate}"
+    options = [*bench.new_venue("process"), *load.split()]
+    sbe = bench.load([*options, "--protocol", "sbe"], seconds=seconds)
+    fix = bench.load([*options, *(["--with-floor", FLOOR_OPTION] if has_floor else [])], seconds=seconds)
+    results = {"portcullis, SBE": sbe, "portcullis, FIX": fix}
+    if has_floor:
+        results[FLOOR] = fix["floor"]
+    return results
+
+
+def measure_aeron(bench: Bench, rates: Sequence[int], seconds: float) -> dict[int, Round]:
+    """Its members poll, so they must end before anything else is measured."""
+    with ExitStack() as stack:
+        members, client = cluster.start_aeron(bench, stack)
+
+        def load(rate: int, warm_up_s: float, measured_s: float) -> Round:
+            results = {}
+            for idle in cluster.IDLE_STRATEGIES:
+                for member in members:
+                    member.ask(idle)
+                results[f"Aeron Cluster echo, {idle}"] = json.loads(client.ask(f"{rate}/s {warm_up_s} {measured_s}"))
+            return results
+
+        rivals.warm_up("Aeron Cluster", [child.pid for child in [*members, client]], lambda: load(max(RATES), 0, 0.5))
+        return {rate: load(rate, WARM_UP_S, seconds) for rate in rates}
+
+
+def row(name: str, rate: int, rounds: Sequence[Round]) -> list[str]:
+    def times_us(server: str, percentile: str) -> list[float]:
+        return tables.latencies_us([results[server] for results in rounds], percentile)
+
+    saturation = Point(rate, [results[name] for results in rounds]).saturation
+    has_ratio = name != FLOOR and FLOOR in rounds[0]
+    return [
+        tables.whole(rate),
+        f"{name} ({saturation})" if saturation else name,
+        *(tables.with_range(times_us(name, at)) for at in PERCENTILES),
+        *(tables.ratio_range(times_us(name, at), times_us(FLOOR, at)) if has_ratio else "" for at in PERCENTILES),
+    ]

@@ -1,0 +1,16 @@
+"""Measures the latency of three hosts in an open loop, beside Aeron Cluster and a floor that forwards to two peers.
+
+Prints the block `cluster-latency` of `benchmark docs`. Without a JDK and Maven, Aeron Cluster is left out.
+"""
+
+from .. import cluster_latency
+from ..bench import new_parser, open_bench, rates
+
+
+def main() -> None:
+    parser = new_parser(__doc__, seconds=cluster_latency.SECONDS, has_attempts=False)
+    text = "requests/s (default: 1000,10000)"
+    parser.add_argument("--rates", metavar="R,...", type=rates, default=cluster_latency.RATES, help=text)
+    args = parser.parse_args()
+    with open_bench(args, downloads=True) as bench:
+        print(cluster_latency.generate(bench, args.rates, args.seconds))
