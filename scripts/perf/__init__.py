@@ -10,6 +10,7 @@ network.py        a network namespace with a route for the feed
 processes.py      child processes, errors and progress
 demo.py           the demo venue and a recorder; postgres.py starts its database
 history.py        a log with trades on each of 400 days
+realistic_log.py  the realistic flow on a demo venue, for the recorder and the web gateway
 tables.py         Markdown tables and their figures
 page.py           the generated blocks of a Markdown page
 rivals.py         builds the programs in perf/rival; JVM options and warm-up

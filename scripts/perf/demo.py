@@ -4,6 +4,7 @@ import json
 import re
 import socket
 import time
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -45,12 +46,18 @@ def configuration(programs: Path, fix: int, stream: int, settings: dict[str, str
     return text
 
 
-def start_venue(programs: Path, servers: Servers, settings: dict[str, str], instruments: int = 0) -> Venue:
-    """Continues the log in the directory `venue`, if there is one."""
+def start_venue(
+    programs: Path,
+    servers: Servers,
+    settings: dict[str, str],
+    instruments: int = 0,
+    edit: Callable[[str], str] | None = None,
+) -> Venue:
+    """Continues the log in the directory `venue`, if there is one. `edit` changes the configuration's text."""
     fix, stream, metrics = free_ports(3, socket.SOCK_STREAM)
     text = configuration(programs, fix, stream, settings, instruments)
     text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{metrics}"')
-    (servers.directory / "venue.toml").write_text(text)
+    (servers.directory / "venue.toml").write_text(edit(text) if edit else text)
     earlier_output = len(servers.output())
     process = servers.start(programs / "portcullis", "serve", "venue.toml", "--data", "venue")
     wait_for(lambda: "ready\n" in servers.output()[earlier_output:], process)

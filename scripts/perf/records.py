@@ -8,12 +8,13 @@ from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import demo, history, tables
+from . import demo, history, realistic_log, tables
 from .bench import Bench
 from .postgres import Postgres
 from .processes import Servers, progress, run
 
-MIXES = {"Orders and cancels": "--mix order-cancel", "Funded trades": "--mix trade --funded"}
+# The title of each mix of the generator.
+MIXES = {"order-cancel": "Orders and cancels", "trade": "Funded trades", "realistic": "Realistic flow"}
 LAYOUTS = ("plain", "compact")
 RATE = 20_000
 HEADER = [
@@ -86,7 +87,7 @@ class Store:
         return self.postgres.cpu_s_after_disconnect("records") if self.postgres else 0
 
 
-def generate(bench: Bench, seconds: float, releases: Sequence[Path] = ()) -> str:
+def generate(bench: Bench, seconds: float, releases: Sequence[Path] = (), mixes: Sequence[str] = tuple(MIXES)) -> str:
     """The log has `seconds` of load. Compares the layouts, or else several `releases` with their default layouts."""
     compares_releases = len(releases) > 1
     variants: list[tuple[Path, str | None]] = [(bench.programs, layout) for layout in LAYOUTS]
@@ -99,7 +100,8 @@ def generate(bench: Bench, seconds: float, releases: Sequence[Path] = ()) -> str
             for programs, layout in variants:
                 stores.append(Store(f"saved_{len(stores)}", programs, layout, servers, postgres))
         save_history(bench, servers, stores)
-        for name, mix in MIXES.items():
+        for mix in mixes:
+            name = MIXES[mix]
             venue = fill_log(bench, servers, mix, seconds)
             last = venue.last_command()
             runs = [[record(store, venue, last) for store in stores] for _ in bench.each_round(name)]
@@ -110,6 +112,7 @@ def generate(bench: Bench, seconds: float, releases: Sequence[Path] = ()) -> str
     method = tables.paragraph(
         f"{bench.method()}, from a log of {seconds:g} s at {tables.whole(bench.scaled(RATE))} requests/s.",
         f"Each database is {history.DAYS} days old; trades per earlier day: {history.trades_per_day(bench)}.",
+        realistic_log.NOTE if "realistic" in mixes else "",
     )
     return f"{table}\n\n{method}"
 
@@ -126,9 +129,13 @@ def save_history(bench: Bench, servers: Servers, stores: Sequence[Store]) -> Non
 def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> demo.Venue:
     """Starts a venue at the end of the history, and adds the load to its log."""
     copy_directory(servers, "saved_venue", "venue")
-    venue = demo.start_venue(bench.programs, servers, history.SETTINGS)
-    load = f"--connect 127.0.0.1:{venue.fix} {mix} --sessions 4 --rate {bench.scaled(RATE)} --seconds {seconds:g}"
-    run([bench.perf, "load", *load.split()])
+    if mix == "realistic":
+        venue, options = realistic_log.start_venue(bench, servers)
+    else:
+        venue = demo.start_venue(bench.programs, servers, history.SETTINGS)
+        funded = "--funded" if mix == "trade" else ""
+        options = f"--connect 127.0.0.1:{venue.fix} --mix {mix} {funded} --sessions 4".split()
+    run([bench.perf, "load", *options, "--rate", str(bench.scaled(RATE)), "--seconds", f"{seconds:g}"])
     return venue
 
 

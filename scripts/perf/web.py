@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NoReturn
 
-from . import demo, history, shadow, tables
+from . import demo, history, realistic_log, shadow, tables
 from .bench import ROOT, Bench
 from .http_loop import Request, run_open_loop
 from .postgres import Postgres
@@ -24,6 +24,7 @@ ORDER = "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&r
 ORDERS = 10_000
 SUBSCRIBERS, UPDATES = 10_000, 40
 MIXED_PER_S, MIXED_SECONDS = 500, 20
+FOLLOWED_PER_S, FOLLOWED_SECONDS = 20_000, 10
 serials = itertools.count()
 
 
@@ -51,6 +52,17 @@ class Web:
 
     def cpu_us(self) -> float:
         return self.process.cpu_s() * 1e6
+
+    def catch_up(self) -> int:
+        """Waits until it has applied the venue's log, and returns its position."""
+        last = self.venue.last_command()
+
+        def has_caught_up() -> bool:
+            time.sleep(0.1)  # A scrape costs the instance CPU time.
+            return shadow.read_metrics(self.port)["web_commands"] >= last
+
+        wait_for(has_caught_up, self.process, self.venue.process)
+        return last
 
 
 def reject(response: bytes) -> NoReturn:
@@ -170,8 +182,27 @@ def subscribers(bench: Bench, durability: str) -> str:
     return tables.table(["subscribers", "resident MiB", "CPU µs per message"], [row])
 
 
+def following(bench: Bench, durability: str) -> str:
+    """An instance without clients applies the realistic flow, while the venue processes it."""
+    rate = bench.scaled(FOLLOWED_PER_S)
+    rounds = []
+    for _ in bench.each_round("web following"):
+        with Servers() as servers:
+            venue, options = realistic_log.start_venue(bench, servers, durability)
+            web = start_gateway(bench, servers, venue, None)
+            first = web.catch_up()
+            before = web.cpu_us()
+            bench.load([*options, "--rate", str(rate), "--tick-us", "1000"], seconds=bench.scaled(FOLLOWED_SECONDS))
+            commands = web.catch_up() - first
+            rounds.append([web.process.resident_mib(), (web.cpu_us() - before) / commands])
+    row = [tables.whole(rate), *tables.columns(rounds, tables.tenths)]
+    return tables.table(["realistic flow, requests/s", "resident MiB", "CPU µs per command"], [row])
+
+
 def generate(bench: Bench) -> str:
-    return f"{orders(bench, 'process')}\n\n{subscribers(bench, 'process')}\n\n{bench.method()}."
+    parts = [measure(bench, "process") for measure in (orders, subscribers, following)]
+    note = "In the last table, an instance without clients follows the venue's log."
+    return "\n\n".join([*parts, tables.paragraph(f"{bench.method()}.", note, realistic_log.NOTE)])
 
 
 def read_all(connection: socket.socket) -> None:

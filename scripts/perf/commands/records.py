@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from .. import records, records_age
-from ..bench import add_rounds, open_bench, plain_parser, within
+from ..bench import add_rounds, open_bench, plain_parser, subset_of, within
 
 # The program that each part needs besides the venue and the recorder.
 PARTS = {"rate": "portcullis-perf", "age": "portcullis-web"}
@@ -25,6 +25,8 @@ def main() -> None:
     add("releases", type=Path, nargs="+", metavar="DIR", help="the built programs of a release")
     add("--seconds", metavar="S", type=within(float, 0.1, 3600), default=10, help="of load in the log (default: 10)")
     add("--only", choices=PARTS, help="run one measurement")
+    text = f"of `rate`: {', '.join(records.MIXES)} (default: all)"
+    add("--workloads", metavar="NAME,...", type=subset_of(records.MIXES), default=list(records.MIXES), help=text)
     text = "divide the load, the trades per day and the pages by N, but not the days or the readers"
     add("--scale-down", metavar="N", type=within(int, 1, 1000), default=1, help=text)
     add_rounds(parser)
@@ -39,6 +41,6 @@ def main() -> None:
         bench = replace(opened, scale_down=args.scale_down)
         if "rate" in parts:
             releases = [path.resolve() for path in args.releases]
-            print(records.generate(bench, args.seconds, releases), end="\n\n", flush=True)
+            print(records.generate(bench, args.seconds, releases, args.workloads), end="\n\n", flush=True)
         if "age" in parts:
             print(records_age.generate(bench))

@@ -1,12 +1,21 @@
 """Measures portcullis-web beside a venue on this machine: orders, subscribers, instruments and mixed requests.
 
---rounds applies to the first two. `mixed` needs PostgreSQL.
+`following` is the CPU time with which an instance without clients applies the realistic flow.
+--rounds applies to it, to `orders` and to `subscribers`. `mixed` needs PostgreSQL.
 """
 
 from .. import web
 from ..bench import PACKAGES, add_bin, add_rounds, open_bench, plain_parser
 
-PARTS = {"orders": web.orders, "subscribers": web.subscribers, "instruments": web.instruments, "mixed": web.mixed}
+PARTS = {
+    "orders": web.orders,
+    "subscribers": web.subscribers,
+    "following": web.following,
+    "instruments": web.instruments,
+    "mixed": web.mixed,
+}
+# The programs that only one part needs.
+PROGRAMS = {"following": "portcullis-perf", "mixed": "portcullis-records"}
 
 
 def main() -> None:
@@ -18,7 +27,7 @@ def main() -> None:
     add_bin(parser, "--programs")
     args = parser.parse_args()
     names = [args.only] if args.only else list(PARTS)
-    unused = {"portcullis-perf"} if "mixed" in names else {"portcullis-perf", "portcullis-records"}
+    unused = {program for part, program in PROGRAMS.items() if part not in names}
     with open_bench(args, needed=[name for name in PACKAGES if name not in unused]) as bench:
         for name in names:
             print(PARTS[name](bench, args.durability), end="\n\n", flush=True)
