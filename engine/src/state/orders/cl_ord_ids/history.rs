@@ -10,6 +10,7 @@ use super::{ClOrdId, ClOrdIdKey, Id, Outcome, RELEASED, same};
 use crate::collections::at::At;
 use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::mix;
+use crate::collections::prefetch::prefetch;
 use crate::collections::tables::grow_zeroed;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::SessionIndex;
@@ -274,6 +275,21 @@ impl History {
     #[inline(always)]
     fn filter_at(&self, session: SessionIndex, hash: u32) -> usize {
         session.place() * self.filter_words + (hash & self.filter_mask) as usize
+    }
+
+    /// Prefetches what the next [`Self::push`] of a session changes, unless that enters a block.
+    #[inline(always)]
+    pub(super) fn prefetch_next(&self, session: SessionIndex, row: &FinishedNames) {
+        let Some(block) = self.blocks.get(row.block as usize) else { return };
+        let at = Place(row.next).index();
+        prefetch_index(&block.marks, at);
+        prefetch_index(&block.records, at);
+        prefetch_index(&self.tags, session.place() * self.tags_per_session + row.next as usize);
+    }
+
+    pub(super) fn prefetch_record(&self, place: Place) {
+        self.get(place).prefetch();
+        prefetch(&self.blocks[place.block()].session);
     }
 
     #[inline(always)]

@@ -19,6 +19,9 @@ const FINISHED: u8 = 2;
 
 const USED: u8 = 3;
 
+/// Numbers by which a pass over all names prefetches.
+const NUMBERS_AHEAD: usize = 16;
+
 /// Saved for every entry that is not free.
 #[derive(FromBytes, IntoBytes, Immutable, KnownLayout, Unaligned)]
 #[repr(C)]
@@ -108,6 +111,18 @@ impl ClOrdIds {
         numbers
     }
 
+    /// Consecutive numbers are far apart in memory, so each would be a cache miss.
+    fn prefetching(&self, numbers: &[Number]) -> impl Iterator<Item = Number> {
+        numbers.iter().enumerate().map(|(at, number)| {
+            match numbers.get(at + NUMBERS_AHEAD) {
+                Some(Number::Used(Entry::Open(slot))) => self.open.prefetch(*slot),
+                Some(Number::Used(Entry::Finished(place))) => self.history.prefetch_record(*place),
+                Some(Number::Free { .. }) | None => {}
+            }
+            *number
+        })
+    }
+
     fn entries(&self) -> impl Iterator<Item = (Id, Entry)> {
         let open = self.open.all().map(|(slot, open)| (open.id, Entry::Open(slot)));
         open.chain(self.history.all().map(|(id, place)| (id, Entry::Finished(place))))
@@ -131,7 +146,7 @@ impl ClOrdIds {
 
     /// Mixes all names and their numbers into a state hash.
     pub(crate) fn hash(&self, hash: u64) -> u64 {
-        self.by_number().into_iter().fold(hash, |hash, number| {
+        self.prefetching(&self.by_number()).fold(hash, |hash, number| {
             let entry = match number {
                 Number::Free { next } => return mix(hash, u64::from(next.0) | 1 << 63),
                 Number::Used(entry) => entry,
@@ -164,28 +179,34 @@ impl ClOrdIds {
         w: &mut Writer<'_>,
     ) {
         let Self { open: _, history, numbers, names_max: _, day, seed: _ } = self;
-        let uses = self.by_number();
-        let entry_of = |number: &Number| match number {
+        let mut uses = self.by_number();
+        let entry_of = |number: Number| match number {
             Number::Free { .. } => None,
-            Number::Used(entry) => Some(*entry),
+            Number::Used(entry) => Some(entry),
         };
         w.count(uses.len());
-        for number in &uses {
-            w.u8(entry_of(number).map_or(FREE, |entry| self.kind_of(entry).0));
+        let mut kinds = vec![FREE; uses.len()];
+        for (id, entry) in self.entries() {
+            kinds[id.0 as usize] = self.kind_of(entry).0;
         }
+        kinds.iter().for_each(|kind| w.u8(*kind));
         w.count(numbers.free.len());
         numbers.free.iter().rev().for_each(|id| w.u32(id.0));
-        for entry in uses.iter().filter_map(entry_of) {
+        for entry in self.prefetching(&uses).filter_map(entry_of) {
             let session = self.session_of(entry).0.into();
             let means = self.kind_of(entry).1.into();
             w.record(&NameRecord { name: *self.cl_ord_id(entry), session, means });
         }
-        let outcomes = uses.iter().filter_map(|number| match number {
-            Number::Used(Entry::Finished(at)) if self.ends_order(*at) => Some(self.outcome(*at)),
-            _ => None,
-        });
-        outcomes.clone().for_each(|outcome| w.record(&OutcomeRecord::of(outcome)));
-        outcomes.for_each(|outcome| w.rest_of_ticks(outcome.ticks));
+        let mut kinds = kinds.into_iter();
+        uses.retain(|_| kinds.next() == Some(FINISHED));
+        let mut prices = Vec::with_capacity(uses.len());
+        for number in self.prefetching(&uses) {
+            let Number::Used(Entry::Finished(place)) = number else { continue };
+            let outcome = self.outcome(place);
+            w.record(&OutcomeRecord::of(outcome));
+            prices.push(outcome.ticks);
+        }
+        prices.into_iter().for_each(|ticks| w.rest_of_ticks(ticks));
         for (session, row) in (0..).map(SessionIndex).zip(rows) {
             let places = history.places(session, row);
             w.u32(history.len(row));
