@@ -27,13 +27,15 @@ pub struct AuctionReader {
 
 impl AuctionReader {
     /// Follows the feed. Call it before [`Self::indicative`] or [`Self::result`] for this event.
+    #[inline]
     pub fn on_event(&mut self, event: &FeedEvent<'_>) {
         match *event {
             FeedEvent::Message { sequence, bytes, .. } => {
-                self.totals = match md::AuctionTotals::decode(bytes) {
-                    Ok((totals, ..)) => sequence.checked_add(1).map(|next| (next, *totals)),
-                    Err(_) => self.totals.filter(|(next, _)| *next == sequence),
-                };
+                if let Ok((totals, ..)) = md::AuctionTotals::decode(bytes) {
+                    self.totals = sequence.checked_add(1).map(|next| (next, *totals));
+                } else if matches!(&self.totals, Some((next, _)) if *next != sequence) {
+                    self.totals = None;
+                }
             }
             FeedEvent::Reset { .. } => self.totals = None,
             _ => {}

@@ -33,6 +33,7 @@ pub enum BookMessage {
 
 impl BookMessage {
     /// Decodes SBE header and body. `None`: another message, or not readable.
+    #[inline(always)] // A copy of the result would stall the CPU.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         fn read<M: Message>(bytes: &[u8], of: fn(M) -> BookMessage) -> Option<BookMessage> {
             M::decode(bytes).ok().map(|(message, _, _)| of(*message))

@@ -191,6 +191,11 @@ impl Client {
         })
     }
 
+    pub(super) fn cursors(&self) -> impl Iterator<Item = super::books::Cursor> {
+        let streams = self.subscriptions.subscriptions.iter().flat_map(|it| &it.streams);
+        streams.filter_map(|stream| stream.cursor())
+    }
+
     /// Sends what is due while there is room. Returns the number of messages.
     pub(super) fn send_due(&mut self, mut sending: Sending<'_>) -> usize {
         let now = sending.now;

@@ -259,7 +259,11 @@ impl FixFeed {
         self.audience.announce_changes(now, &mut self.books, &mut self.clients);
         done += self.serve_clients(now, is_tick);
         if is_tick || self.audience.is_outdated {
-            self.books.retain_unread_changes(self.clients.iter().flatten().flat_map(Client::holds));
+            let clients = || self.clients.iter().flatten();
+            self.books.retain_unread_changes(
+                clients().flat_map(Client::holds),
+                clients().flat_map(Client::cursors),
+            );
         }
         self.evict_pending_logons();
         self.transport.flush();

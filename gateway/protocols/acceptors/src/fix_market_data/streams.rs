@@ -10,7 +10,7 @@
 //! ```
 
 use crate::fix_market_data::books::{
-    AuctionOutcome, BookChange, Change, ChangeKind, Hold, Level, Listed, PublishedTrade,
+    AuctionOutcome, BookChange, Change, ChangeKind, Cursor, Hold, Level, Listed, PublishedTrade,
 };
 use crate::fix_market_data::day_parts::{ENTRY_TYPES, Figures};
 use crate::fix_market_data::messages::Entry;
@@ -311,6 +311,12 @@ impl Stream {
             Sent::Full(walked) => *walked = progress.walked,
             _ => {}
         }
+    }
+
+    /// `None`: it begins with a snapshot.
+    pub(super) fn cursor(&self) -> Option<Cursor> {
+        let cursor = Cursor { instrument: self.instrument, next: self.position.cursor };
+        self.has_sent_snapshot().then_some(cursor)
     }
 
     /// Where this stream must find every change; `None`: it may skip some.

@@ -25,6 +25,7 @@ impl Listed {
             changes: VecDeque::new(),
             first: 0,
             held_from: u64::MAX,
+            has_unread: false,
             event_seq: 0,
             event_from: 0,
             largest_event: 0,
@@ -125,6 +126,10 @@ impl Listed {
 
     /// Returns the memory of changes that are no longer held.
     pub(super) fn trim_changes(&mut self) {
+        if !std::mem::take(&mut self.has_unread) {
+            self.first = self.end();
+            self.changes.clear();
+        }
         let excess = self.changes.len().saturating_sub(CHANGES_MAX) as u64;
         let dropped = excess.min(self.held_from.saturating_sub(self.first));
         self.changes.drain(..dropped as usize);

@@ -71,6 +71,8 @@ pub struct Listed {
     first: u64,
     /// The oldest entry that a subscriber of trades still needs.
     held_from: u64,
+    /// Set during [`Books::retain_unread_changes`] if a stream has not read all entries.
+    has_unread: bool,
     /// The log sequence of the newest entry, and the number of the first entry that has it.
     event_seq: u64,
     event_from: u64,
@@ -101,6 +103,12 @@ pub(super) struct Hold {
     pub(super) cursor: Option<u64>,
     /// Its connection has no room.
     pub(super) is_blocked: bool,
+}
+
+/// The next change that a stream reads.
+pub(super) struct Cursor {
+    pub(super) instrument: u32,
+    pub(super) next: u64,
 }
 
 /// The books of all instruments; see the top of this file.
@@ -270,7 +278,16 @@ impl Books {
     }
 
     /// Keeps the changes that these subscribers of trades have not read, instead of earlier ones.
-    pub(super) fn retain_unread_changes(&mut self, holds: impl Iterator<Item = Hold>) {
+    /// A ring that all streams have read is emptied, so it stays small and in the cache.
+    pub(super) fn retain_unread_changes(
+        &mut self,
+        holds: impl Iterator<Item = Hold>,
+        cursors: impl Iterator<Item = Cursor>,
+    ) {
+        for Cursor { instrument, next } in cursors {
+            let Some(listed) = self.listed.get_mut(instrument) else { continue };
+            listed.has_unread |= next < listed.end();
+        }
         self.listed.values_mut().for_each(|listed| listed.held_from = u64::MAX);
         for Hold { instrument, cursor, is_blocked } in holds {
             let Some(listed) = self.listed.get_mut(instrument) else { continue };
