@@ -11,7 +11,7 @@ use crate::facts::encoding::Encode;
 use crate::facts::table::Table;
 use crate::facts::{Row, Value};
 use crate::failure::Failure;
-use futures_util::{SinkExt, TryStreamExt};
+use futures_util::{FutureExt, SinkExt, TryStreamExt};
 use std::collections::BTreeSet;
 use std::pin::pin;
 use std::time::Duration;
@@ -204,7 +204,13 @@ impl Database for Postgres {
         on_row: &mut dyn FnMut(Row) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         let mut messages = Box::pin(self.wait(async |client| client.simple_query_raw(sql).await)?);
-        while let Some(message) = self.wait(async |_| messages.try_next().await)? {
+        loop {
+            // A row that has arrived needs no timer.
+            let next = match messages.try_next().now_or_never() {
+                Some(next) => next?,
+                None => self.wait(async |_| messages.try_next().await)?,
+            };
+            let Some(message) = next else { break };
             if let SimpleQueryMessage::Row(row) = message {
                 let cell = |at| row.get(at).map_or(Value::Null, |text| text.to_owned().into());
                 on_row((0..row.len()).map(cell).collect())?;

@@ -2,7 +2,7 @@
 
 use super::orders::{FIRST_OF_LIST, LIST_EXEC_IDS, Series, command};
 use super::shares::any_of;
-use super::{Cells, NS_PER_MS, PROGRESS, Reader, orders_of, quoted, set_of};
+use super::{Cells, NS_PER_MS, PROGRESS, Reader, number, orders_of, part_of, quoted, set_of};
 use crate::accounts::orders::{List, Name, Order};
 use crate::accounts::{Restored, Unseeded};
 use crate::gap::Page;
@@ -10,6 +10,7 @@ use admin::order_numbers::OrderNumbers;
 use anyhow::Context;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
+use records::facts::tables::Table;
 use records::facts::tables::{EXECUTIONS, ORDERS};
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::ListType;
@@ -17,6 +18,8 @@ use std::collections::HashMap;
 
 /// Orders in one `IN (…)`.
 const CHUNK_ORDERS: usize = 10_000;
+
+static LIST_IDS: Table = part_of("orders", &[number("order_id"), number("list_order_id")]);
 
 impl Reader {
     /// Lists that were entered up to this time are missing; `None`: the records have all.
@@ -62,7 +65,7 @@ impl Reader {
         let pair = |row: &Cells| {
             Some((row.optional("order_id")?, OrderId(row.optional("list_order_id")?)))
         };
-        Ok(self.select(&ORDERS, &rest)?.iter().filter_map(pair).collect())
+        Ok(self.select(&LIST_IDS, &rest)?.iter().filter_map(pair).collect())
     }
 
     /// The lists of these first orders.

@@ -41,7 +41,7 @@ static PROGRESS: Table = Table {
         number("position"),
         number("kept_from_ns"),
         number("lists_from_ns"),
-        Column { name: "history", kind: Kind::Text, merge: Merge::Last },
+        text("history"),
     ],
     by_day: false,
 };
@@ -245,6 +245,15 @@ impl Cells {
 /// A column, or an expression, of a query of our own.
 const fn number(name: &'static str) -> Column {
     Column { name, kind: Kind::Number, merge: Merge::Key }
+}
+
+const fn text(name: &'static str) -> Column {
+    Column { name, kind: Kind::Text, merge: Merge::Last }
+}
+
+/// Some columns of a table. Most of a page's cost is in its cells.
+const fn part_of(name: &'static str, columns: &'static [Column]) -> Table {
+    Table { name, columns, by_day: false }
 }
 
 /// SQL for a column of nanoseconds within these milliseconds.

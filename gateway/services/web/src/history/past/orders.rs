@@ -4,9 +4,9 @@
 //! and list. Next: `lists.rs`.
 
 use super::shares::{Share, any_of};
-use super::trades::fill;
 use super::{
-    Cells, NOT_BUSTED, NS_PER_MS, PROGRESS, Reader, likely, orders_of, quoted, set_of, within,
+    Cells, NOT_BUSTED, NS_PER_MS, PROGRESS, Reader, likely, number, orders_of, part_of, quoted,
+    set_of, text, within,
 };
 use crate::accounts::orders::{Name, Order, is_requested};
 use crate::gap::Page;
@@ -15,7 +15,7 @@ use admin::order_numbers::OrderNumbers;
 use anyhow::Context;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
-use records::facts::tables::{EXECUTIONS, FILLS, ORDERS};
+use records::facts::tables::{ORDERS, Table};
 use records::indexes::{ORDER_KEY, orders_within};
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{
@@ -31,6 +31,21 @@ pub(super) const LIST_EXEC_IDS: u64 = 2;
 
 /// SQL for the first order of each list. It selects the partial indexes.
 pub(super) const FIRST_OF_LIST: &str = "list_order_id = order_id";
+
+static EXECUTIONS: Table = part_of(
+    "executions",
+    &[
+        number("exec_id"),
+        number("seq"),
+        number("session"),
+        number("order_id"),
+        text("cl_ord_id"),
+        text("what"),
+        text("reason"),
+    ],
+);
+static FILLS: Table =
+    part_of("fills", &[number("order_id"), number("price_e8"), number("quantity_e8")]);
 
 /// The orders from which a page is taken.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -262,13 +277,13 @@ impl Reader {
 
     /// Replaces the rounded average prices, unless old fills have been deleted.
     fn add_fills(&mut self, orders: &mut [Order]) -> anyhow::Result<()> {
-        let ids = set_of(orders.iter().map(|order| order.id.0));
+        let ids = set_of(orders.iter().filter(|order| order.filled > 0).map(|order| order.id.0));
         let mut sums: HashMap<u64, (i64, i128)> = HashMap::new();
         for row in self.select(&FILLS, &format!("WHERE order_id IN {ids} AND {NOT_BUSTED}"))? {
-            let fill = fill(&row)?;
-            let (filled, paid) = sums.entry(fill.order.0).or_default();
-            *filled += fill.quantity;
-            *paid += i128::from(fill.price) * i128::from(fill.quantity);
+            let quantity: i64 = row.get("quantity_e8")?;
+            let (filled, paid) = sums.entry(row.get("order_id")?).or_default();
+            *filled += quantity;
+            *paid += row.get::<i128>("price_e8")? * i128::from(quantity);
         }
         for order in orders {
             let exact = sums.get(&order.id.0).filter(|(filled, _)| *filled == order.filled);
