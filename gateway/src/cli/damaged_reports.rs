@@ -47,7 +47,7 @@ impl fmt::Display for DamagedReports {
         write!(
             f,
             "sessions/{session}/{generation}.*: DAMAGED: session {comp_id} lacks {count} of its \
-             messages {first} to {last}. The venue starts without them: docs/backup.md"
+             messages {first} to {last}. The venue starts without them: docs/troubleshooting.md"
         )
     }
 }

@@ -18,6 +18,7 @@ use std::time::{Duration, Instant};
 const CLEAR: &str = "\u{1b}[H\u{1b}[J";
 /// Rows of sessions and of instruments.
 const ROWS: usize = 10;
+const RESTART_WAIT: Duration = Duration::from_secs(3);
 
 /// Monitor a running venue's health, latency and sessions.
 #[derive(Clone, Debug, clap::Args)]
@@ -73,7 +74,11 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
     let mut before = Seen::request(&args.data)?;
     loop {
         std::thread::sleep(Duration::from_secs(args.every));
-        let now = Seen::request(&args.data)?;
+        let now = Seen::request(&args.data).or_else(|_| {
+            // A leader that has lost its quorum restarts as a follower.
+            std::thread::sleep(RESTART_WAIT);
+            Seen::request(&args.data)
+        })?;
         let screen = draw(&before, &now);
         let mut out = std::io::stdout().lock();
         if args.once {

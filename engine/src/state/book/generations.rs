@@ -15,10 +15,12 @@ const WEB_ID_BITS: u32 = 48;
 const GENERATIONS_MAX: u64 = 1 << 31;
 /// A skip takes this fraction of the generations, and at most [`STEP_MAX`].
 const STEPS: u64 = 128;
-const STEP_MAX: u64 = 1 << 20;
+/// The first seven skips leave OrderIDs below 2^53, which any reader of JSON keeps exact.
+const STEP_MAX: u64 = 1 << 18;
+const OUTAGE_STEP_MAX: u64 = 1 << 20;
 /// Once the budget is low, a skip takes this fraction of the rest.
 const REST_STEPS: u64 = 16;
-/// After 50 days, an outage has doubled the skip.
+/// After 50 days, an outage adds its whole step.
 const OUTAGE_MS_MAX: u64 = 1 << 32;
 
 /// The lowest generation of the next orders in a range of slots.
@@ -44,8 +46,9 @@ impl Floor {
         let generations = ((1 << WEB_ID_BITS) / factor).min(GENERATIONS_MAX);
         let step = (generations / STEPS).min(STEP_MAX);
         // A second restore of one backup is later, and so begins above the first.
-        let for_outage =
-            step * (outage_ns / NS_PER_MS).min(OUTAGE_MS_MAX).isqrt() / OUTAGE_MS_MAX.isqrt();
+        let outage_step = (generations / STEPS).min(OUTAGE_STEP_MAX);
+        let for_outage = outage_step * (outage_ns / NS_PER_MS).min(OUTAGE_MS_MAX).isqrt()
+            / OUTAGE_MS_MAX.isqrt();
         let rest = (generations / 2).saturating_sub(self.skipped.into());
         let skip = (step + for_outage).min(rest / REST_STEPS) as u32;
         self.skipped += skip;
@@ -130,6 +133,13 @@ mod tests {
             trade(&mut books, 8192)
         });
         assert!(lost.is_disjoint(&restored));
+    }
+
+    #[test]
+    fn seven_skips_after_outages_of_an_hour_keep_order_ids_exact_in_json() {
+        let mut floor = Floor::default();
+        (0..7).for_each(|_| floor.raise(0, 262_144, 3_600_000 * NS_PER_MS));
+        assert!(u64::from(floor.generation) << 32 < 1 << 53);
     }
 
     #[test]

@@ -134,9 +134,15 @@ impl<'a> Copying<'a> {
             "{host}: the venue no longer has the log after sequence {}; receiving a snapshot",
             old.seq()
         );
-        replacement::receive(data, &mut subscription, *durability)?;
+        let new = replacement::receive(data, &mut subscription, *durability)?;
+        if new.is_damaged() {
+            eprintln!(
+                "portcullis: warning: the message stores of {host} are damaged\n  fix: run \
+                 `portcullis snapshot verify` there; see docs/troubleshooting.md"
+            );
+        }
         let old = self.copy.take().expect("only a copy can be behind");
-        let kept = replacement::swap(data, old)?;
+        let kept = replacement::swap(data, old, &new)?;
         println!("the previous copy is kept in {}", kept.display());
         self.copy = LogCopy::existing(data, *durability)?;
         Ok(subscription)

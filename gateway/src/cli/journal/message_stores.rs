@@ -264,7 +264,9 @@ impl MessageStoreCheck {
                 "Stop the venue, delete DATA/sessions and DATA/snapshots, and start it: it \
                  rebuilds both"
             }
-            _ => "Restore DATA/sessions from a backup, or start without them: docs/backup.md",
+            _ => {
+                "Restore DATA/sessions from a backup, or start without them: docs/troubleshooting.md"
+            }
         };
         for (session, generation, number) in &self.behind {
             text += &format!(

@@ -168,3 +168,22 @@ fn a_dead_standby_is_a_problem_across_a_restart_until_it_returns_or_is_dismissed
     source.operate_ok("consumers remove west");
     await_cleared("StandbyIsDown", || source.problems());
 }
+
+#[test]
+fn a_backup_keeps_the_reports_that_its_venue_has_lost() {
+    let [mut source, backup] = [0; 2].map(|_| venue_with_short_log());
+    source.launch();
+    crate::tools::truncate::rest_orders(&mut source.log_on("CLIENT2"), "kept", 5);
+    outrun_copies(&source);
+    back_up(&source, &backup);
+    source.stop();
+    fs::write(source.data().join("sessions/2/1.out"), "").unwrap();
+    source.launch();
+    for _ in 0..3 {
+        outrun_copies(&source);
+        let output = back_up(&source, &backup);
+        assert!(output.contains("are damaged"), "{output}");
+    }
+    let kept = entries(&backup.data().join("replaced"));
+    assert!(kept.len() == 2 && kept[1].to_string_lossy().contains("undamaged-"), "{kept:?}");
+}

@@ -5,6 +5,7 @@
 //! and snapshots from it, like in the venue.
 
 use crate::derived::feed_history;
+use crate::derived::message_store::{MessageStoreId, MessageStores};
 use crate::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
@@ -132,6 +133,20 @@ impl LogCopy {
             return Vec::new();
         };
         (1..=count).filter(|number| *number != own).collect()
+    }
+
+    /// Each message store in `data` that lacks reports, with the first of them. The copy must not
+    /// have changed since it was opened.
+    pub(super) fn damaged_stores(&self, data: &Path) -> io::Result<Vec<(MessageStoreId, u64)>> {
+        let mut stores = MessageStores::new(data);
+        let mut found = Vec::new();
+        let sessions = (1..).zip(self.shadow.engine().sessions());
+        for (session, state) in sessions.filter(|(_, it)| it.has_message_store()) {
+            let id = MessageStoreId { session, generation: state.generation };
+            let ranges = stores.damaged_ranges(id, state.next_out - 1)?;
+            found.extend(ranges.first().map(|range| (id, *range.start())));
+        }
+        Ok(found)
     }
 
     /// Opens readers of the copy on other threads.

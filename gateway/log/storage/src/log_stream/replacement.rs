@@ -4,6 +4,7 @@
 //! `replace.unfinished` is written, the old folders move to `replaced/`, and the new ones take their
 //! place. After a crash, the next `follow` or `serve` completes these moves.
 
+use crate::derived::message_store::{MessageStoreId, MessageStores};
 use crate::feed_epoch::stored_epoch;
 use crate::identity::Identity;
 use crate::journal::Durability;
@@ -23,6 +24,19 @@ const REPLACED: &str = "replaced";
 const KEPT_PREFIX: &str = "epoch-";
 /// Has the name of the old copy's directory in `replaced/`.
 pub(crate) const UNFINISHED: &str = "replace.unfinished";
+
+/// A copy in `incoming/`.
+pub struct Received {
+    /// Each with its first report that is damaged.
+    damaged_stores: Vec<(MessageStoreId, u64)>,
+}
+
+impl Received {
+    /// Whether the venue has sent message stores that lack reports.
+    pub fn is_damaged(&self) -> bool {
+        !self.damaged_stores.is_empty()
+    }
+}
 
 /// Subscribes to the newest snapshot of the log that `old` is a copy of.
 ///
@@ -57,12 +71,16 @@ pub fn receive(
     data: &Path,
     subscription: &mut Subscription,
     durability: Durability,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Received> {
     let incoming = data.join(INCOMING);
     remove_tree(&incoming)?;
     RealDisk.make_dir(&incoming)?;
     LossMarks::on(RealDisk, &incoming).mark_as_copy()?;
-    let received = LogCopy::receive(&incoming, subscription, durability).and_then(LogCopy::close);
+    let received = LogCopy::receive(&incoming, subscription, durability).and_then(|copy| {
+        let damaged_stores = copy.damaged_stores(&incoming);
+        copy.close()?;
+        Ok(Received { damaged_stores: damaged_stores? })
+    });
     if received.is_err() {
         remove_tree(&incoming)?;
     }
@@ -73,9 +91,15 @@ pub fn receive(
 ///
 /// # Errors
 /// An error of the file system.
-pub fn swap(data: &Path, old: LogCopy) -> anyhow::Result<PathBuf> {
-    let name = format!("{KEPT_PREFIX}{}-sequence-{}", stored_epoch(&RealDisk, data)?, old.seq());
+pub fn swap(data: &Path, old: LogCopy, new: &Received) -> anyhow::Result<PathBuf> {
+    let mut name =
+        format!("{KEPT_PREFIX}{}-sequence-{}", stored_epoch(&RealDisk, data)?, old.seq());
     old.close()?;
+    let old_stores = MessageStores::new(data);
+    if new.damaged_stores.iter().any(|(id, number)| old_stores.has(*id, *number).unwrap_or(false)) {
+        // It can repair the venue's stores, and is never removed under this name.
+        name.insert_str(0, "undamaged-");
+    }
     let kept = data.join(REPLACED).join(&name);
     // It exists if the old copy was put back from there.
     remove_tree(&kept)?;
