@@ -58,7 +58,9 @@ impl Grid {
             tick *= 10;
         }
         let price_max = TICKS_MAX.saturating_mul(tick) / ONE * ONE;
-        Self { tick, lot: 1, price_max, quantity_max: 10 * QUANTITY_MAX }
+        // A side of a book has 2^61 lots, and the cheapest assets trade by the billion.
+        let lot = if price < ONE / 1000 { 100 } else { 1 };
+        Self { tick, lot, price_max, quantity_max: 10 * QUANTITY_MAX }
     }
 }
 

@@ -40,7 +40,7 @@ pub(crate) fn list(
     if fineness == Fineness::Open {
         // Only an import raises the venue's limits, and only `apply` accepts so many lots. A side
         // of the book then has room for 23 billion units.
-        venue.command(Command::Apply(tables_of(&table)?))?;
+        venue.command_without_warnings(Command::Apply(tables_of(&table)?))?;
         market.open_symbols.insert(symbol.into());
         venue.ample_assets.extend(new_assets.iter().map(ToString::to_string));
     }

@@ -163,4 +163,17 @@ fn a_request_of_the_library_reaches_the_venue_after_a_pause_without_a_poll() {
     };
     client.send(order).unwrap();
     seller.expect("150=F");
+
+    // A cancel after the program has polled the disconnect.
+    let name = fill_text(b"resting").unwrap();
+    client.send(NewOrder { cl_ord_id: name, ..order }).unwrap();
+    assert_eq!(client.open_orders(testkit::WAIT_TIMEOUT).unwrap().len(), 1);
+    while client.try_poll().unwrap().is_some() {}
+    sandbox.control("disconnect --session IDLE");
+    let event = client.poll(testkit::WAIT_TIMEOUT).unwrap();
+    assert!(matches!(event, Some(venue_client::Event::Disconnected(_))), "{event:?}");
+    std::thread::sleep(std::time::Duration::from_millis(200));
+    let cancel = sbe_schemas::order_entry::QuoteCancel { quote_id: 1.into(), ..Message::ZERO };
+    client.send(cancel).unwrap();
+    assert!(client.is_connected());
 }

@@ -34,6 +34,7 @@ use connection::{Connection, Now};
 use history::{Encoded, History};
 use identity::Identities;
 use options::Options;
+use pause::Pauses;
 use queries::{ListedInstrument, Queries, Query, QueryId};
 use sbe_client::{Memory, Report, Request, Width};
 use sbe_schemas::header::text;
@@ -118,8 +119,7 @@ pub struct Client<N: Network = SystemNetwork> {
     has_connected: bool,
     /// The program has got `Disconnected`, and not yet `Reconnected`.
     is_interrupted: bool,
-    /// When a request has found the connection closed. It ends when the program polls that.
-    found_closed_at: Option<u64>,
+    pauses: Pauses,
     /// Those since the last report.
     takeovers: usize,
     logout_begun_at: Option<u64>,
@@ -155,7 +155,7 @@ impl<N: Network> Client<N> {
             frame: Vec::with_capacity(2 * REQUEST_BYTES_MAX),
             has_connected: false,
             is_interrupted: false,
-            found_closed_at: None,
+            pauses: Pauses::new(now.steady),
             takeovers: 0,
             logout_begun_at: None,
             end: None,
@@ -178,7 +178,7 @@ impl<N: Network> Client<N> {
                 self.cancels.on_event_polled(self.events_polled);
                 self.events_polled += 1;
                 if matches!(queued.event, Event::Disconnected(_)) {
-                    self.found_closed_at = None;
+                    self.pauses.hides_disconnect = false;
                 }
                 Ok(Some(queued.event))
             }
@@ -269,7 +269,7 @@ impl<N: Network> Client<N> {
             Err(Error::invalid(format_args!("the request has more than {REQUEST_BYTES_MAX} bytes")))
         } else if let Some(cancel) = Cancel::of(message) {
             Ok(self.queue_cancel(cancel, message))
-        } else if self.is_connected() || self.found_closed_at.is_some() {
+        } else if self.is_connected() || self.pauses.hides_disconnect {
             self.identities.on_request(self.memory.next_request, message);
             self.cancels.on_other_request(message);
             Ok(self.queue_message(
@@ -280,6 +280,9 @@ impl<N: Network> Client<N> {
             Err(Error::disconnected("poll until it reconnects"))
         };
         self.frame = frame;
+        if self.established.is_none() && result.is_ok() {
+            self.resume_search();
+        }
         result
     }
 

@@ -14,7 +14,42 @@ use std::time::Duration;
 const PAUSE_NS: u64 = 50 * NS_PER_MS;
 const RESUMPTION_NS_MAX: u64 = 2 * NS_PER_S;
 
+/// What the client knows of the program's pauses, in steady time.
+pub(super) struct Pauses {
+    turned_at: u64,
+    /// The program has missed a keep-alive, and no request has resumed the session since.
+    has_hung: bool,
+    /// The start of the last resumption.
+    resumed_at: Option<u64>,
+    /// A request has found the connection closed. Others are accepted until the program polls that.
+    pub(super) hides_disconnect: bool,
+}
+
+impl Pauses {
+    pub(super) fn new(now_ns: u64) -> Self {
+        Self { turned_at: now_ns, has_hung: false, resumed_at: None, hides_disconnect: false }
+    }
+
+    pub(super) fn on_turn(&mut self, now_ns: u64, keepalive_ns: u64) {
+        self.has_hung |= now_ns > self.turned_at + keepalive_ns;
+        self.turned_at = now_ns;
+    }
+}
+
 impl<N: Network> Client<N> {
+    /// A request was queued without a connection. A program that polls on time does not wait.
+    pub(super) fn resume_search(&mut self) {
+        let now_ns = self.network.steady_ns();
+        let has_hung = std::mem::take(&mut self.pauses.has_hung);
+        if (has_hung || now_ns > self.pauses.turned_at + PAUSE_NS)
+            && self.network.may_wait()
+            && let Some(search) = &mut self.search
+        {
+            search.forget_failures();
+            self.pauses.resumed_at = Some(now_ns);
+        }
+    }
+
     /// Called after a write, so that it delays no request.
     pub(super) fn check_after_pause(&mut self, now_ns: u64) {
         let Some(established) = &mut self.established else { return };
@@ -24,12 +59,13 @@ impl<N: Network> Client<N> {
         established.connection.checked_at = now_ns;
         if self.network.has_closed_connection() {
             established.may_have_input = true;
-            self.found_closed_at = Some(now_ns);
+            self.pauses.resumed_at = Some(now_ns);
+            self.pauses.hides_disconnect = true;
         }
     }
 
     pub(super) fn is_resuming(&self) -> bool {
-        let Some(found_at) = self.found_closed_at else { return false };
+        let Some(found_at) = self.pauses.resumed_at else { return false };
         if self.network.steady_ns() > found_at + RESUMPTION_NS_MAX {
             return false;
         }

@@ -121,6 +121,11 @@ impl<S: std::io::Read + std::io::Write> Search<S> {
         }
     }
 
+    /// Makes each host due again.
+    pub(super) fn forget_failures(&mut self) {
+        self.hosts.clear();
+    }
+
     /// Whether each host was tried in vain.
     pub(super) fn has_failed_everywhere(&self) -> bool {
         self.attempts.is_empty()

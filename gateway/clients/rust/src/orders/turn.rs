@@ -29,6 +29,7 @@ impl<N: Network> Client<N> {
     pub fn turn(&mut self) {
         self.flush();
         let now = self.now();
+        self.pauses.on_turn(now.steady, self.keepalive_ns());
         for _ in 0..READS_MAX {
             if let Err(cause) = self.receive(now) {
                 self.disconnect(cause, now);

@@ -73,7 +73,7 @@ pub struct Tally {
     pub created: usize,
     /// The existing ones that change, each with its changed fields and their effects.
     pub changes: Vec<String>,
-    /// Ids of new entities of other kinds.
+    /// Ids of new assets, and of new entities of other kinds.
     implied: BTreeMap<Kind, BTreeSet<String>>,
     /// The raised limits, and the effects of that.
     limits: (Fields, BTreeSet<String>),
@@ -111,6 +111,9 @@ impl Tally {
             self.changes.push(format!("~ {key}{}", String::from_iter(fields.chain(effects))));
         } else {
             self.created += 1;
+            if kind == Kind::Asset {
+                self.implied.entry(kind).or_default().insert(key.id.clone());
+            }
             let is_requested =
                 |it: &String| it.starts_with("deposits ") || it.starts_with("sets the phase");
             for effect in effects.into_iter().filter(|effect| !is_requested(effect)) {

@@ -113,14 +113,17 @@ pub struct Feed {
 impl Feed {
     /// For a file without the table: the groups that `portcullis listen` joins by default.
     pub(crate) fn on_this_host() -> Self {
-        let table = toml::toml! {
+        Self::table_on_this_host().try_into().expect("the other keys have defaults")
+    }
+
+    pub(crate) fn table_on_this_host() -> toml::Table {
+        toml::toml! {
             a = "239.255.42.1:9101"
             b = "239.255.42.2:9102"
             snapshot = "239.255.42.3:9103"
             interface = "127.0.0.1"
             ttl = 0
-        };
-        table.try_into().expect("the other keys have defaults")
+        }
     }
 }
 

@@ -33,6 +33,7 @@ pub(super) fn texts(text: &str, data: Option<&Path>) -> Result<Vec<String>, Mist
     }
     let data =
         PathBuf::from(get(&base, "host", "data").and_then(Value::as_str).unwrap_or_default());
+    base.entry("feed").or_insert_with(|| crate::Feed::table_on_this_host().into());
     let overlays = take_overlays(&mut base)?;
     set_count(&mut base, overlays.len() + 1)?;
     let hosts = complete_log_stream(&mut base, &data)?;

@@ -28,6 +28,8 @@ use trader::Trader;
 
 /// Interval at which the market moves while the clock runs.
 pub(crate) const STEP_NS: u64 = NS_PER_S / 2;
+/// The lots of a side are limited, and clients need most of them.
+const QUOTE_LOTS_MAX: i64 = 10_i64.pow(16);
 const QUOTES_PER_FLUSH: usize = 200;
 /// First prices of the instruments of the sandbox and the demo venue.
 pub(crate) const PRICES: [(&str, Decimal); 5] = [
@@ -140,8 +142,7 @@ impl Market {
             self.book(symbol)?.instrument = Instrument {
                 tick: usual.tick.max(listed.tick),
                 lot: usual.lot.max(listed.lot),
-                // The sum of a side is limited, and clients need most of it.
-                quantity_max: listed.quantity_max.min(usual.quantity_max / 10),
+                quantity_max: usual.quantity_max.min(listed.lot.saturating_mul(QUOTE_LOTS_MAX)),
                 ..listed
             };
         }

@@ -206,6 +206,17 @@ impl Venue {
         self.admin(Operation::Command(command))
     }
 
+    /// For a command of the sandbox's own, about which the user can do nothing.
+    pub(crate) fn command_without_warnings(
+        &self,
+        command: admin::command::Command,
+    ) -> anyhow::Result<Response> {
+        app::operator::request(&self.data, "log-level error")?;
+        let response = self.command(command);
+        app::operator::request(&self.data, "log-level info")?;
+        response
+    }
+
     /// Lifts the halt of an instrument.
     pub(crate) fn resume(&self, symbol: &str) -> anyhow::Result<Response> {
         self.admin(Operation::Words(format!("resume {symbol}")))

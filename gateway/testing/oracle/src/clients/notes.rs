@@ -178,7 +178,7 @@ pub(super) const NOTES: &[Note] = &[
     ("x", 263, "`0`; on the market data port `1` has the same effect. Request the list again to \
         see changes"),
     ("", 264, "`0` full depth, `1` best price, `2` to `100` levels"),
-    ("", 265, "required with 263=`1`: `0` a whole W on each change, at most ten a second; `1` one \
+    ("", 265, "`0` or absent: a whole W on each change, at most ten a second; `1` one \
         W, then X"),
     ("", 266, "`Y` or absent: price levels; `N`: order by order, with 264=`0` only"),
     ("", 267, "number of entry types"),
