@@ -3,6 +3,7 @@
 //!
 //! An order at a price at which the mixes trade also gets a fill. The other side gets none.
 
+use super::followers::Followers;
 use super::machine::DurableFile;
 use crate::client::hosts::command_in;
 use crate::workload::mix::{MEETING, ONE};
@@ -19,7 +20,7 @@ use mio::{Events, Interest, Poll, Token};
 use std::collections::HashMap;
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{IpAddr, SocketAddr};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Stdio};
 use std::time::Duration;
 use sys::threads::clock::utc_now_ns;
@@ -44,9 +45,19 @@ pub(crate) struct ResponderArgs {
     /// Exit at the end of standard input.
     #[arg(long)]
     attached: bool,
+    #[command(flatten)]
+    duties: Duties,
+}
+
+/// What it does before it responds.
+#[derive(Args, Debug)]
+pub(crate) struct Duties {
+    /// Forward the requests to two peers, and wait until one has confirmed them.
+    #[arg(long)]
+    pub(crate) replicated: bool,
     /// Write one block durably in this directory before responding to the requests of a read.
     #[arg(long, value_name = "DIR")]
-    writes_in: Option<PathBuf>,
+    pub(crate) writes_in: Option<PathBuf>,
 }
 
 /// This server as a child process. It ends when it is dropped, or with this process.
@@ -61,12 +72,13 @@ impl Responder {
         namespace: Option<&str>,
         ip: IpAddr,
         spin: bool,
-        writes_in: Option<&Path>,
+        duties: &Duties,
     ) -> anyhow::Result<Self> {
         let mut command = command_in(namespace, &std::env::current_exe()?);
         command.args(["answers", "0", "--attached", "--address", &ip.to_string()]);
         command.args(spin.then_some("--spin")).stdin(Stdio::piped()).stdout(Stdio::piped());
-        if let Some(directory) = writes_in {
+        command.args(duties.replicated.then_some("--replicated"));
+        if let Some(directory) = &duties.writes_in {
             command.arg("--writes-in").arg(directory);
         }
         let child = command.spawn().context("cannot start the floor")?;
@@ -96,7 +108,8 @@ impl Drop for Responder {
 pub(crate) fn run(args: &ResponderArgs) -> anyhow::Result<String> {
     let mut listener =
         TcpListener::bind((args.address, args.port).into()).context("cannot listen")?;
-    let mut log = args.writes_in.as_deref().map(DurableFile::create).transpose()?;
+    let mut followers = args.duties.replicated.then(Followers::start).transpose()?;
+    let mut log = args.duties.writes_in.as_deref().map(DurableFile::create).transpose()?;
     let mut poll = Poll::new()?;
     let mut events = Events::with_capacity(256);
     poll.registry().register(&mut listener, LISTENER, Interest::READABLE)?;
@@ -131,7 +144,7 @@ pub(crate) fn run(args: &ResponderArgs) -> anyhow::Result<String> {
             }
             if let Some(peer) = peers.get_mut(&token)
                 && (event.is_read_closed()
-                    || !peer.serve(&mut scanner, &mut buffer, log.as_mut())?)
+                    || !peer.serve(&mut scanner, &mut buffer, log.as_mut(), followers.as_mut())?)
             {
                 peers.remove(&token);
             }
@@ -163,6 +176,7 @@ impl Peer {
         scanner: &mut Scanner,
         buffer: &mut [u8],
         mut log: Option<&mut DurableFile>,
+        mut followers: Option<&mut Followers>,
     ) -> anyhow::Result<bool> {
         loop {
             let mut have = self.partial.len();
@@ -185,6 +199,9 @@ impl Peer {
             let has_requests = rest.len() < have;
             if has_requests && let Some(log) = &mut log {
                 log.write_block()?;
+            }
+            if has_requests && let Some(followers) = &mut followers {
+                followers.pass(&buffer[..have - rest.len()])?;
             }
             rest.clone_into(&mut self.partial);
             while !self.out.is_empty() {

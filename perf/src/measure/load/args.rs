@@ -158,6 +158,9 @@ pub(crate) struct LoadArgs {
     /// read. With one session, this is the floor of durability `disk`.
     #[arg(long, value_name = "DIR", requires = "with_floor")]
     pub(super) floor_writes_in: Option<PathBuf>,
+    /// The floor forwards the requests to two peers, and responds once one has confirmed them.
+    #[arg(long, requires = "with_floor")]
+    pub(super) floor_replicated: bool,
     /// With --start: sample the venue's background work in a closed loop too.
     #[arg(long, requires = "start")]
     pub(super) watch: bool,

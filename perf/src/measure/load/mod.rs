@@ -27,7 +27,7 @@ mod search;
 mod subscriber;
 mod watch;
 
-use crate::baseline::responder::Responder;
+use crate::baseline::responder::{Duties, Responder};
 use crate::client::Protocol;
 use crate::client::config::Config;
 use crate::client::cores::Cores;
@@ -125,8 +125,9 @@ fn load_floor(args: &LoadArgs, pace: Pace) -> anyhow::Result<Step> {
         Some(namespace) => (Some(namespace.name.as_str()), namespace.address),
         None => (None, Ipv4Addr::LOCALHOST.into()),
     };
-    let writes_in = args.floor_writes_in.as_deref();
-    let start = || Responder::start(namespace, ip, args.has_separate_cores(), writes_in);
+    let duties =
+        Duties { writes_in: args.floor_writes_in.clone(), replicated: args.floor_replicated };
+    let start = || Responder::start(namespace, ip, args.has_separate_cores(), &duties);
     let responder = Cores::start_venue(args.cores, start)?;
     let mut crew = Crew::new(args, responder.address, None)?;
     crew.log_on(args.sessions() + usize::from(args.idle))?;
