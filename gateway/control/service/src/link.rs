@@ -37,7 +37,8 @@ enum Input {
     Lookup(Arc<Lookup>, rtrb::Producer<EntityFacts>),
 }
 
-/// A question to the hot engine about one entity. It is shared, so that the hot thread frees nothing.
+/// A question to the hot engine about one entity. It is shared, so that the hot thread frees
+/// nothing.
 struct Lookup {
     catalog_key: String,
     name: String,

@@ -32,7 +32,8 @@ pub(crate) struct Grid {
 
 impl Grid {
     pub(crate) fn of(symbol: &str, Decimal(price): Decimal, fineness: Fineness) -> Self {
-        // EURUSD and BTCUSDT do not say where their assets end, but need the tick and lot of a pair.
+        // EURUSD and BTCUSDT do not say where their assets end, but need the tick and lot of a
+        // pair.
         let is_joined_pair = symbol.len() >= 6 && symbol.bytes().all(|it| it.is_ascii_uppercase());
         let is_rate = assets_of(symbol).is_some() || is_joined_pair && fineness != Fineness::Plain;
         let ticks_min = match (is_rate, fineness) {

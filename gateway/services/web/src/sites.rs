@@ -1,4 +1,5 @@
-//! Keeps other web sites out of a sandbox, which accepts any key, and away from a demo's admin token.
+//! Keeps other web sites out of a sandbox, which accepts any key, and away from a demo's admin
+//! token.
 
 use axum::http::{HeaderMap, header};
 use std::net::IpAddr;

@@ -10,7 +10,8 @@ const OFFSET_STEP: usize = 1000;
 /// Tried for a service, from its usual port on.
 const PORTS_TRIED: u16 = 100;
 
-/// Clients know the venue's ports, so it does not move by itself. The error has an offset that works.
+/// Clients know the venue's ports, so it does not move by itself. The error has an offset that
+/// works.
 pub(super) fn check(
     place: Place,
     files_at: impl Fn(Place) -> anyhow::Result<Vec<VenueFile>>,

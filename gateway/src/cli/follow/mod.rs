@@ -23,8 +23,8 @@ use sys::fs::file::DataDir;
 /// Runs until Ctrl-C, waits for the venue, and resumes from whatever DIR already contains. A copy
 /// that is too far behind is moved to DIR/replaced, and continues from the newest snapshot.
 ///
-/// If the primary is lost, promote the standby with `portcullis serve CONFIG --data DIR --restored`.
-/// Replication is asynchronous, so the last acknowledged orders may be missing.
+/// If the primary is lost, promote the standby with `portcullis serve CONFIG --data DIR
+/// --restored`. Replication is asynchronous, so the last acknowledged orders may be missing.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "EXAMPLES:
   portcullis follow --from 10.0.0.5:9005 --key file:/etc/portcullis/log-read.key --data standby

@@ -282,8 +282,8 @@ impl History {
     pub(super) fn prefetch_next(&self, session: SessionIndex, row: &FinishedNames) {
         let Some(block) = self.blocks.get(row.block as usize) else { return };
         let at = Place(row.next).index();
-        prefetch_index(&block.marks, at);
-        prefetch_index(&block.records, at);
+        prefetch_index(block.marks.as_slice(), at);
+        prefetch_index(block.records.as_slice(), at);
         prefetch_index(&self.tags, session.place() * self.tags_per_session + row.next as usize);
     }
 

@@ -469,8 +469,9 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         Ok(())
     }
 
-    /// Deletes the reports and the feed history beyond their limits, counted back from now. It needs
-    /// no snapshot and no space, and leaves the log as it is. For a start, and for a low disk.
+    /// Deletes the reports and the feed history beyond their limits, counted back from now. It
+    /// needs no snapshot and no space, and leaves the log as it is. For a start, and for a low
+    /// disk.
     ///
     /// # Errors
     /// An error of the file system. The process must stop.

@@ -1,4 +1,5 @@
-//! Checks that the only copy of a log ends where it should, and cuts it at the hole of a power loss.
+//! Checks that the only copy of a log ends where it should, and cuts it at the hole of a power
+//! loss.
 //!
 //! Zeros, a short file and a missing one all read like the end of the log. A host that can get the
 //! rest from another one needs no such check. Used by `recovery.rs` and by `journal verify`.
@@ -32,8 +33,8 @@ impl ExpectedEnd {
         self.is_boot_unclean && self.synced_seq.is_some_and(|synced| seq > synced)
     }
 
-    /// Whether the last file is full, and nothing shows that the log ends there. A venue creates its
-    /// segments ahead, unless its disk is full.
+    /// Whether the last file is full, and nothing shows that the log ends there. A venue creates
+    /// its segments ahead, unless its disk is full.
     pub fn lacks_successor(self, disk: &impl Disk, layout: &Layout, tail: Tail) -> bool {
         let last = layout.number(tail.position.saturating_sub(1));
         self.synced_seq.is_none()

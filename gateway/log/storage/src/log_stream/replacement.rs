@@ -1,8 +1,8 @@
 //! Replaces a copy whose next batches the venue no longer has.
 //!
 //! The new copy arrives in `incoming/`, while the old one can still be served. Once it is whole,
-//! `replace.unfinished` is written, the old folders move to `replaced/`, and the new ones take their
-//! place. After a crash, the next `follow` or `serve` completes these moves.
+//! `replace.unfinished` is written, the old folders move to `replaced/`, and the new ones take
+//! their place. After a crash, the next `follow` or `serve` completes these moves.
 
 use crate::derived::message_store::{MessageStoreId, MessageStores};
 use crate::feed_epoch::stored_epoch;

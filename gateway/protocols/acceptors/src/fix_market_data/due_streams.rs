@@ -1,4 +1,5 @@
-//! The streams of one client that may have a message to send, in the order in which they became due.
+//! The streams of one client that may have a message to send, in the order in which they became
+//! due.
 //!
 //! A stream is in the queue at most once, so a busy instrument cannot starve the others. Next:
 //! `clients.rs`, which serves the queue.
