@@ -113,12 +113,7 @@ impl Standby {
                 ProblemKind::SetupIsLimited.raise("page faults", POPULATE_UNSUPPORTED)
             });
         }
-        let mut host = allocations_of(|| Host::open(config, &process.layout, start))?;
-        if start.simulated.is_some() {
-            // A sandbox's packets must not depend on timing, and have left when a control returns.
-            host.packet_rule = PacketRule::EachBatch;
-            host.publisher = None;
-        }
+        let host = process.open_host(config, start)?;
         let waiting = placement::waiting(config, host.cores);
         placement::calibrate_stopwatch(config);
         let consumers = consumers::open(config)?;
@@ -252,6 +247,16 @@ impl Standby {
 }
 
 impl Process {
+    fn open_host(&self, config: &Config, start: &super::Start) -> anyhow::Result<Host> {
+        let mut host = allocations_of(|| Host::open(config, &self.layout, start))?;
+        if start.simulated.is_some() {
+            // A sandbox's packets must not depend on timing, and have left when a control returns.
+            host.packet_rule = PacketRule::EachBatch;
+            host.publisher = None;
+        }
+        Ok(host)
+    }
+
     fn monitor(&self, host: &ThisHost) {
         let _ = self.known.consumers.set(Arc::clone(&host.consumers));
         let _ = self.known.reports.set(Arc::clone(&host.reports));

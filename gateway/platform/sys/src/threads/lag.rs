@@ -29,8 +29,9 @@ impl LagMeter {
             *current_at = now;
             return now;
         }
-        while let Some(reached) = self.marks.pop_front_if(|mark| mark.written <= read) {
+        while let Some(reached) = self.marks.front().filter(|mark| mark.written <= read) {
             *current_at = reached.time;
+            self.marks.pop_front();
         }
         let spacing = now.saturating_sub(*current_at) / RESOLUTION;
         if self.marks.back().is_none_or(|last| now > last.time + spacing) {
