@@ -131,6 +131,7 @@ fn a_cluster_is_rebuilt_from_one_truncated_host() {
         std::fs::rename(host.data(), host.directory().join("old")).unwrap();
     }
     cluster.settle();
+    cluster.hosts[0].await_healthy();
     let epoch = |n: usize| truncate::epoch(&cluster.hosts[n]);
     assert_eq!([epoch(1), epoch(2)], [epoch(0); 2]);
 
@@ -142,7 +143,6 @@ fn a_cluster_is_rebuilt_from_one_truncated_host() {
     wait_until("the orders are listed", || {
         cluster.hosts[leader].operate("show orders")["rows"].as_array().map(Vec::len) == Some(31)
     });
-    cluster.hosts[leader].await_healthy();
     // The new members reject the old directories, too.
     let second = &mut cluster.hosts[1];
     second.kill_9();

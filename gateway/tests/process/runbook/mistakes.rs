@@ -81,7 +81,6 @@ fn a_restored_backup_forms_no_quorum_and_rejoins_as_a_new_member() {
     rig.start("a", "");
     rig.await_voters(&["a", "b", "c"]);
     rig.trade();
-    rig["a"].await_healthy();
 }
 
 #[test]

@@ -153,7 +153,7 @@ fn a_request_of_the_library_reaches_the_venue_after_a_pause_without_a_poll() {
         instrument: acme.instrument,
         side: Side::Buy.into(),
         ord_type: OrdType::Limit.into(),
-        time_in_force: TimeInForce::ImmediateOrCancel.into(),
+        time_in_force: TimeInForce::Day.into(),
         price: Decimal8Null::new(Some(acme.tick_size.get())),
         order_qty: acme.lot_size,
         stop_px: Decimal8Null::NULL,
