@@ -75,7 +75,8 @@ mod tests {
     use problems::ProblemKind;
 
     fn report(instance: u64, texts: &[&str]) -> Report {
-        let problems = texts.iter().map(|text| ProblemKind::StoreLags.of("", text).into());
+        let problems =
+            texts.iter().map(|text| ReportedProblem::of(ProblemKind::StoreLags.of("", text)));
         Report { instance, problems: problems.collect(), ..Report::default() }
     }
 

@@ -66,8 +66,8 @@ pub struct ReportedProblem {
     pub remedy: String,
 }
 
-impl From<Problem> for ReportedProblem {
-    fn from(Problem { kind, subject, text }: Problem) -> Self {
+impl ReportedProblem {
+    fn of(Problem { kind, subject, text }: Problem) -> Self {
         let severity = kind.severity().name().into();
         Self { kind: kind.name().into(), severity, subject, text, remedy: kind.remedy().into() }
     }

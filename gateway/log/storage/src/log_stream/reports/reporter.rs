@@ -1,6 +1,6 @@
 //! Sends this process's problems to every host of its venue. A healthy service sends nothing.
 
-use super::{PROBLEMS_MAX, Report, ReportReceipt, ReportRequest};
+use super::{PROBLEMS_MAX, Report, ReportReceipt, ReportRequest, ReportedProblem};
 use crate::log_stream::Source;
 use crate::log_stream::consumers::call;
 use crate::log_stream::messages::Kind;
@@ -61,7 +61,7 @@ impl Reporter {
                 Presence::Retired => return,
             };
             let lasting = settling.lasting(problems::current(), Instant::now());
-            let problems = shorten(lasting).into_iter().map(Into::into).collect();
+            let problems = shorten(lasting).into_iter().map(ReportedProblem::of).collect();
             let report = Report { standby, problems, ..empty.clone() };
             if was_empty && report == empty {
                 std::thread::sleep(IDLE_INTERVAL);
