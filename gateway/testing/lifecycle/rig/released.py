@@ -12,6 +12,7 @@ from rig.process import Host, Process
 FIXTURES = PROJECT / "gateway/tests/fixtures"
 KEY = "text:the key of the tests"
 API_SECRET = "secret-of-the-bot"
+SECRETS_KEY = "text:0123456789abcdef0123456789abcdef"  # Of the fixtures.
 
 
 class ReleasedVenue:
@@ -80,7 +81,7 @@ class ReleasedVenue:
             + "".join(f'[[key]]\nkey = "{it}"\nsession = "{it}"\nsecret = "text:{API_SECRET}"\n' for it in sessions)
         )
         web.command = [self.binaries / "portcullis-web", "--listen", f"127.0.0.1:{web.http}"]
-        web.command += ["--key", KEY, "--accounts", web.file]
+        web.command += ["--key", KEY, "--accounts", web.file, "--secrets-key", SECRETS_KEY]
         for number, host in self.hosts.items():
             option = "--from" if number == 1 else f"--partition={number}"
             web.command.append(f"{option}=127.0.0.1:{host.stream}")
