@@ -8,6 +8,7 @@ use super::segments::Layout;
 use super::walk::Walk;
 use super::{OpenError, SEGMENT_BYTES};
 use crate::feed_epoch::RETIRED_EPOCH_FILE;
+use crate::lost_end::SKIP_FILE;
 use crate::truncation::files;
 use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, Tail};
 use std::io;
@@ -70,7 +71,7 @@ impl ExpectedEnd {
             let path = layout.path(number);
             let bytes = disk.open(&path, Access::Read).and_then(|file| file.bytes());
             let bytes = bytes.map_err(|error| OpenError::io(&path, error))?;
-            if number == last && bytes < layout.offset(tail.position) {
+            if number == last && ends_before(disk, layout, tail) {
                 // The tail is that of a snapshot, and the last whole batch is not known.
                 let finding = format!("this file was shortened to {bytes} bytes");
                 return Err(damaged(number, finding, RESTORE_OR_VERIFY));
@@ -94,14 +95,21 @@ impl ExpectedEnd {
     }
 }
 
+/// Whether the file ends before a position that a snapshot has named.
+pub(super) fn ends_before(disk: &impl Disk, layout: &Layout, tail: Tail) -> bool {
+    let file = disk.open(&layout.path(layout.number(tail.position)), Access::Read);
+    file.and_then(|file| file.bytes()).is_ok_and(|bytes| bytes < layout.offset(tail.position))
+}
+
 /// The next batch may not have fitted into the last segment.
 fn reachable_segment(layout: &Layout, tail: Tail) -> u64 {
     layout.number(tail.position + (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64 - 1)
 }
 
-/// A truncation removes the later segments.
+/// A truncation removes the later segments, until the next start.
 fn was_truncated(disk: &impl Disk, layout: &Layout) -> bool {
-    disk.open(&layout.directory.join(RETIRED_EPOCH_FILE), Access::Read).is_ok()
+    let exists = |name| disk.open(&layout.directory.join(name), Access::Read).is_ok();
+    exists(RETIRED_EPOCH_FILE) && exists(SKIP_FILE)
 }
 
 /// The ways out, if a segment is damaged from sequence `seq` on.

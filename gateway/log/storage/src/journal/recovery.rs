@@ -83,6 +83,9 @@ pub(super) fn recover<D: Disk>(
     };
     let tail = walk.tail;
     let check_end = || expected.map_or(Ok(()), |expected| expected.check(disk, layout, tail));
+    if super::end_check::ends_before(disk, layout, tail) {
+        check_end()?;
+    }
     let torn_bytes = match judge(disk, layout, &numbers, begin, tail, why) {
         Err(OpenError::Rot { seq, .. }) if expected.is_some_and(|it| it.permits_hole_at(seq)) => {
             check_end()?;
