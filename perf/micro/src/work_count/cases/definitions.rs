@@ -59,6 +59,10 @@ pub(super) fn terms(rig: &mut Rig, Roles { taker: fix_sessions, .. }: Roles) {
     rig.linear_in(Accounts, "it ends the subscriptions to every account");
     rig.case("a second").operate(command!(RecoveryDefine { outage_ms: 1000_u32 }));
     rig.case("lost end").operate(command!(IdsSkip { timeline: 1_u32 }));
+    rig.linear_in(Orders, "once after a restore, it finds the highest generation of all slots");
+    for dimension in [Instruments, Sessions, Accounts] {
+        rig.linear_in(dimension, "earlier cases have used an order's slot for each row");
+    }
     rig.case("hold").operate(command!(TimersHold { is_held: Boolean::True }));
     rig.case("begin")
         .operate(Causes::OUTAGE.begin())
