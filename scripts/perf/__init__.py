@@ -21,21 +21,23 @@ sustained.py      latency of long open-loop runs at a fixed rate, beside their f
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py
 throughput.py     closed-loop throughput
-threads.py        CPU time of the busiest threads in two builds
+threads.py        CPU time of the busiest threads, in one build or two
 latency.py        one order in flight, beside its baseline
-components.py     partitions, failover, engine, worst cases and recovery
+components.py     partitions, failover, engine, subscriber, worst cases and recovery
 instructions.py   the recorded instruction counts
 accounts.py       memory and time as accounts and instruments grow
 fan_out/          market data with many subscribers
 web.py            the web gateway; uses http_loop.py
 availability/     REST requests while the leader and a web gateway are killed
 records.py        the recorder with PostgreSQL and SQLite, in both layouts
+stores.py         the recorder with Redis, Kafka and an archive
 records_age.py    readers of a PostgreSQL database that is 400 days old
 fix_open_loop.py  portcullis beside Philadelphia and Artio in an open loop
 fix_servers.py    portcullis beside other FIX servers in a closed loop
 engines.py        the engine beside exchange-core
 cluster.py        three nodes beside Aeron Cluster
 cluster_latency.py  the same in an open loop, and beside a floor
+limits.py         the table of limits, derived from the other tables
 readme.py         the README's figures, copied from the page
 hosts/            the curves and the feed across hosts
 """

@@ -21,6 +21,8 @@ TARGET = (ROOT / os.environ.get("CARGO_TARGET_DIR", "target")).resolve()
 INSTALL = ROOT / "scripts/tools/install"
 # Precedes every measurement, of every server. JVMs are warmed up beforehand, in rivals.py.
 WARM_UP_S = 0.5
+# A shorter round has too few of the machine's stalls for its p99 to repeat.
+LATENCY_ROUND_S = 10
 # The Cargo package of each program.
 PACKAGES = {
     "portcullis": "gateway",
@@ -74,6 +76,10 @@ class Bench:
     def default_cores(self) -> Cores:
         first = self.allowed_cores[:2]
         return Cores(client=first[-1], server=first[0])
+
+    @property
+    def latency_seconds(self) -> float:
+        return max(self.seconds, self.scaled(LATENCY_ROUND_S))
 
     @property
     def perf(self) -> Path:

@@ -1,10 +1,10 @@
-"""Tables that repeat one command of portcullis-perf: partitions, failover, engine, worst cases and recovery."""
+"""Tables that repeat one command of portcullis-perf, from partitions and failover to the engine and recovery."""
 
 import re
 import shutil
 from collections.abc import Sequence
 
-from . import tables
+from . import latency, tables
 from .bench import WARM_UP_S, Bench
 from .processes import fail, run
 
@@ -19,21 +19,18 @@ OPERATIONS = 1_000_000
 
 def partitions(bench: Bench) -> str:
     venue = bench.new_venue("process")
-    orders = f"--orders {bench.scaled(10_000, 100)} --warmup {bench.scaled(2000)}"
     load = f"--partitions {PARTITIONS} --sessions 16 --depth 64 --warmup {WARM_UP_S} --seconds {bench.seconds}"
     rounds = [
-        [
-            bench.measure("latency", *venue, "--routed", *orders.split())["p50_ratio"],
-            bench.measure("load", *venue, *load.split())["busiest_ratio"],
-        ]
-        for _ in bench.each_round("partitions")
+        [round_trips["p50_ratio"], bench.measure("load", *venue, *load.split())["busiest_ratio"]]
+        for round_trips in latency.timed_rounds(bench, [*venue, "--routed"], ["routed", "direct"])
     ]
     names = [
         "p50 round trip: a routed order / a direct one",
         f"CPU time per request of the whole venue: the busiest hot thread of {PARTITIONS} partitions / that of one",
     ]
     rows = zip(names, tables.columns(rounds, tables.hundredths), strict=True)
-    return f"{tables.table(['measurement', 'ratio'], rows)}\n\n{bench.method()}."
+    method = f"{bench.method()}, with round trips for at least {bench.latency_seconds:g} s."
+    return f"{tables.table(['measurement', 'ratio'], rows)}\n\n{method}"
 
 
 def failover(bench: Bench) -> str:
@@ -59,6 +56,18 @@ def engine(bench: Bench, sizes: Sequence[EngineSize] = ENGINE_SIZES) -> str:
         ]
         rows.append([*map(tables.whole, (orders, instruments, sessions)), *tables.columns(rounds)])
     table = tables.table(["open orders", "instruments", "sessions", "order book, ns/op", "engine, ns/op"], rows)
+    return f"{table}\n\n{bench.method()} of {tables.whole(operations)} operations."
+
+
+def subscriber(bench: Bench) -> str:
+    rows = []
+    operations = bench.scaled(OPERATIONS // 2)
+    for orders in map(bench.scaled, (10_000, 100_000, 1_000_000)):
+        flow = bench.flow(f"--live {orders}", operations)
+        results = [bench.measure("subscribe", flow, "--reps", "1") for _ in bench.each_round("subscriber")]
+        rounds = ([result["message_ns"], result["cycle_ms"]] for result in results)
+        rows.append([tables.whole(orders), *tables.columns(rounds, tables.tenths)])
+    table = tables.table(["resting orders", "ns per message", "ms to verify a snapshot cycle"], rows)
     return f"{table}\n\n{bench.method()} of {tables.whole(operations)} operations."
 
 

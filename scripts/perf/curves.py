@@ -11,7 +11,7 @@ from .open_loop import OpenLoop, Point, checked
 from .processes import run, warn
 
 RATES = [1000 * thousands for thousands in (10, 50, 100, 200, 300, 450, 650, 1000, 1500, 2200, 3300, 5000)]
-PAGE_RATES = [10_000, 50_000, 100_000]
+PAGE_RATES = [50_000]
 IMAGE = "images/latency-by-rate.svg"
 FLOOR = "floor"
 PANELS = ("p50", "p99", "p99.9", "maximum")
@@ -25,22 +25,24 @@ def install_matplotlib() -> Path:
 
 
 def generate(bench: Bench, loop: OpenLoop, page: Path) -> str:
-    """Measures, and writes the plot relative to `page`."""
+    """Measures, and writes a plot relative to `page` if there are several rates."""
     waiting.require_separate(loop.cores)
-    python = install_matplotlib()
+    python = install_matplotlib() if len(loop.rates or PAGE_RATES) > 1 else None
     if obstacle := xdp.obstacle():
         warn(f"not measured: xdp, because {obstacle}")
     with nullcontext(xdp.LOOPBACK) if obstacle else xdp.veth() as network:
         curves = sweep(bench, loop, network, ["uring", "mio"] if obstacle else ["uring", "mio", "xdp"])
-    plot(python, curves, page.parent / IMAGE, PANELS[:2])
     rows = ([name, *point.brief_cells()] for name, curve in curves.items() for point in curve)
     notes = tables.paragraph(
         f"{bench.method()} of {bench.seconds:g} s, all on {network.name}.",
-        "The plot shows end-to-end latency; hollow markers are saturated.",
+        "The plot shows end-to-end latency; hollow markers are saturated." if python else "",
         loop.note(),
     )
-    image = f"![Latency percentiles against the offered rate, for each transport]({IMAGE})"
-    return f"{image}\n\n{tables.table(['transport', *open_loop.BRIEF_HEADER], rows)}\n\n{notes}"
+    text = f"{tables.table(['transport', *open_loop.BRIEF_HEADER], rows)}\n\n{notes}"
+    if python is None:
+        return text
+    plot(python, curves, page.parent / IMAGE, PANELS[:2])
+    return f"![Latency percentiles against the offered rate, for each transport]({IMAGE})\n\n{text}"
 
 
 def sweep(bench: Bench, loop: OpenLoop, network: xdp.Network, transports: list[str]) -> Curves:

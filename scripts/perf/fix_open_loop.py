@@ -14,7 +14,7 @@ from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
 from .processes import Command, progress
 
-RATES = [10_000, 25_000, 50_000]
+RATES = [10_000, 25_000]
 IMAGE = "images/fix-latency.svg"
 SERVERS = [fix_servers.SERVERS[key] for key in ("portcullis", "philadelphia", "artio-log", "floor")]
 VENUE, FLOOR = SERVERS[0], SERVERS[-1]

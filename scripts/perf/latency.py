@@ -1,11 +1,17 @@
-"""Order to acknowledgement with one request in flight, beside a baseline that is measured before and after."""
+"""Order to acknowledgement with one request in flight: for a duration, or briefly between two baselines."""
 
+import math
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import partial
 
 from . import floor, tables
 from .bench import Bench, Cores, Result
+from .processes import Command
+
+PILOT_ORDERS = 200
+# Allows for a machine that becomes faster from one run to the next.
+DURATION_MARGIN = 1.2
 
 
 @dataclass(frozen=True)
@@ -17,7 +23,8 @@ class Case:
     shares_core: bool = False
 
 
-PAGE_CASES = [Case("FIX", "process"), Case("SBE", "process"), Case("FIX", "disk"), Case("SBE", "disk")]
+CASES = [Case("FIX", "process"), Case("SBE", "process"), Case("FIX", "disk"), Case("SBE", "disk")]
+PAGE_CASES = [case for case in CASES if case.protocol == "FIX"]
 
 
 def measure(bench: Bench, cores: Cores, case: Case, rounds: int = 1) -> Result:
@@ -40,19 +47,36 @@ def baseline_p50_us(result: Result) -> float:
     return float(result["order_to_ack"]["p50_ns"] / result["ratio"]["order_to_ack"]["p50"] / 1000)
 
 
+def timed_rounds(bench: Bench, options: Command, series: Sequence[str]) -> list[Result]:
+    """Rounds of `portcullis-perf latency` that last at least `latency_seconds`. A shorter one is discarded.
+
+    That command takes a count, which a pilot run determines. It sends an order and a cancel for each of `series`.
+    """
+
+    def run_orders(count: int) -> tuple[Result, float]:
+        begun = time.monotonic()
+        result = bench.measure("latency", *options, "--orders", str(count), "--warmup", "500")
+        return result, time.monotonic() - begun
+
+    # The pilot run is so short that its duration is that of starting and warming up.
+    pilot, startup_s = run_orders(PILOT_ORDERS)
+    iteration_s = 2 * sum(pilot[name]["p50_ns"] for name in series) / 1e9
+    rounds: list[Result] = []
+    while len(rounds) < bench.rounds:
+        orders = math.ceil(DURATION_MARGIN * bench.latency_seconds / iteration_s)
+        result, elapsed_s = run_orders(orders)
+        if elapsed_s - startup_s >= bench.latency_seconds:
+            rounds.append(result)
+        iteration_s = max((elapsed_s - startup_s) / orders, iteration_s / 2)
+    return rounds
+
+
 def generate(bench: Bench, cores: Cores) -> str:
-    results: dict[Case, list[Result]] = {case: [] for case in PAGE_CASES}
-    for _ in bench.each_round("latency"):
-        for case, rounds in results.items():
-            rounds.append(measure(bench, cores, case))
     rows = []
-    for case, rounds in results.items():
-        title, baseline = f"latency, {case.protocol} with {case.durability}", ["", ""]
-        if floor.settle(title, rounds, bench, disturbance, partial(measure, bench, cores, case)):
-            ratios = (result["ratio"]["order_to_ack"]["p50"] for result in rounds)
-            baseline = [tables.with_range(map(baseline_p50_us, rounds)), tables.with_range(ratios, tables.hundredths)]
+    for case in PAGE_CASES:
+        options = f"--protocol {case.protocol.lower()} --placement {case.placement}".split()
+        rounds = timed_rounds(bench, [*bench.new_venue(case.durability), *cores.options, *options], ["order_to_ack"])
         times = (tables.with_range(tables.latencies_us(rounds, at, "order_to_ack")) for at in ("p50", "p99"))
-        rows.append([case.protocol, case.durability, *times, *baseline])
-    table = tables.table(["protocol", "durability", "p50 µs", "p99 µs", "baseline p50 µs", "p50 / baseline"], rows)
-    omitted = "" if all(row[-1] for row in rows) else "A disturbed baseline is left out."
-    return f"{table}\n\n{tables.paragraph(f'{bench.method()}.', omitted)}"
+        rows.append([case.protocol, case.durability, *times])
+    table = tables.table(["protocol", "durability", "p50 µs", "p99 µs"], rows)
+    return f"{table}\n\n{bench.method()} of at least {bench.latency_seconds:g} s."

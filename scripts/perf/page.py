@@ -7,6 +7,8 @@ from pathlib import Path
 from .processes import fail
 
 END = "<!-- end -->"
+# Beside the main page; it has the blocks that the main page lacks.
+SERVICES = "performance-services.md"
 
 
 def check(page: Path, names: Iterable[str]) -> None:
@@ -34,15 +36,29 @@ def replace(page: Path, name: str, content: str) -> None:
     page.write_text(f"{text[:start]}\n\n{content}\n\n{text[end:]}", encoding="utf-8")
 
 
-def rows(page: Path, name: str) -> list[dict[str, str]]:
-    """The rows of a block's first table, by column heading."""
+def add_note(page: Path, name: str, note: str) -> None:
+    """Appends a paragraph to a block, unless the block has it."""
     text = read(page)
     start, end = locate(page, text, name)
-    found = re.search(r"(^\|.*\n)+", text[start:end], re.MULTILINE)
-    if found is None:
+    if note not in text[start:end]:
+        replace(page, name, f"{text[start:end].strip()}\n\n{note}")
+
+
+def rows(page: Path, name: str) -> list[dict[str, str]]:
+    """The rows of a block's first table, by column heading."""
+    if not (found := all_tables(page, name)):
         fail(f"the block `{name}` of {page} has no table", f"measure it with --only {name}")
-    header, _, *body = ([cell.strip() for cell in line.split("|")[1:-1]] for line in found[0].splitlines())
-    return [dict(zip(header, row, strict=True)) for row in body]
+    return found[0]
+
+
+def all_tables(page: Path, name: str) -> list[list[dict[str, str]]]:
+    text = read(page)
+    start, end = locate(page, text, name)
+    tables = []
+    for found in re.finditer(r"(^\|.*\n)+", text[start:end], re.MULTILINE):
+        header, _, *body = ([cell.strip() for cell in line.split("|")[1:-1]] for line in found[0].splitlines())
+        tables.append([dict(zip(header, row, strict=True)) for row in body])
+    return tables
 
 
 def read(page: Path) -> str:

@@ -14,9 +14,10 @@ import urllib.request
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from typing import NoReturn
+from typing import NoReturn, TypeVar
 
 Command = Sequence[str | Path]
+Value = TypeVar("Value")
 
 RESPONSE_TIMEOUT_S = 180
 WAIT_TIMEOUT_S = 900
@@ -30,6 +31,23 @@ def warn(text: str) -> None:
 def fail(cause: str, fix: str) -> NoReturn:
     warn(f"{cause}\n  fix: {fix}")
     sys.exit(1)
+
+
+class OutOfTime(BaseException):
+    """The time limit of a benchmark has passed. It is no `Exception`, so that nothing retries it."""
+
+
+def retry_once(measure: Callable[[], Value], fallback: Callable[[], Value] | None = None) -> Value:
+    """Repeats a measurement that fails without a result, or runs `fallback` instead. A signal still ends the script."""
+    try:
+        return measure()
+    except SystemExit as ended:
+        if ended.code != 1:
+            raise
+    except OSError as error:
+        warn(str(error))
+    warn("trying once more")
+    return (fallback or measure)()
 
 
 def progress(text: str) -> None:

@@ -129,9 +129,10 @@ def headline(source: Path, manual: str = "") -> str:
     own = own_figures(source, manual)
     compared = tables.table(["comparison", *COLUMNS.values()], [latency_row(source), engine_row(source)])
     has_range = " to " in column(source, rate_block(source), RATE)[MAIN_CASE]
-    exception = "" if has_range else ", except for the saturation rate, which is one search"
+    exception = "" if has_range else "The saturation rate is one search."
     note = tables.paragraph(
-        f"Figures are medians{exception}, or ranges where rounds disagree.",
+        "Figures are medians, or ranges where rounds disagree.",
+        exception,
         "In the FIX rows portcullis logs durably against `kill -9`, checks risk, matches and publishes;",
         "the other servers only acknowledge.",
         "Wire latency leaves out the client's own delays; each server busy-polls on a core, and nothing trades.",

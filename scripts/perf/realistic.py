@@ -9,7 +9,7 @@ from dataclasses import replace
 from . import floor, tables, waiting
 from .bench import Bench, Cores, Result
 from .open_loop import Point, checked
-from .processes import Command, fail
+from .processes import Command, fail, retry_once
 
 BLOCK = "realistic-latency"
 RATE = 10_000
@@ -35,7 +35,7 @@ def generate(bench: Bench, cores: Cores) -> str:
             fail(f"the run is not published, because {flaw}", "use an idle machine and an optimised build")
         return result
 
-    runs = [measure() for _ in bench.each_round("realistic flow")]
+    runs = [retry_once(measure) for _ in bench.each_round("realistic flow")]
     # A disturbance spoils the figure itself, so it is not enough to omit the floor.
     floor.settle("realistic flow", runs, replace(bench, omitted_floors=None), disturbance, measure)
     rows = [row("portcullis", runs), row("floor", [run["floor"] for run in runs])]

@@ -17,13 +17,9 @@ from .processes import Servers, progress, run
 MIXES = {"order-cancel": "Orders and cancels", "trade": "Funded trades", "realistic": "Realistic flow"}
 LAYOUTS = ("plain", "compact")
 RATE = 20_000
-HEADER = [
-    "commands/s",
-    "recorder CPU, µs per command",
-    "PostgreSQL CPU, µs per command",
-    "recorder, MiB",
-    "bytes per trade",
-]
+COMMAND_RATE = "commands/s"
+RECORDER_CPU, POSTGRES_CPU = "recorder CPU, µs per command", "PostgreSQL CPU, µs per command"
+HEADER = [COMMAND_RATE, RECORDER_CPU, POSTGRES_CPU, "recorder, MiB", "bytes per trade"]
 # It is in the recorder's data directory, so that both are saved and restored together.
 SQLITE_FILE = "records/records.db"
 

@@ -21,20 +21,26 @@ from . import (
     fix_open_loop,
     fix_servers,
     floor,
+    latency,
+    limits,
     page,
     readme,
+    records,
     shadow,
+    stores,
     sustained,
     tables,
+    threads,
     throughput,
     waiting,
 )
 from .bench import ROOT, WARM_UP_S, Bench, Cores, Result
 from .commands import docs, goals
+from .fan_out import block as fan_out
 from .hosts import sweep, testbed
 from .hosts.report import warnings as report_warnings
 from .open_loop import OpenLoop, Point
-from .processes import fail
+from .processes import OutOfTime, fail, retry_once
 from .rate_search import report
 from .rate_search.lag import Sample
 from .rate_search.search import Bracket, Plan, repeat_search, search
@@ -535,3 +541,71 @@ class Page(Planted):
         with redirect_stdout(io.StringIO()):
             self.assert_rejected(docs.main, "--only rejected,broken")
         self.assertEqual([file.read_text().count(word) for word in ("old", "new")], [2, 1])
+
+
+class Sitting(Planted):
+    def test_the_estimates_leave_time_for_repeats(self) -> None:
+        with patch.object(sys, "argv", ["docs", "--bin=programs"]):
+            limit_s = 60 * docs.parse().minutes
+        total_s = sum(block.estimate_s for name, block in docs.BLOCKS.items() if name not in docs.UNPUBLISHED)
+        self.assertLess(total_s + 2 * docs.RESERVE_S, limit_s)
+
+    def test_a_failed_block_is_tried_again_and_then_marked_as_older(self) -> None:
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
+        blocks = {
+            "flaky": docs.Block(1, Mock(side_effect=[SystemExit(1), "new"])),
+            "slow": docs.Block(1, Mock(side_effect=OutOfTime)),
+        }
+        file.write_text("".join(f"<!-- generated: {name} -->\n| old |\n{page.END}\n" for name in blocks))
+        self.enterContext(patch.object(docs, "BLOCKS", blocks))
+        self.enterContext(patch.object(docs, "open_bench", lambda *_, **__: nullcontext(BENCH)))
+        self.enterContext(patch.object(sys, "argv", ["docs", f"--page={file}"]))
+        with redirect_stdout(io.StringIO()):
+            self.assert_rejected(docs.main, "--only slow")
+        self.assertEqual([file.read_text().count(text) for text in ("new", "| old |", docs.STALE)], [1, 1, 1])
+
+    def test_a_failure_is_retried_but_neither_a_timeout_nor_a_signal(self) -> None:
+        self.assertEqual(retry_once(Mock(side_effect=[SystemExit(1), 7])), 7)
+        for error in (OutOfTime(), SystemExit(130)):
+            self.assertRaises(type(error), retry_once, Mock(side_effect=[error, 7]))
+
+    def test_a_round_of_latency_below_ten_seconds_is_discarded(self) -> None:
+        pilot, short, long = ({"order": times(p50_us, 99)} for p50_us in (50, 30, 31))
+        self.enterContext(patch.object(Bench, "measure", side_effect=[pilot, short, long]))
+        with patch.object(latency.time, "monotonic", side_effect=[0, 1, 0, 10.5, 0, 12]):
+            self.assertEqual(latency.timed_rounds(BENCH, [], ["order"]), [long])
+
+
+class Limits(unittest.TestCase):
+    def derive(self, block: str, header: list[str], *rows: list[str]) -> str:
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / page.SERVICES
+        file.write_text(f"<!-- generated: {block} -->\n{tables.table(header, rows)}\n{page.END}\n")
+        return limits.generate(file.with_name("page.md"))
+
+    def test_the_page_has_the_limits_of_its_blocks(self) -> None:
+        source = ROOT / "docs/performance.md"
+        self.assertIn(limits.generate(source), source.read_text())
+
+    def test_the_slower_engine_limits_a_partition_and_a_range_stays_a_range(self) -> None:
+        single = [threads.TITLES["single"], "2.00 (1.90 to 9.00)", "4.00 (3.90 to 4.10)"]
+        leader = [threads.TITLES["cluster"], "2.50 to 5.00", "4.00"]
+        text = self.derive(threads.BLOCK, ["case", "engine", "shadow engine"], single, leader)
+        self.assertRegex(text, r"Partition \| 250 000 \| The shadow engine thread: 4.00 µs.*computed")
+        self.assertIn("| 200 000 to 400 000 | The leader's engine thread", text)
+
+    def test_a_database_takes_its_rate_only_from_the_realistic_flow(self) -> None:
+        figures = ["12 000 (11 000 to 13 000)", "20", "70", "50", ""]
+        realistic = [records.MIXES["realistic"], "PostgreSQL", "plain", *figures]
+        lighter = [records.MIXES["order-cancel"], "PostgreSQL", "compact", *figures]
+        text = self.derive("records", ["workload", "database", "layout", *records.HEADER], realistic, lighter)
+        self.assertRegex(text, r"PostgreSQL, `plain` \| 12 000 \|.* 70 in the server.*\[measured")
+        self.assertRegex(text, r"PostgreSQL, `compact` \| – \|.*not measured")
+
+    def test_an_archive_has_no_server(self) -> None:
+        text = self.derive(stores.BLOCK, stores.HEADER, ["Archive", "90 000", "9.0", "", "50"])
+        self.assertIn("| Archive | 90 000 | One writer: 9.0 µs per request in the recorder |", text)
+
+    def test_subscribers_that_lose_data_or_lag_do_not_hold_the_rate(self) -> None:
+        for age_ms, losses, bound in (("2.0", "0", "at least"), ("lost", "9", "below"), ("5.0 to 900", "0", "below")):
+            text = self.derive(fan_out.BLOCK, fan_out.HEADER, ["Unicast", "20 000", "1.0", age_ms, "60", losses])
+            self.assertIn(f"| {bound} 20 000 |", text)

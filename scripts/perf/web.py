@@ -22,9 +22,12 @@ from .processes import Process, Servers, fail, free_port, http_get, wait_for
 
 ORDER = "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow=60000"
 ORDERS = 10_000
+# Orders are signed in advance, this many at a time.
+SIGNED_ORDERS = 2500
 SUBSCRIBERS, UPDATES = 10_000, 40
 MIXED_PER_S, MIXED_SECONDS = 500, 20
 FOLLOWED_PER_S, FOLLOWED_SECONDS = 20_000, 10
+ORDER_RATE, MESSAGE_CPU, COMMAND_CPU = "orders/s", "CPU µs per message", "CPU µs per command"
 serials = itertools.count()
 
 
@@ -139,18 +142,29 @@ def round_trips(web: Web, connections: int, count: int) -> tuple[float, list[flo
         return count / (time.perf_counter() - begun), times
 
 
+def timed_round_trips(web: Web, connections: int, seconds: float) -> tuple[float, list[float]]:
+    """The same for at least `seconds`, not counting the pauses for signing."""
+    elapsed_s = 0.0
+    times: list[float] = []
+    while elapsed_s < seconds:
+        rate, further = round_trips(web, connections, SIGNED_ORDERS)
+        elapsed_s += SIGNED_ORDERS / rate
+        times += further
+    return len(times) / elapsed_s, times
+
+
 def p50_and_p99(values: list[float]) -> list[float]:
     percentiles = statistics.quantiles(values, n=100)
     return [percentiles[49], percentiles[98]]
 
 
 def orders(bench: Bench, durability: str) -> str:
-    results: dict[int, list[list[float]]] = {1: [], 16: [], 32: []}
+    results: dict[int, list[list[float]]] = {1: [], 16: []}
     marks = dict.fromkeys(results, "")
     for _ in bench.each_round("web orders"):
         with started(bench, durability) as web:
             for connections, rounds in results.items():
-                rate, times = round_trips(web, connections, bench.scaled(ORDERS, 100))
+                rate, times = timed_round_trips(web, connections, bench.latency_seconds)
                 rounds.append([rate, *p50_and_p99(times)])
                 if not shadow.catches_up(web.venue.metrics, len(times) / rate):
                     marks[connections] = shadow.MARK
@@ -158,7 +172,7 @@ def orders(bench: Bench, durability: str) -> str:
     for connections, rounds in results.items():
         rates, *latencies = tables.columns(rounds)
         rows.append([str(connections), rates + marks[connections], *latencies])
-    return shadow.with_note(tables.table(["connections", "orders/s", "p50 µs", "p99 µs"], rows))
+    return shadow.with_note(tables.table(["connections", ORDER_RATE, "p50 µs", "p99 µs"], rows))
 
 
 def subscribers(bench: Bench, durability: str) -> str:
@@ -179,7 +193,7 @@ def subscribers(bench: Bench, durability: str) -> str:
             messages = sum(stream.recv(1 << 20).count(b"depthUpdate") for stream in streams)
             rounds.append([memory, cpu_us / messages])
     row = [tables.whole(count), *tables.columns(rounds, tables.tenths)]
-    return tables.table(["subscribers", "resident MiB", "CPU µs per message"], [row])
+    return tables.table(["subscribers", "resident MiB", MESSAGE_CPU], [row])
 
 
 def following(bench: Bench, durability: str) -> str:
@@ -196,13 +210,14 @@ def following(bench: Bench, durability: str) -> str:
             commands = web.catch_up() - first
             rounds.append([web.process.resident_mib(), (web.cpu_us() - before) / commands])
     row = [tables.whole(rate), *tables.columns(rounds, tables.tenths)]
-    return tables.table(["realistic flow, requests/s", "resident MiB", "CPU µs per command"], [row])
+    return tables.table(["realistic flow, requests/s", "resident MiB", COMMAND_CPU], [row])
 
 
 def generate(bench: Bench) -> str:
     parts = [measure(bench, "process") for measure in (orders, subscribers, following)]
     note = "In the last table, an instance without clients follows the venue's log."
-    return "\n\n".join([*parts, tables.paragraph(f"{bench.method()}.", note, realistic_log.NOTE)])
+    method = f"{bench.method()}, with orders for at least {bench.latency_seconds:g} s."
+    return "\n\n".join([*parts, tables.paragraph(method, note, realistic_log.NOTE)])
 
 
 def read_all(connection: socket.socket) -> None:

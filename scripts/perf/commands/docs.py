@@ -1,17 +1,20 @@
 """Measures, and rewrites the generated blocks of docs/performance.md, performance-services.md and the README.
 
 A block lies between the lines `<!-- generated: NAME -->` and `<!-- end -->`, and is written as soon as it is measured.
-One that fails keeps its content. One whose floor stays disturbed is written without the floor and the ratios to it.
+One whose floor stays disturbed is written without the floor and the ratios to it. One that fails keeps its content.
 The run continues in both cases, lists these blocks at its end, and exits with status 1.
 
-`disk` and `sustained` do not repeat on a shared machine, and `sustained-rate` is `realistic-rate` with a lighter flow.
-These run only with --only, and are printed unless the page has a block for them.
-`realistic-latency`, the README's first figure, also runs only with --only, because it is of a plain release build.
-It has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
-`readme` copies the headline figures, and also runs whenever one of its sources is measured.
+Without --only, the run is a sitting: it tries failed blocks again if they fit in --minutes, and otherwise notes in them
+that their figures are older. With the default loads, --minutes is then 51.
+
+`disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is `realistic-rate`
+with a lighter flow. These run only with --only, and are printed unless the page has a block for them.
+`realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
+Other rounds of latency last 10 s, or --seconds if that is longer.
+`readme` and `limits` are derived from the other blocks, and also run whenever one of their sources is measured.
 The plots go to images/ beside the page. The veth pair of `curves` needs root, ip and ethtool; without them, it uses
-loopback and leaves out xdp. `records` and `records-age` need PostgreSQL.
-`benchmark rival --help` lists what the comparisons need.
+loopback and leaves out xdp. `records` and `records-age` need PostgreSQL. `stores` needs redis-server, a JDK, Maven,
+and a recorder with its default features. `benchmark rival --help` lists what the comparisons need.
 """
 
 import math
@@ -38,13 +41,16 @@ from .. import (
     fix_servers,
     instructions,
     latency,
+    limits,
     page,
     readme,
     realistic,
     records,
     records_age,
+    stores,
     sustained,
     tables,
+    threads,
     throughput,
     web,
 )
@@ -61,15 +67,20 @@ from ..bench import (
     subset_of,
     within,
 )
+from ..fan_out import block as fan_out
 from ..open_loop import OpenLoop
-from ..processes import fail, run, warn
+from ..processes import OutOfTime, fail, run, warn
 from ..rate_search import options as rate_options
 from ..rate_search import report as rate_report
 from ..rate_search.search import FLOWS, Plan
 
 README = "readme"
+DERIVED = (limits.BLOCK, README)
+SITTING_MINUTES = 51
+STALE = "These figures are from an earlier build than the other tables."
+FAILED, NOT_STARTED = "failed", "not started"
 # With --minutes, a block may take this many times its estimate: with repeated rounds, and at most.
-REPEAT_FACTOR, TIMEOUT_FACTOR = 2, 4
+REPEAT_FACTOR, TIMEOUT_FACTOR = 1.75, 2.5
 # Repeated rounds leave this much of --minutes to blocks that take longer than their estimates.
 RESERVE_S = 75
 
@@ -97,14 +108,12 @@ def loop(bench: Bench, args: Namespace) -> OpenLoop:
     return OpenLoop(cores(bench, args), args.rates, args.set)
 
 
-def realistic_latency(bench: Bench, args: Namespace) -> str:
-    """Names its own machine, because it is measured apart from the other blocks."""
-    return f"{realistic.generate(bench, cores(bench, args))}\n\n{machine(bench)}"
+def for_latency(bench: Bench) -> Bench:
+    return replace(bench, seconds=bench.latency_seconds)
 
 
 def replicated_latency(bench: Bench, args: Namespace) -> str:
-    seconds = max(bench.seconds, bench.scaled(cluster_latency.SECONDS))
-    return cluster_latency.generate(bench, args.rates or cluster_latency.RATES, seconds)
+    return cluster_latency.generate(bench, args.rates or cluster_latency.RATES, bench.latency_seconds)
 
 
 def sustained_rate(bench: Bench, args: Namespace, flow: str) -> str:
@@ -112,43 +121,45 @@ def sustained_rate(bench: Bench, args: Namespace, flow: str) -> str:
     return rate_report.generate(bench, plan)
 
 
-# In the order of a run. The README's sources come first, in case the time runs out.
+# In the order of a run: by importance, in case the time runs out.
 BLOCKS = {
     "machine": Block(0, lambda bench, _: machine(bench)),
     "instructions": Block(0, lambda *_: instructions.generate()),
-    realistic.BLOCK: Block(200, realistic_latency),
-    "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
-    "failover": Block(35, lambda bench, _: components.failover(bench)),
-    "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
-    "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
-    "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
+    realistic.BLOCK: Block(205, lambda bench, args: realistic.generate(bench, cores(bench, args))),
+    threads.BLOCK: Block(165, lambda bench, _: threads.generate_block(bench)),
+    "records": Block(170, lambda bench, _: records.generate(bench, seconds=4, mixes=["realistic"])),
+    stores.BLOCK: Block(120, lambda bench, _: stores.generate(bench)),
+    "web": Block(150, lambda bench, _: web.generate(bench)),
+    fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),
     "cluster-latency": Block(450, replicated_latency),
+    "realistic-rate": Block(230, lambda bench, args: sustained_rate(bench, args, "realistic")),
+    "fix-open-loop": Block(335, lambda it, args: fix_open_loop.generate(for_latency(it), loop(it, args), args.page)),
+    "failover": Block(35, lambda bench, _: components.failover(bench)),
+    "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
+    "latency": Block(90, lambda bench, args: latency.generate(bench, cores(bench, args))),
+    "curves": Block(110, lambda bench, args: curves.generate(for_latency(bench), loop(bench, args), args.page)),
+    "partitions": Block(60, lambda bench, _: components.partitions(bench)),
+    "subscriber": Block(25, lambda bench, _: components.subscriber(bench)),
     "throughput": Block(30, lambda bench, _: throughput.generate(bench)),
-    "latency": Block(45, lambda bench, args: latency.generate(bench, cores(bench, args))),
-    "fix-open-loop": Block(150, lambda bench, args: fix_open_loop.generate(bench, loop(bench, args), args.page)),
-    "curves": Block(75, lambda bench, args: curves.generate(bench, loop(bench, args), args.page)),
-    "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
-    "partitions": Block(25, lambda bench, _: components.partitions(bench)),
     "engine": Block(35, lambda bench, _: components.engine(bench)),
     "worst-cases": Block(45, lambda bench, _: components.worst_cases(bench)),
     "recovery": Block(35, lambda bench, _: components.recovery(bench)),
-    "web": Block(95, lambda bench, _: web.generate(bench)),
-    "records": Block(300, lambda bench, _: records.generate(bench, seconds=4)),
-    "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
-    "realistic-rate": Block(2400, lambda bench, args: sustained_rate(bench, args, "realistic")),
-    "sustained-rate": Block(1400, lambda bench, args: sustained_rate(bench, args, "market")),
+    "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
+    "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
+    "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
+    "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
+    "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
+    "sustained-rate": Block(230, lambda bench, args: sustained_rate(bench, args, "market")),
 }
-NEED_SERVICES = {"web", "records", "records-age", "accounts"}
-NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", "fix-open-loop", "curves"}
-UNPUBLISHED = {"disk", "sustained", "sustained-rate"}
-# Beside the page; it has the blocks that the page lacks.
-SERVICES_PAGE = "performance-services.md"
+NEED_SERVICES = {"web", "records", "records-age", "accounts", stores.BLOCK}
+NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", "fix-open-loop", "curves", stores.BLOCK}
+UNPUBLISHED = {"cluster", "disk", "sustained", "sustained-rate"}
 
 
 def page_of(name: str, main: Path) -> Path | None:
     """None: the block is printed."""
-    for file in main, main.with_name(SERVICES_PAGE):
+    for file in main, main.with_name(page.SERVICES):
         if page.has(file, name):
             return file
     return None if name in UNPUBLISHED else main
@@ -157,10 +168,10 @@ def page_of(name: str, main: Path) -> Path | None:
 def parse() -> Namespace:
     parser = new_parser(__doc__, seconds=1.5)
     listed = "".join(f"\n  {name:18}{block.estimate_s:4} s" for name, block in BLOCKS.items())
-    parser.epilog = f"blocks, with their approximate durations on two cores:{listed}\n  {README:18}   0 s"
-    add, names = parser.add_argument, [*BLOCKS, README]
-    published = [name for name in names if name not in {*UNPUBLISHED, realistic.BLOCK}]
-    add("--only", metavar="BLOCK,...", type=subset_of(names), default=published, help="default: all, except as above")
+    listed += "".join(f"\n  {name:18}   0 s" for name in DERIVED)
+    parser.epilog = f"blocks, with their approximate durations on two cores:{listed}"
+    add = parser.add_argument
+    add("--only", metavar="BLOCK,...", type=subset_of([*BLOCKS, *DERIVED]), help="default: all, except as above")
     add("--page", metavar="FILE", type=Path, default=ROOT / "docs/performance.md", help="default: docs/performance.md")
     add("--cores", metavar="CLIENT,SERVER", type=core_pair, help="of the generator and the hot thread (default: 1,0)")
     add("--minutes", metavar="M", type=within(float, 0.01, 1440), help="a limit; blocks that do not fit in it fail")
@@ -171,7 +182,13 @@ def parse() -> Namespace:
     seconds = within(float, 1, 3600)
     add("--sustained-seconds", metavar="S", type=seconds, default=sustained.SECONDS, help="default: %(default)s")
     rate_options.add_to(parser, prefix="search-")
-    return parser.parse_args()
+    parser.set_defaults(searches=1, search_protocol="fix", search_durability="process")
+    args = parser.parse_args()
+    defaults = vars(parser.parse_args([]))
+    changed = {name for name, value in vars(args).items() if value != defaults[name]}
+    if changed <= {"bin", "page", "cores", "attempts", "search_first_rate"}:
+        args.minutes = SITTING_MINUTES
+    return args
 
 
 def cpu_ticks() -> list[int]:
@@ -179,10 +196,14 @@ def cpu_ticks() -> list[int]:
     return [int(field) for field in Path("/proc/stat").read_text().split()[1:9]]
 
 
+def raise_out_of_time(*_: object) -> None:
+    raise OutOfTime
+
+
 @contextmanager
 def isolated(name: str, problems: dict[str, str], timeout_s: float = math.inf) -> Iterator[None]:
     """Records a failure in `problems` instead of ending the script. A signal still ends it."""
-    signal.signal(signal.SIGALRM, lambda *_: fail(f"{name}: out of time", "raise --minutes, or leave it out"))
+    signal.signal(signal.SIGALRM, raise_out_of_time)
     start, ticks = time.monotonic(), cpu_ticks()
     try:
         signal.alarm(math.ceil(timeout_s) if math.isfinite(timeout_s) else 0)
@@ -190,10 +211,13 @@ def isolated(name: str, problems: dict[str, str], timeout_s: float = math.inf) -
     except SystemExit as ended:
         if ended.code != 1:
             raise
-        problems[name] = "failed"
+        problems[name] = FAILED
+    except OutOfTime:
+        warn(f"{name}: out of time\n  fix: measure it with --only, and without --minutes")
+        problems[name] = FAILED
     except Exception:
         warn(f"{name}: {traceback.format_exc()}")
-        problems[name] = "failed"
+        problems[name] = FAILED
     finally:
         signal.alarm(0)
     elapsed = [now - then for now, then in zip(cpu_ticks(), ticks, strict=True)]
@@ -201,38 +225,60 @@ def isolated(name: str, problems: dict[str, str], timeout_s: float = math.inf) -
     print(f"{name}: {problems.get(name, 'written')} after {time.monotonic() - start:.0f} s; {steal}", flush=True)
 
 
+def measure(opened: Bench, args: Namespace, names: list[str], deadline: float, problems: dict[str, str]) -> None:
+    """Writes or prints each block, and updates its entry in `problems`."""
+    for index, name in enumerate(names):
+        now, block = time.monotonic(), BLOCKS[name]
+        if now >= deadline:
+            problems[name] = NOT_STARTED
+            continue
+        problems.pop(name, None)
+        allowed_s = max(block.estimate_s, 60) if args.minutes else math.inf
+        later_s = RESERVE_S + sum(BLOCKS[later].estimate_s for later in names[index + 1 :])
+        repeat_until = min(now + REPEAT_FACTOR * allowed_s, deadline - later_s)
+        bench = replace(opened, scale_down=args.scale_down, repeat_until=repeat_until, omitted_floors=[])
+        with isolated(name, problems, min(TIMEOUT_FACTOR * allowed_s, deadline - now)):
+            text = block.generate(bench, args)
+            if file := page_of(name, args.page):
+                page.replace(file, name, text)
+            else:
+                print(text)
+            if bench.omitted_floors:
+                problems[name] = "written without its disturbed floor"
+
+
+def finish_sitting(opened: Bench, args: Namespace, deadline: float, problems: dict[str, str]) -> None:
+    """Tries the failed blocks again, and marks those that keep older figures."""
+    for name in list(problems):
+        if problems[name] == FAILED and time.monotonic() + BLOCKS[name].estimate_s < deadline:
+            measure(opened, args, [name], deadline, problems)
+        file = page_of(name, args.page)
+        if problems.get(name) in (FAILED, NOT_STARTED) and file and page.has_table(file, name):
+            page.add_note(file, name, STALE)
+
+
 def main() -> None:
     args = parse()
-    names = [name for name in args.only if name != README]
-    pages = {name: page_of(name, args.page) for name in names}
-    for name, file in pages.items():
-        if file:
+    chosen = args.only or [name for name in BLOCKS if name not in UNPUBLISHED]
+    names = [name for name in chosen if name not in DERIVED]
+    for name in names:
+        if file := page_of(name, args.page):
             page.check(file, [name])
     readme_file = args.page.resolve().parent.parent / "README.md"
-    has_readme = readme_file.exists() and (README in args.only or not readme.SOURCES.isdisjoint(names))
+    has_readme = readme_file.exists() and (README in chosen or not readme.SOURCES.isdisjoint(names))
     if has_readme:
         page.check(readme_file, readme.BLOCKS)
     problems: dict[str, str] = {}
     needed = PACKAGES if NEED_SERVICES.intersection(names) else BASIC_PROGRAMS
-    with open_bench(args, needed=needed, downloads=not NEED_DOWNLOADS.isdisjoint(names)) as opened:
-        deadline = time.monotonic() + 60 * (args.minutes or math.inf)
-        for index, name in enumerate(names):
-            now, block = time.monotonic(), BLOCKS[name]
-            if now >= deadline:
-                problems[name] = "not started"
-                continue
-            allowed_s = max(block.estimate_s, 30) if args.minutes else math.inf
-            later_s = RESERVE_S + sum(BLOCKS[later].estimate_s for later in names[index + 1 :])
-            repeat_until = min(now + REPEAT_FACTOR * allowed_s, deadline - later_s)
-            bench = replace(opened, scale_down=args.scale_down, repeat_until=repeat_until, omitted_floors=[])
-            with isolated(name, problems, min(TIMEOUT_FACTOR * allowed_s, deadline - now)):
-                text = block.generate(bench, args)
-                if file := pages[name]:
-                    page.replace(file, name, text)
-                else:
-                    print(text)
-                if bench.omitted_floors:
-                    problems[name] = "written without its disturbed floor"
+    if names:
+        with open_bench(args, needed=needed, downloads=not NEED_DOWNLOADS.isdisjoint(names)) as opened:
+            deadline = time.monotonic() + 60 * (args.minutes or math.inf)
+            measure(opened, args, names, deadline, problems)
+            if not args.only:
+                finish_sitting(opened, args, deadline, problems)
+    if limits.BLOCK in chosen or (page.has(args.page, limits.BLOCK) and limits.SOURCES.keys() & names):
+        with isolated(limits.BLOCK, problems):
+            limits.write(args.page)
     if has_readme:
         with isolated(README, problems):
             readme.write(readme_file, args.page)

@@ -18,11 +18,12 @@ import string
 from pathlib import Path
 
 from ..bench import add_bin, add_rounds, open_bench, plain_parser, rates, subset_of, within
+from ..fan_out.block import reserved_core
 from ..fan_out.report import Comparison
 from ..fan_out.search import Search
 from ..fan_out.trial import KINDS, Case
 from ..fan_out.venue import SUBSCRIBERS_MAX, Options
-from ..processes import fail, require
+from ..processes import require
 
 PARTS = ["rows", "search", "unfollowed"]
 RATE_MIN = 100
@@ -32,13 +33,7 @@ def main() -> None:
     args = parse_arguments()
     if args.profile:
         require("perf", "linux-perf")
-    with open_bench(args) as bench:
-        if not bench.has_feed_routes:
-            fail("this benchmark needs a network namespace of its own", "run it as root")
-        *other_cores, core = bench.allowed_cores
-        if not other_cores:
-            fail("the serving thread needs a core of its own", "allow at least two cores")
-        os.sched_setaffinity(0, other_cores)  # The venue and the generator inherit it.
+    with open_bench(args) as bench, reserved_core(bench) as core:
         builds = dict(zip(string.ascii_uppercase, [bench.programs, *args.against], strict=False))
         options = Options(bench.perf, core, args.seconds, args.warmup, args.book, args.snapshot_kib_per_s, args.profile)
         for name, programs in builds.items():
@@ -72,7 +67,7 @@ def parse_arguments() -> argparse.Namespace:
         ("--subscribers", "N,…", rates, "1,10,100", f"at most {SUBSCRIBERS_MAX}"),
         ("--rate", "R", within(int, RATE_MIN, 500_000), "20000", "requests/s of the rows"),
         ("--between", "LOW,HIGH", rates, "250,128000", "bounds of the search"),
-        ("--seconds", "S", within(float, 0.5, 30), "4", "measured time of a trial"),
+        ("--seconds", "S", within(float, 0.5, 30), "10", "measured time of a trial"),
         ("--warmup", "S", within(float, 0.2, 10), "2", "load before the measured time"),
         ("--book", "N", within(int, 10_000, 200_000), "100000", "open orders"),
         ("--snapshot-kib-per-s", "N", within(int, 0, 1_000_000), "500", "to each unicast subscriber; 0: no limit"),

@@ -20,10 +20,10 @@ from .docs import machine
 
 ATTEMPTS = 3
 CASES = [
-    *latency.PAGE_CASES,
+    *latency.CASES,
     Case("FIX", "process", "split"),
     Case("SBE", "process", "split"),
-    *(replace(case, shares_core=True) for case in latency.PAGE_CASES[:3]),
+    *(replace(case, shares_core=True) for case in latency.CASES[:3]),
 ]
 # Protocol, durability and requests in flight.
 PIPELINED = [("fix", "process", 64), ("fix", "disk", 64), ("fix", "disk", 256), ("sbe", "disk", 256)]

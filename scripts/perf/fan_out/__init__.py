@@ -7,4 +7,5 @@ delivery.py     compares what arrived with what was published
 trial.py        one measurement of one build
 search.py       the highest rate that subscribers follow
 report.py       alternates between the builds, and makes the tables
+block.py        the table of the page
 """
