@@ -3,54 +3,16 @@
 //! Nothing is allocated for a row, and sums are added up before they become rows. Everything else,
 //! and everything for other stores, is in [`Changes`].
 
+use crate::facts::Changes;
 use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::money::CANDLE_SECONDS;
 use crate::facts::orders::Terms;
 use crate::facts::stored::{NO_PRICE, Report, StoredFill, StoredOrder, narrow};
 use crate::facts::tables::{Balance, Candle, NetPosition};
 use crate::facts::text::{AssetName, Text};
-use crate::facts::{Changes, Wants};
 use sbe_schemas::internal::NS_PER_S;
-use std::borrow::{Borrow, BorrowMut};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-
-/// What some commands have done, in the form that their store takes.
-pub(crate) struct Collected {
-    pub(crate) changes: Changes,
-    pub(crate) compact: Option<Compact>,
-}
-
-impl Collected {
-    pub(crate) fn new(wants: Wants, is_compact: bool) -> Self {
-        Self { changes: Changes::new(wants), compact: is_compact.then(Compact::default) }
-    }
-
-    pub(crate) fn rows(&self) -> usize {
-        let count = |it: &Compact| it.orders.len() + it.fills.len() + it.executions.len();
-        self.changes.count + self.compact.as_ref().map_or(0, count)
-    }
-
-    /// Removes rows and events.
-    pub(crate) fn clear(&mut self) {
-        self.changes.count = 0;
-        self.changes.rows.clear();
-        self.changes.events.clear();
-        self.compact.iter_mut().for_each(|compact| *compact = Compact::default());
-    }
-}
-
-impl Borrow<Changes> for Collected {
-    fn borrow(&self) -> &Changes {
-        &self.changes
-    }
-}
-
-impl BorrowMut<Changes> for Collected {
-    fn borrow_mut(&mut self) -> &mut Changes {
-        &mut self.changes
-    }
-}
 
 /// See the top of this file.
 #[derive(Default)]

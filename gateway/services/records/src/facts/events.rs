@@ -1,6 +1,6 @@
 //! Applies a batch to an engine, and turns its commands and events into rows.
 
-use crate::facts::compact::Collected;
+use crate::facts::collected::{Collected, TypedRows};
 use crate::facts::lists::NewLists;
 use crate::facts::money::{Ledger, Moment, change_position, number_of};
 use crate::facts::orders::Terms;
@@ -166,14 +166,17 @@ impl BatchRows {
         }
         let terms = Terms::of_report(engine, event, &mut self.lists);
         let trade = event.get::<oe::ExecutionReportTrade>().map(|m| (m, event.head.flags));
-        let Collected { changes, compact } = to;
-        if let Some(compact) = compact {
-            let fill = trade.and_then(|(m, flags)| {
-                self.ledger.compact_fill(changes, compact, at, engine, m, flags)
-            });
-            return compact.add_report(&report, &terms, fill);
+        let Collected { changes, typed } = to;
+        match typed {
+            Some(TypedRows::Compact(compact)) => {
+                let fill = trade.and_then(|(m, flags)| {
+                    self.ledger.compact_fill(changes, compact, at, engine, m, flags)
+                });
+                return compact.add_report(&report, &terms, fill);
+            }
+            Some(TypedRows::Plain(plain)) => plain.add_report(&report, &terms),
+            None => orders::add_rows(changes, &report, &terms),
         }
-        orders::add_rows(changes, &report, &terms);
         trade.into_iter().for_each(|it| self.ledger.fill(changes, at, engine, it));
     }
 

@@ -9,6 +9,7 @@
 mod annotations;
 pub(crate) mod audit;
 pub(crate) mod codes;
+pub(crate) mod collected;
 pub(crate) mod compact;
 mod days;
 pub(crate) mod encoding;
@@ -19,6 +20,7 @@ pub mod money;
 #[cfg(any(feature = "archive", feature = "kafka"))]
 pub(crate) mod names;
 pub mod orders;
+pub(crate) mod plain;
 pub mod reference;
 #[cfg(feature = "databases")]
 pub(crate) mod state;

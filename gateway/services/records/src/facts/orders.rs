@@ -4,6 +4,7 @@ use crate::facts::codes::UNKNOWN_CODE;
 use crate::facts::encoding::Encode;
 use crate::facts::lists::{List, NewLists, OpenLists};
 use crate::facts::money::{Moment, number_of};
+use crate::facts::plain::PlainOrder;
 use crate::facts::stored::Report;
 use crate::facts::tables::{EXECUTIONS, ORDERS, Order};
 use crate::facts::{Changes, text_of};
@@ -78,39 +79,16 @@ pub fn add(to: &mut Changes, at: Moment, engine: &Engine, event: &Event) {
 }
 
 pub(super) fn add_rows(to: &mut Changes, report: &Report, terms: &Terms) {
-    if let Some(order) = order_after(report)
+    if let Some(order) = PlainOrder::after(report, terms)
         && to.takes(&ORDERS)
     {
-        to.push(terms.added_to(order));
+        let mut row = order.row();
+        row.truncate(ORDERS.columns.len()); // Only databases have the web id.
+        to.add(&ORDERS, row);
     }
     if to.takes(&EXECUTIONS) {
         to.add(&EXECUTIONS, report.row());
     }
-}
-
-/// `None`: the order was rejected.
-fn order_after(report: &Report) -> Option<Order> {
-    Some(Order {
-        order_id: report.order_id?,
-        session: report.session,
-        account: report.account,
-        instrument: report.instrument?,
-        cl_ord_id: report.cl_ord_id.as_str().into(),
-        side: report.side.into(),
-        r#type: report.r#type.into(),
-        time_in_force: report.time_in_force.into(),
-        price_e8: report.price_e8,
-        stop_price_e8: report.stop_price_e8,
-        quantity_e8: report.quantity_e8,
-        filled_e8: report.filled_e8,
-        average_price_e8: report.average_price_e8.unwrap_or(0),
-        status: report.status.into(),
-        reason: report.reason.map(Into::into),
-        entered_ns: (report.what == "new").then_some(report.time_ns),
-        changed_ns: report.time_ns,
-        changed_seq: report.seq,
-        ..Order::default()
-    })
 }
 
 /// `None`: the event is no report to the owner of an order.

@@ -1,6 +1,6 @@
 //! The engine's state in the terms of the tables: for opening entries, reconciliation and repairs.
 
-use crate::facts::compact::Collected;
+use crate::facts::collected::Collected;
 use crate::facts::money::{FEES, IN_TRANSIT, Ledger, Moment, own_balance};
 use crate::facts::reference::Known;
 use crate::facts::tables::NetPosition;

@@ -3,7 +3,7 @@
 //! It starts at a snapshot before the store's position, in the copy or else in an archive, and
 //! replays up to that position. That also proves that the store holds this history.
 
-use crate::facts::compact::Collected;
+use crate::facts::collected::Collected;
 use crate::facts::reference::Known;
 use crate::facts::{events, state};
 use crate::failure::Failure;

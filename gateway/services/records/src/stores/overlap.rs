@@ -20,9 +20,9 @@ pub(super) fn commit_and_collect(
         let mut collect = || {
             while !next.is_full() {
                 // A part needs the connection.
-                let send = |part: &Part<'_>, compact: Option<&_>| {
+                let send = |part: &Part<'_>, typed: Option<&_>| {
                     let (committed, store) = finished.get_or_insert_with(|| join(running.take()));
-                    committed.clone().and_then(|()| write(*store, part, compact, None))
+                    committed.clone().and_then(|()| write(*store, part, typed, None))
                 };
                 if !next.add(reading, send)? {
                     break;

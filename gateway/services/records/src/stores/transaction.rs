@@ -4,7 +4,7 @@
 //! Used by `writer.rs`.
 
 use crate::config::Layout;
-use crate::facts::compact::{Collected, Compact};
+use crate::facts::collected::{Collected, TypedRows};
 use crate::log::reading::Reading;
 use crate::position::Position;
 use crate::stores::sql::SqlStore;
@@ -44,8 +44,13 @@ impl Transaction {
         reading: &Reading<'_>,
         may_be_rejected: bool,
     ) -> Self {
-        let collected =
-            Collected::new(store.wants(), takes_compact_rows(store) && !may_be_rejected);
+        let typed = match layout_of(store) {
+            _ if may_be_rejected => None,
+            Some(Layout::Plain) => Some(TypedRows::Plain(Default::default())),
+            Some(Layout::Compact) => Some(TypedRows::Compact(Box::default())),
+            None => None,
+        };
+        let collected = Collected::new(store.wants(), typed);
         let tail = reading.tail();
         let log = reading.position().log;
         let rows_max = store.pace().rows;
@@ -58,8 +63,12 @@ impl Transaction {
         self.part_rows.is_none()
     }
 
-    pub(super) fn is_compact(&self) -> bool {
-        self.collected.compact.is_some()
+    /// The layout that its typed rows need. `None`: it has none.
+    pub(super) fn layout(&self) -> Option<Layout> {
+        self.collected.typed.as_ref().map(|typed| match typed {
+            TypedRows::Plain(_) => Layout::Plain,
+            TypedRows::Compact(_) => Layout::Compact,
+        })
     }
 
     /// Whether it should be committed before another batch is read.
@@ -74,7 +83,7 @@ impl Transaction {
     pub(super) fn add(
         &mut self,
         reading: &mut Reading<'_>,
-        mut send: impl FnMut(&Part<'_>, Option<&Compact>) -> Result<(), Failure>,
+        mut send: impl FnMut(&Part<'_>, Option<&TypedRows>) -> Result<(), Failure>,
     ) -> Result<bool, Failure> {
         let Self { from, tail, log, collected, rows_max, rejection, part_rows, failure, .. } = self;
         let has_batch = reading.next(collected, |collected, engine| {
@@ -86,7 +95,7 @@ impl Transaction {
                 let rejection = rejection.as_deref();
                 let part =
                     Part { changes, engine, from, tail: *tail, log: *log, refusal: rejection };
-                *failure = send(&part, collected.compact.as_ref()).err();
+                *failure = send(&part, collected.typed.as_ref()).err();
             }
             *part_rows.get_or_insert(0) += collected.rows();
             collected.clear();
@@ -103,7 +112,7 @@ impl Transaction {
         end: &End,
     ) -> Result<(), Failure> {
         self.failure.take().map_or(Ok(()), Err)?;
-        let Collected { changes, compact } = &self.collected;
+        let Collected { changes, typed } = &self.collected;
         let rejection = self.rejection.as_deref();
         let part = Part {
             changes,
@@ -113,7 +122,7 @@ impl Transaction {
             log: self.log,
             refusal: rejection,
         };
-        write(store, &part, compact.as_ref(), Some(end))
+        write(store, &part, typed.as_ref(), Some(end))
     }
 
     /// The same for a database, which needs no engine.
@@ -123,8 +132,8 @@ impl Transaction {
         end: &Position,
     ) -> Result<(), Failure> {
         self.failure.take().map_or(Ok(()), Err)?;
-        let Collected { changes, compact } = &self.collected;
-        store.write_rows(&self.from, self.tail, changes, compact.as_ref(), None, Some(end))
+        let Collected { changes, typed } = &self.collected;
+        store.write_rows(&self.from, self.tail, changes, typed.as_ref(), None, Some(end))
     }
 
     pub(super) fn rows(&self) -> usize {
@@ -136,20 +145,20 @@ impl Transaction {
     }
 }
 
-/// [`Store::write`] with the rows that only the compact layout takes.
+/// [`Store::write`] with the rows that only a database takes.
 pub(super) fn write(
     store: &mut dyn Store,
     part: &Part<'_>,
-    compact: Option<&Compact>,
+    typed: Option<&TypedRows>,
     end: Option<&End>,
 ) -> Result<(), Failure> {
     let Some(database) = store.as_sql() else { return store.write(part, end) };
     let end = end.map(|end| &end.position);
-    database.write_rows(part.from, part.tail, part.changes, compact, part.refusal, end)
+    database.write_rows(part.from, part.tail, part.changes, typed, part.refusal, end)
 }
 
-pub(super) fn takes_compact_rows(store: &mut dyn Store) -> bool {
-    store.as_sql().is_some_and(|database| database.layout == Layout::Compact)
+pub(super) fn layout_of(store: &mut dyn Store) -> Option<Layout> {
+    store.as_sql().map(|database| database.layout)
 }
 
 fn size(collected: &Collected) -> usize {

@@ -14,7 +14,7 @@ use crate::log::reading::Reading;
 use crate::position::Position;
 use crate::progress_bar::progress_bar;
 use crate::stores::sql::SqlStore;
-use crate::stores::transaction::{Transaction, takes_compact_rows, write};
+use crate::stores::transaction::{Transaction, layout_of, write};
 use crate::stores::{Connect, End, Failure, Progress, Store, overlap};
 use engine::state::partitions::partition_of;
 use sbe_schemas::internal::NS_PER_DAY;
@@ -215,8 +215,8 @@ impl<'a> StoreWriter<'a> {
         let is_same = |own: &Position| (own.seq, own.chain) == (found.seq, found.chain);
         let fits = |until| end.as_ref().is_some_and(|end| end.seq == until);
         self.unsent.take_if(|it| !is_same(&it.from) || !store.pace().until.is_none_or(fits));
-        // The database may have come back from a backup of its plain layout.
-        self.unsent.take_if(|it| it.is_compact() && !takes_compact_rows(store));
+        // The database may have been converted, or have come back from a backup.
+        self.unsent.take_if(|it| it.layout().is_some() && it.layout() != layout_of(store));
         if self.unsent.is_some() || found.seq > 0 && end.as_ref().is_some_and(is_same) {
             return Ok(true);
         }
@@ -283,7 +283,7 @@ impl<'a> StoreWriter<'a> {
         loop {
             let is_opening = reading.opens();
             let has_batch =
-                transaction.add(&mut reading, |part, compact| write(store, part, compact, None))?;
+                transaction.add(&mut reading, |part, typed| write(store, part, typed, None))?;
             let tail = reading.tail();
             if has_batch && transaction.batches == 1 {
                 since = Instant::now();
@@ -376,14 +376,15 @@ impl<'a> StoreWriter<'a> {
     }
 
     /// Makes a rejected batch a dead letter. Several batches are read again, one at a time.
+    /// So are typed rows, which take it for granted that a new order has no row yet.
     fn isolate(
         &mut self,
         store: &mut dyn Store,
         mut rejected: Transaction,
         why: String,
     ) -> Result<Position, Failure> {
-        let is_single = rejected.batches == 1;
-        if is_single && rejected.is_whole() && !rejected.is_compact() && self.reading.is_some() {
+        let is_isolated = rejected.batches == 1 && rejected.layout().is_none();
+        if is_isolated && rejected.is_whole() && self.reading.is_some() {
             rejected.rejection = Some(why);
             return self.commit(store, rejected);
         }
@@ -392,7 +393,7 @@ impl<'a> StoreWriter<'a> {
         if self.reading.is_none() {
             return Err(Failure::Away(why));
         }
-        let first = self.collect(store, &rejected.from, is_single.then_some(why))?;
+        let first = self.collect(store, &rejected.from, is_isolated.then_some(why))?;
         self.commit(store, first)
     }
 

@@ -304,3 +304,36 @@ fn large_amounts_are_exact_in_a_migrated_database() {
         1,
     );
 }
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn a_new_order_is_recorded_under_a_policy_and_over_an_existing_row() {
+    let Some(server) = postgres() else { return };
+    let port = server.port;
+    execute(port, "CREATE ROLE writer LOGIN; ALTER DATABASE postgres OWNER TO writer");
+    let address = format!("postgres://writer@127.0.0.1:{port}/postgres");
+    let mut owner = Client::connect(&address, NoTls).unwrap();
+    let venue = venue(URING);
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, &format!("postgres = \"{address}\""));
+    let filled = "SELECT COUNT(*) FROM orders WHERE status = 'Filled'";
+    recorder.start();
+    members.trade("a");
+    wait_for(port, filled, 2);
+
+    let policy = "CREATE POLICY own ON orders USING (true);
+                  ALTER TABLE orders ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY";
+    owner.batch_execute(policy).unwrap();
+    members.trade("b");
+    wait_for(port, filled, 4);
+
+    // The next orders have the next generations of the same slots.
+    let next_rows = "ALTER TABLE orders DISABLE ROW LEVEL SECURITY;
+                     INSERT INTO orders (order_id) SELECT order_id + 4294967296 FROM orders
+                     ON CONFLICT DO NOTHING";
+    owner.batch_execute(next_rows).unwrap();
+    members.trade("c");
+    wait_for(port, filled, 6);
+    assert_eq!(query(port, "SELECT COUNT(*) FROM orders"), Some(6));
+    assert_eq!(query(port, "SELECT COUNT(*) FROM set_aside"), Some(0));
+}

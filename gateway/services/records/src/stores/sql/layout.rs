@@ -6,15 +6,15 @@
 use crate::config::Layout;
 use crate::database::Database;
 use crate::facts::codes::STATUSES;
+use crate::facts::plain::PLAIN_ORDERS;
 use crate::facts::stored::{
     EXECUTIONS_STORED, FILLS_STORED, LEDGER_STORED, ORDERS_STORED, TRADING_DAYS_STORED,
 };
 use crate::facts::table::{Column, Kind, Merge, Table};
-use crate::facts::tables::{EXECUTIONS, FILLS, LEDGER, ORDERS, TRADING_DAYS};
+use crate::facts::tables::{EXECUTIONS, FILLS, LEDGER, TRADING_DAYS};
 use crate::failure::Failure;
 use std::sync::LazyLock;
 
-static PLAIN_ORDERS: LazyLock<Table> = LazyLock::new(|| extended(&ORDERS, &["web_order_id"]));
 static PLAIN_FILLS: LazyLock<Table> = LazyLock::new(|| extended(&FILLS, &["web_order_id"]));
 static PLAIN_TRADING_DAYS: LazyLock<Table> =
     LazyLock::new(|| extended(&TRADING_DAYS, &["is_sealed", "last_seq", "accounts"]));
@@ -22,7 +22,7 @@ static PLANNED_DAYS: Table = Table { name: "planned_days", ..TRADING_DAYS };
 
 /// The relations whose kind depends on the layout, with the columns that readers see.
 pub(super) fn shown_tables() -> [&'static Table; 5] {
-    [&PLAIN_ORDERS, &PLAIN_FILLS, &EXECUTIONS, &LEDGER, &PLAIN_TRADING_DAYS]
+    [&PLAIN_ORDERS.table, &PLAIN_FILLS, &EXECUTIONS, &LEDGER, &PLAIN_TRADING_DAYS]
 }
 
 /// A table with further number columns, which only a database has.
@@ -58,7 +58,7 @@ impl Layout {
 
     pub(super) fn orders(self) -> &'static Table {
         match self {
-            Self::Plain => &PLAIN_ORDERS,
+            Self::Plain => &PLAIN_ORDERS.table,
             Self::Compact => &ORDERS_STORED.table,
         }
     }

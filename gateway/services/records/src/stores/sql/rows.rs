@@ -3,13 +3,14 @@
 use super::partitions::Partitions;
 use super::{backfill, trading_days};
 use crate::config::Layout;
-use crate::database::{Arrival, Database};
+use crate::database::{Arrival, Database, Dialect};
 use crate::facts::compact::Compact;
 use crate::facts::encoding::Encode;
+use crate::facts::plain::{PLAIN_ORDERS, Plain, PlainOrder};
 use crate::facts::stored::{SessionAccount, StoredFill, StoredOrder};
 use crate::facts::table::{Cell, Table};
 use crate::facts::tables::{
-    DAY_ENDS, EXECUTIONS, FILLS, LEDGER, NUMBERING, Numbering, ORDERS, TRADING_DAYS,
+    self, DAY_ENDS, EXECUTIONS, FILLS, LEDGER, NUMBERING, Numbering, ORDERS, TRADING_DAYS,
 };
 use crate::facts::{Changes, Row, Value};
 use crate::failure::Failure;
@@ -27,12 +28,63 @@ pub(super) struct RowWriter<'a> {
 impl RowWriter<'_> {
     /// Adds rows of the tables that readers see. Each of them stays a row of its own.
     pub(super) fn insert(&mut self, changes: &Changes, arrival: Arrival) -> Result<(), Failure> {
-        // The orders of these changes already have the new numbering.
-        if let Some(Numbering { slots, partition_bits, .. }) = changes.records().last() {
-            self.set_numbering(OrderNumbers { slots, partition_bits })?;
+        self.take_numbering(changes)?;
+        self.insert_tables(changes, arrival, |_| true)
+    }
+
+    /// The same with typed orders and executions. Users' foreign keys rely on the tables' order.
+    pub(super) fn insert_plain(&mut self, changes: &Changes, plain: &Plain) -> Result<(), Failure> {
+        let is_early = |table: &Table| {
+            let mut early = tables::all().take_while(|it| !std::ptr::eq(*it, &EXECUTIONS));
+            early.any(|it| std::ptr::eq(it, table))
+        };
+        self.take_numbering(changes)?;
+        self.insert_tables(changes, Arrival::InOrder, is_early)?;
+        if !plain.orders.is_empty() {
+            self.insert_plain_orders(&plain.orders)?;
         }
+        let times = plain.executions.iter().map(|report| report.time_ns);
+        self.partitions.cover(self.database, EXECUTIONS.name, times)?;
+        self.insert_typed(&EXECUTIONS, plain.executions.iter(), Arrival::New)?;
+        self.insert_tables(changes, Arrival::InOrder, |table| !is_early(table))
+    }
+
+    /// New orders are copied into the table, which costs PostgreSQL less than a merge.
+    fn insert_plain_orders(&mut self, orders: &[PlainOrder]) -> Result<(), Failure> {
+        self.add_session_accounts(
+            orders.iter().filter_map(|order| Some((order.session, order.account?, order.order_id))),
+        )?;
+        let numbers = self.numbering()?;
+        let numbered = orders.iter().map(|order| PlainOrder {
+            web_order_id: numbers.map(|numbers| numbers.number(OrderId(order.order_id))),
+            ..*order
+        });
+        // PostgreSQL has no COPY for a user to whom a policy applies.
+        let can_copy = self.database.dialect() == Dialect::Postgres
+            && !self.database.exists("progress WHERE row_security_active('orders')")?;
+        let (copied, merged): (Vec<_>, Vec<_>) =
+            numbered.partition(|order| can_copy && order.entered_ns.is_some());
+        // An order that has ended comes before the one that reuses its ClOrdID.
+        self.insert_typed(&PLAIN_ORDERS.table, merged.iter(), Arrival::InOrder)?;
+        self.insert_typed(&PLAIN_ORDERS.table, copied.iter(), Arrival::New)
+    }
+
+    /// The orders of these changes already have their new numbering.
+    fn take_numbering(&mut self, changes: &Changes) -> Result<(), Failure> {
+        let Some(Numbering { slots, partition_bits, .. }) = changes.records().last() else {
+            return Ok(());
+        };
+        self.set_numbering(OrderNumbers { slots, partition_bits })
+    }
+
+    fn insert_tables(
+        &mut self,
+        changes: &Changes,
+        arrival: Arrival,
+        is_included: impl Fn(&Table) -> bool,
+    ) -> Result<(), Failure> {
         let mut has_days = false;
-        for (table, rows) in changes.tables() {
+        for (table, rows) in changes.tables().filter(|(table, _)| is_included(table)) {
             let is = |other: &Table| std::ptr::eq(table, other);
             let stored = self.stored_table(table);
             if table.by_day {

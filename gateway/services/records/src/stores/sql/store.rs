@@ -8,7 +8,7 @@ use super::{candles, connection, dead_letters, jumps, reconcile, schema};
 use crate::config::{Layout, StoreTable};
 use crate::database::{Arrival, Database};
 use crate::facts::Changes;
-use crate::facts::compact::Compact;
+use crate::facts::collected::TypedRows;
 use crate::facts::table::decimal;
 use crate::facts::tables::Bust;
 use crate::position::Position;
@@ -122,11 +122,11 @@ impl SqlStore {
         from: &Position,
         tail: Tail,
         changes: &Changes,
-        compact: Option<&Compact>,
+        typed: Option<&TypedRows>,
         rejection: Option<&str>,
         end: Option<&Position>,
     ) -> Result<(), Failure> {
-        let done = self.send(from, tail, changes, compact, rejection, end);
+        let done = self.send(from, tail, changes, typed, rejection, end);
         self.has_parts = done.is_ok() && end.is_none();
         self.settle(done)
     }
@@ -135,11 +135,15 @@ impl SqlStore {
     pub(super) fn insert(
         &mut self,
         changes: &Changes,
-        compact: Option<&Compact>,
+        typed: Option<&TypedRows>,
     ) -> Result<(), Failure> {
-        self.rows().insert(changes, Arrival::InOrder)?;
-        if let Some(compact) = compact {
-            self.rows().insert_compact(compact)?;
+        match typed {
+            None => self.rows().insert(changes, Arrival::InOrder)?,
+            Some(TypedRows::Plain(plain)) => self.rows().insert_plain(changes, plain)?,
+            Some(TypedRows::Compact(rows)) => {
+                self.rows().insert(changes, Arrival::InOrder)?;
+                self.rows().insert_compact(rows)?;
+            }
         }
         let database = &mut *self.database;
         changes.records().try_for_each(|bust: Bust| candles::rebuild_for(database, bust.trade_id))
@@ -164,7 +168,7 @@ impl SqlStore {
         from: &Position,
         tail: Tail,
         changes: &Changes,
-        compact: Option<&Compact>,
+        typed: Option<&TypedRows>,
         rejection: Option<&str>,
         end: Option<&Position>,
     ) -> Result<(), Failure> {
@@ -183,7 +187,7 @@ impl SqlStore {
                 end.map(|end| end.seq),
                 reason,
             )?,
-            None => self.insert(changes, compact)?,
+            None => self.insert(changes, typed)?,
         }
         end.map_or(Ok(()), |_| self.database.execute("COMMIT"))
     }
