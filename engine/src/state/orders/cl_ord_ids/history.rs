@@ -277,16 +277,6 @@ impl History {
         session.place() * self.filter_words + (hash & self.filter_mask) as usize
     }
 
-    /// Prefetches what the next [`Self::push`] of a session changes, unless that enters a block.
-    #[inline(always)]
-    pub(super) fn prefetch_next(&self, session: SessionIndex, row: &FinishedNames) {
-        let Some(block) = self.blocks.get(row.block as usize) else { return };
-        let at = Place(row.next).index();
-        prefetch_index(block.marks.as_slice(), at);
-        prefetch_index(block.records.as_slice(), at);
-        prefetch_index(&self.tags, session.place() * self.tags_per_session + row.next as usize);
-    }
-
     pub(super) fn prefetch_record(&self, place: Place) {
         self.get(place).prefetch();
         prefetch(&self.blocks[place.block()].session);

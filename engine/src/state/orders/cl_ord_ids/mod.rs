@@ -331,12 +331,6 @@ impl ClOrdIds {
         self.open.prefetch(slot);
     }
 
-    /// Prefetches where a session's next finished name goes.
-    #[inline(always)]
-    pub(crate) fn prefetch_ring(&self, session: SessionIndex, row: &FinishedNames) {
-        self.history.prefetch_next(session, row);
-    }
-
     /// Prefetches what the end of an order changes. Its name must have been fetched.
     #[inline(always)]
     pub(crate) fn prefetch_end(&self, slot: Slot) {

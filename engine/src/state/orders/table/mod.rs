@@ -455,19 +455,8 @@ impl Orders {
     #[inline(always)]
     pub fn prefetch_own(&self, slot: Slot) {
         let Some(Record { order, .. }) = self.orders.get(slot.0 as usize) else { return };
-        for neighbour in [order.own_before, order.own_after] {
-            if let Some(record) = self.orders.get(neighbour.0 as usize) {
-                prefetch_index(std::slice::from_ref(&record.order.own_before), 0);
-            }
-        }
-    }
-
-    /// Prefetches the rare terms of an order, which the report of a replace repeats.
-    #[inline(always)]
-    pub(crate) fn prefetch_terms(&self, slot: Slot) {
-        if let Some(record) = self.orders.get(slot.0 as usize) {
-            prefetch_index(std::slice::from_ref(&record.order.display_lots), 0);
-        }
+        self.prefetch(order.own_before);
+        self.prefetch(order.own_after);
     }
 
     /// The next younger order of the same owner.

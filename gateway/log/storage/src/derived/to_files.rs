@@ -42,8 +42,6 @@ impl<D: Disk> Sink for ToFiles<'_, D> {
     }
 
     fn publish_slots(&mut self, count: usize) {
-        let reports = self.slots[..count].iter().filter(|it| it.kind() == Some(EventKind::Report));
-        reports.for_each(|report| self.message_stores.prefetch(report.head.session.get()));
         for event in &self.slots[..count] {
             *self.events += 1;
             if self.events.is_multiple_of(PAUSE_POINT_EVENTS) {

@@ -24,7 +24,6 @@ use engine::Event;
 use engine::log::event::UNSTORED;
 use messages::Place;
 use packed::{BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
-use prefetch_index::prefetch_index;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
@@ -192,13 +191,6 @@ impl<D: Disk> MessageStores<D> {
         {
             self.error.get_or_insert(error);
         }
-    }
-
-    /// Prefetches what [`Self::put`] uses. With many sessions, it has left the cache.
-    pub(super) fn prefetch(&self, session: u32) {
-        let Some(Some(run)) = self.runs.get(2 * session as usize) else { return };
-        prefetch_index(&run.bytes, run.bytes.len());
-        run.packed.iter().for_each(Packed::prefetch);
     }
 
     fn append(&mut self, at: usize, event: &Event) {

@@ -131,13 +131,6 @@ impl Packed {
         Unpacked::Message(length)
     }
 
-    #[inline]
-    pub(super) fn prefetch(&self) {
-        for line in self.last.as_bytes().chunks(64) {
-            prefetch_index::prefetch_index(line, 0);
-        }
-    }
-
     /// Turns the last message into what is expected to follow it. Returns its CRC.
     fn expect_next(&mut self) -> u32 {
         let head = &mut self.last.head;
