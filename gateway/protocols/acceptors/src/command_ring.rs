@@ -48,6 +48,13 @@ impl CommandSender {
         (self.granules, self.granules - (RING_GRANULES - self.ring.slots()) as u64)
     }
 
+    /// Wakes the partition if it waits for the readers of its events.
+    pub(crate) fn on_events_read(&self) {
+        if let Some(partition) = &self.partition {
+            partition.on_room();
+        }
+    }
+
     /// Wakes the partition if anything was offered since the last call.
     pub fn ring_bell(&mut self) {
         if std::mem::take(&mut self.offered)

@@ -11,7 +11,7 @@
 
 use std::io;
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd, RawFd};
-use std::sync::atomic::{AtomicI32, AtomicU32, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI32, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
@@ -34,6 +34,8 @@ struct State(AtomicU32);
 
 struct Shared {
     state: State,
+    /// The thread has work, but no room for its output.
+    awaits_room: AtomicBool,
     wake: Wake,
     /// Ends a sleep while it is readable.
     watched: OnceLock<OwnedFd>,
@@ -77,6 +79,16 @@ impl Doorbell {
     /// The epoll in which the thread sleeps, if it has one. Sockets are added with [`WAKE_TOKEN`].
     pub fn epoll(&self) -> Option<RawFd> {
         Some(self.0.epoll.load(Ordering::Acquire)).filter(|fd| *fd != NO_EPOLL)
+    }
+
+    /// Rings once after [`Sleeper::await_room`]. Otherwise it costs one read.
+    #[doc(hidden)]
+    #[inline]
+    pub fn on_room(&self) {
+        if self.0.awaits_room.load(Ordering::Relaxed) {
+            self.0.awaits_room.store(false, Ordering::Relaxed);
+            self.ring();
+        }
     }
 
     /// The descriptor of [`Self::watch`], if there is one.
@@ -136,6 +148,7 @@ impl Sleeper {
     fn on(wake: Wake) -> Self {
         Self(Arc::new(Shared {
             state: State(AtomicU32::new(AWAKE)),
+            awaits_room: AtomicBool::new(false),
             wake,
             watched: OnceLock::new(),
             epoll: AtomicI32::new(NO_EPOLL),
@@ -145,6 +158,13 @@ impl Sleeper {
     /// A bell that wakes this sleeper.
     pub fn doorbell(&self) -> Doorbell {
         Doorbell(Arc::clone(&self.0))
+    }
+
+    /// Has the next [`Doorbell::on_room`] ring. Look for room once more before a sleep, and limit
+    /// the sleep: room that arises at this very moment does not ring.
+    #[doc(hidden)]
+    pub fn await_room(&self) {
+        self.0.awaits_room.store(true, Ordering::Relaxed);
     }
 
     /// Announces that the thread is about to sleep. `false`: the bell was rung since the last
@@ -222,6 +242,20 @@ mod tests {
         assert_eq!(poll::wait(&mut fds, Some(Duration::ZERO)).unwrap(), 0);
         assert!(!sleeper.announce());
         assert!(sleeper.announce());
+    }
+
+    #[test]
+    fn room_wakes_only_a_thread_that_awaits_it_and_only_once() {
+        let sleeper = Sleeper::new().unwrap();
+        let is_woken_by_room = || {
+            while !sleeper.announce() {}
+            sleeper.doorbell().on_room();
+            sleeper.wait(Duration::ZERO)
+        };
+        assert!(!is_woken_by_room());
+        sleeper.await_room();
+        assert!(is_woken_by_room());
+        assert!(!is_woken_by_room());
     }
 
     #[test]

@@ -428,6 +428,12 @@ impl Gateway {
         &mut *self.transport
     }
 
+    /// Call it when all readers on this thread have had their turn: the engine may wait for them.
+    #[doc(hidden)]
+    pub fn on_events_read(&self) {
+        self.ring.on_events_read();
+    }
+
     /// Whether something waits for room elsewhere, so that the thread must not sleep long.
     pub fn is_blocked(&self) -> bool {
         self.blocked
