@@ -95,9 +95,9 @@ impl Books {
 
     fn on_message(&mut self, at: Stamp, bytes: &[u8], report: &mut impl Listener) {
         let Stamp { sequence, time } = at;
-        if let Some(message) = BookMessage::decode(bytes) {
+        if let Some(message) = &BookMessage::decode(bytes) {
             self.with(message.instrument(), report, |instrument, room, report| {
-                if let BookMessage::Execute(m) = &message {
+                if let BookMessage::Execute(m) = message {
                     instrument.recap.on_trade(at, m.trade_id.get(), m.price, m.qty);
                 }
                 instrument.on_message(sequence, message, room, report);

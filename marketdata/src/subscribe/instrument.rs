@@ -129,6 +129,7 @@ impl Instrument {
         prefetch(&self.book);
         prefetch(&self.waiting);
         prefetch(&self.state);
+        prefetch(&self.piece);
     }
 
     #[inline]
@@ -255,19 +256,19 @@ impl Instrument {
     pub(crate) fn on_message(
         &mut self,
         sequence: u64,
-        message: BookMessage,
+        message: &BookMessage,
         room: Memory,
         report: &mut impl Listener,
     ) {
         if self.state == State::Recovering {
-            return self.keep(sequence, message, room);
+            return self.keep(sequence, *message, room);
         }
         match message.follows().cmp(&self.book.rpt_seq()) {
             Ordering::Less => {} // A snapshot has included it already.
-            Ordering::Equal => self.apply(sequence, &message, room, report),
+            Ordering::Equal => self.apply(sequence, message, room, report),
             Ordering::Greater => {
                 self.become_state(State::Recovering, report);
-                self.keep(sequence, message, room);
+                self.keep(sequence, *message, room);
             }
         }
     }
@@ -372,7 +373,7 @@ impl Instrument {
     fn catch_up(&mut self, mut room: Memory, report: &mut impl Listener) {
         for (sequence, message) in std::mem::take(&mut self.waiting) {
             let before = self.book.orders();
-            self.on_message(sequence, message, room, report);
+            self.on_message(sequence, &message, room, report);
             room.orders = (room.orders + before).saturating_sub(self.book.orders());
         }
     }

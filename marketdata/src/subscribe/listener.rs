@@ -10,6 +10,9 @@ pub trait Listener {
 
     /// Precedes the [`FeedEvent::Changed`] of an order, with its level after the change.
     fn on_level(&mut self, _level: Level) {}
+
+    /// A change of this instrument's book will follow soon.
+    fn prefetch(&self, _instrument: u32) {}
 }
 
 impl<F: FnMut(FeedEvent<'_>)> Listener for F {

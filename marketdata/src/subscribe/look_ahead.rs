@@ -3,6 +3,7 @@
 //! With many books, each step from instrument to order is a cache miss. A short loop over one step
 //! of all messages lets those misses overlap. Looking ahead changes nothing.
 
+use super::listener::Listener;
 use crate::book::BookMessage;
 use crate::instrument::Instrument;
 use crate::instrument_map::InstrumentMap;
@@ -13,7 +14,11 @@ const CACHED_INSTRUMENTS_MAX: usize = 16;
 /// More than fit in a packet.
 const MESSAGES_MAX: usize = 40;
 
-pub(super) fn look_ahead(instruments: &InstrumentMap<Instrument>, packet: &Packet<'_>) {
+pub(super) fn look_ahead(
+    instruments: &InstrumentMap<Instrument>,
+    packet: &Packet<'_>,
+    listener: &impl Listener,
+) {
     if instruments.len() <= CACHED_INSTRUMENTS_MAX || packet.header.message_count.get() < 2 {
         return;
     }
@@ -22,6 +27,7 @@ pub(super) fn look_ahead(instruments: &InstrumentMap<Instrument>, packet: &Packe
     for message in packet.messages().filter_map(BookMessage::decode) {
         let Some(instrument) = instruments.get(message.instrument()) else { continue };
         instrument.prefetch();
+        listener.prefetch(message.instrument());
         match message {
             BookMessage::Add(m) => added.push(instrument, m.order_id.get()),
             BookMessage::Reduce(m) => changed.push(instrument, m.order_id.get()),
@@ -35,6 +41,9 @@ pub(super) fn look_ahead(instruments: &InstrumentMap<Instrument>, packet: &Packe
     }
     for target in added.iter() {
         target.instrument.book().store().load_insertion(target.order_id);
+    }
+    for target in added.iter().chain(changed.iter()) {
+        target.instrument.book().store().load_ladders();
     }
     let mut slots = [None; MESSAGES_MAX];
     for (slot, target) in slots.iter_mut().zip(changed.iter()) {
@@ -50,7 +59,7 @@ pub(super) fn look_ahead(instruments: &InstrumentMap<Instrument>, packet: &Packe
 
 /// Prefetches the cache line in which `value` begins.
 #[inline(always)]
-pub(super) fn prefetch<T>(value: &T) {
+pub fn prefetch<T>(value: &T) {
     prefetch_index::prefetch_index(std::slice::from_ref(value), 0);
 }
 

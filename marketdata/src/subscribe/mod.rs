@@ -15,7 +15,7 @@ pub mod feed_event;
 pub mod gap_recovery;
 pub mod instrument;
 pub(crate) mod listener;
-mod look_ahead;
+pub(crate) mod look_ahead;
 mod order_store;
 pub(crate) mod pieces;
 mod recap;

@@ -343,6 +343,17 @@ impl OrderStore {
     pub(super) fn load_insertion(&self, order_id: u64) {
         black_box(self.probable_slot(order_id));
         black_box(self.nodes.contains(self.nodes.vacant_key()));
+        black_box(self.queues.contains(self.queues.vacant_key()));
+    }
+
+    /// Loads the path to the best prices, which is most of a small tree.
+    #[inline]
+    pub(super) fn load_ladders(&self) {
+        for ladder in &self.ladders {
+            let Some((rank, queue)) = ladder.first_key_value() else { continue };
+            prefetch(rank);
+            prefetch(queue);
+        }
     }
 
     #[inline]

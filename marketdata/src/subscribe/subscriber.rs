@@ -352,7 +352,7 @@ impl Subscriber {
     ) {
         let Self { arbiter, books, statistics, .. } = self;
         if arbiter.expected() == Some(packet.header.sequence.get()) {
-            look_ahead(&books.instruments, packet);
+            look_ahead(&books.instruments, packet, listen);
         }
         let outcome = {
             let mut report = counted(statistics, listen);

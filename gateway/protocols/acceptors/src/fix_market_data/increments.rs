@@ -47,6 +47,9 @@ impl Increments {
     }
 
     pub(super) fn encode(&mut self, symbol: &[u8], entries: &[Entry]) -> Vec<u8> {
+        if entries.is_empty() {
+            return Vec::new();
+        }
         let room = (1 + entries.len()) * ENTRY_BYTES_MAX;
         self.scratch.resize(room.max(self.scratch.len()), 0);
         let length =

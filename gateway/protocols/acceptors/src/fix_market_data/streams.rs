@@ -301,6 +301,8 @@ impl Stream {
             self.position.figures = figures(listed, wants).map(Arc::new);
         }
         match &mut self.position.sent {
+            // The client's levels are still the best ones.
+            Sent::Window(_) if due == Due::Unconcerned => {}
             Sent::Window(sent) if progress.cursor == listed.end() => {
                 *sent = Arc::new(SIDES.map(|side| {
                     let mut levels = Vec::with_capacity(wants.depth);

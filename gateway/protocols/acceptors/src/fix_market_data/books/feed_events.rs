@@ -30,6 +30,12 @@ impl Listener for Updater<'_> {
     fn on_level(&mut self, level: marketdata::Level) {
         self.level = Level::of(level);
     }
+
+    fn prefetch(&self, instrument: u32) {
+        if let Some(listed) = self.listed.get(instrument) {
+            listed.prefetch();
+        }
+    }
 }
 
 fn on_event(updater: &mut Updater<'_>, event: &FeedEvent<'_>) {

@@ -5,6 +5,7 @@ use super::{
     Status,
 };
 use crate::compat::level_copy::LevelCopy;
+use marketdata::internal::prefetch;
 use marketdata::{AuctionQuantities, BookMessage, State};
 use sbe_schemas::Amount;
 use sbe_schemas::header::text;
@@ -108,6 +109,16 @@ impl Listed {
     /// `rptSeq` up to which the book includes changes.
     pub fn rpt_seq(&self) -> u64 {
         self.rpt_seq
+    }
+
+    /// Prefetches what a change of the book uses.
+    pub(super) fn prefetch(&self) {
+        prefetch(&self.has_changed);
+        prefetch(&self.definition.instrument);
+        prefetch(&self.level_copy);
+        prefetch(&self.changes);
+        prefetch(&self.first);
+        prefetch(&self.rpt_seq);
     }
 
     pub(super) fn push_change(&mut self, seq: u64, subject: ChangeKind) {
