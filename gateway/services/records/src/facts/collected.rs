@@ -7,6 +7,9 @@ use crate::facts::plain::Plain;
 use crate::facts::{Changes, Wants};
 use std::borrow::{Borrow, BorrowMut};
 
+/// So many typed rows take the memory of an untyped one.
+const TYPED_ROWS_PER_ROW: usize = 3;
+
 /// The rows that are not in [`Changes`], for one layout.
 pub(crate) enum TypedRows {
     Plain(Plain),
@@ -31,6 +34,17 @@ impl Collected {
             Some(TypedRows::Compact(it)) => it.orders.len() + it.fills.len() + it.executions.len(),
         };
         self.changes.count + typed
+    }
+
+    /// What counts against the store's pace, which limits memory. The more a write has, the more
+    /// changes of one order become one row.
+    pub(crate) fn size(&self) -> usize {
+        let Some(TypedRows::Plain(plain)) = &self.typed else {
+            return self.rows() + self.changes.events.len();
+        };
+        let untyped: usize = self.changes.rows.iter().map(|rows| rows.all.len()).sum();
+        let typed = (plain.orders.len() + plain.executions.len()) / TYPED_ROWS_PER_ROW;
+        (untyped + typed).max(self.rows() / TYPED_ROWS_PER_ROW)
     }
 
     /// Removes rows and events.

@@ -74,7 +74,7 @@ impl Transaction {
     /// Whether it should be committed before another batch is read.
     pub(super) fn is_full(&self) -> bool {
         !self.is_whole()
-            || size(&self.collected) >= self.rows_max
+            || self.collected.size() >= self.rows_max
             || self.collected.changes.batches.len() >= BATCH_BYTES_MAX
     }
 
@@ -87,7 +87,7 @@ impl Transaction {
     ) -> Result<bool, Failure> {
         let Self { from, tail, log, collected, rows_max, rejection, part_rows, failure, .. } = self;
         let has_batch = reading.next(collected, |collected, engine| {
-            if size(collected) < *rows_max + EXCESS_MAX {
+            if collected.size() < *rows_max + EXCESS_MAX {
                 return;
             }
             if failure.is_none() {
@@ -159,8 +159,4 @@ pub(super) fn write(
 
 pub(super) fn layout_of(store: &mut dyn Store) -> Option<Layout> {
     store.as_sql().map(|database| database.layout)
-}
-
-fn size(collected: &Collected) -> usize {
-    collected.rows() + collected.changes.events.len()
 }

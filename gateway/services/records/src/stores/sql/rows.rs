@@ -18,6 +18,9 @@ use admin::order_numbers::OrderNumbers;
 use engine::state::orders::table::OrderId;
 use std::collections::BTreeMap;
 
+/// Each statement must end within the store's timeout.
+const STATEMENT_ROWS_MAX: usize = 10_000;
+
 /// The one writer of both layouts.
 pub(super) struct RowWriter<'a> {
     pub(super) database: &'a mut dyn Database,
@@ -216,7 +219,8 @@ impl RowWriter<'_> {
         arrival: Arrival,
     ) -> Result<(), Failure> {
         let rows: Vec<&dyn Encode> = rows.map(|row| row as _).collect();
-        if rows.is_empty() { Ok(()) } else { self.database.insert_typed(table, &rows, arrival) }
+        rows.chunks(STATEMENT_ROWS_MAX)
+            .try_for_each(|rows| self.database.insert_typed(table, rows, arrival))
     }
 
     /// `orders`: session, account and OrderID of each.
