@@ -43,8 +43,11 @@ impl Core {
     }
 
     pub(crate) fn not_leader(&self) -> Response {
-        let leader = self.other_leader().map_or("(none)".into(), |leader| leader.name);
-        Response::unavailable(format!("this host does not lead. Send the command to host {leader}"))
+        let advice = match self.other_leader() {
+            Some(leader) => format!("Send the command to host {}", leader.name),
+            None => "It knows no leader: send the command again after the election".into(),
+        };
+        Response::unavailable(format!("this host does not lead. {advice}"))
     }
 
     pub(crate) async fn report(&self) -> Report {
