@@ -92,6 +92,9 @@ pub(crate) trait Encode {
     /// Appends it as a tuple of a binary COPY.
     fn encode(&self, out: &mut Vec<u8>);
 
+    /// The types that [`Self::encode`] writes.
+    fn types(&self) -> &'static [&'static str];
+
     fn row(&self) -> Row;
 }
 
@@ -128,6 +131,10 @@ macro_rules! encoded {
             fn encode(&self, out: &mut Vec<u8>) {
                 out.extend(($TABLE.types.len() as u16).to_be_bytes());
                 $($crate::facts::encoding::Field::encode(&self.$field, out);)*
+            }
+
+            fn types(&self) -> &'static [&'static str] {
+                $TABLE.types
             }
 
             fn row(&self) -> $crate::facts::Row {

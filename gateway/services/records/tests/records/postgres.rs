@@ -337,3 +337,26 @@ fn a_new_order_is_recorded_under_a_policy_and_over_an_existing_row() {
     assert_eq!(query(port, "SELECT COUNT(*) FROM orders"), Some(6));
     assert_eq!(query(port, "SELECT COUNT(*) FROM set_aside"), Some(0));
 }
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn values_stay_right_when_a_user_changes_types_or_puts_a_view_in_place_of_orders() {
+    let Some(server) = postgres() else { return };
+    let (port, venue) = (server.port, venue(URING));
+    let mut user = Client::connect(&url(port, "postgres"), NoTls).unwrap();
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, &format!("postgres = \"{}\"", url(port, "postgres")));
+    recorder.start();
+    let changes = [
+        "",
+        "ALTER TABLE orders ALTER quantity_e8 TYPE float8",
+        "ALTER TABLE executions ALTER price_e8 TYPE float8",
+        "ALTER TABLE orders RENAME TO kept; CREATE VIEW orders AS SELECT * FROM kept",
+    ];
+    for (trades, change) in (1..).zip(changes) {
+        user.batch_execute(change).unwrap();
+        members.trade(&format!("n{trades}-"));
+        wait_for(port, "SELECT COUNT(*) FROM orders WHERE quantity_e8 = filled_e8", 2 * trades);
+        assert_eq!(query(port, "SELECT COUNT(*) FROM executions WHERE price_e8 < 1"), Some(0));
+    }
+}

@@ -45,6 +45,12 @@ pub(crate) struct Postgres {
     staged: BTreeSet<&'static str>,
 }
 
+/// Where a COPY goes: the table itself, or a temporary one from which `merge` takes the rows.
+struct Destination {
+    into: String,
+    merge: String,
+}
+
 impl Postgres {
     /// `address`: a URL or `key=value` pairs, as for psql.
     pub(crate) fn connect(address: &str, timeout: Duration) -> Result<Self, Failure> {
@@ -86,18 +92,51 @@ impl Postgres {
         Ok(response.ok_or_else(|| no_response(self.timeout))??)
     }
 
+    fn destination(&mut self, table: &Table, arrival: Arrival) -> Result<Destination, Failure> {
+        let merge = on_conflict(table, Dialect::Postgres, arrival);
+        let into = if merge.is_empty() { table.name.to_owned() } else { self.stage(table.name)? };
+        Ok(Destination { into, merge })
+    }
+
+    /// Whether the columns have these types, until the transaction ends. Users may change them, and
+    /// a binary COPY would then store other values without an error.
+    fn has_types(
+        &mut self,
+        table: &Table,
+        to: &Destination,
+        types: &[&str],
+    ) -> Result<bool, Failure> {
+        let sql = format!("SELECT {} FROM {}", table.column_list(), to.into);
+        let statement = self.wait(async |client| client.prepare(&sql).await)?;
+        let actual = statement.columns().iter().map(|column| match column.type_().name() {
+            "int8" => "BIGINT",
+            "int4" => "INTEGER",
+            "int2" => "SMALLINT",
+            "text" => "TEXT",
+            other => other,
+        });
+        Ok(actual.eq(types.iter().copied()))
+    }
+
+    fn load_text(&mut self, table: &Table, to: Destination, rows: &[Row]) -> Result<(), Failure> {
+        let chunks = rows.chunks(COPY_ROWS).map(|chunk| {
+            let mut text = String::with_capacity(ROW_BYTES * chunk.len());
+            chunk.iter().for_each(|row| write_row(&mut text, row));
+            text.into_bytes()
+        });
+        self.load(table, to, "text", chunks)
+    }
+
     /// Sends the chunks of a COPY in this format, and merges their rows into a table.
     fn load(
         &mut self,
         table: &Table,
-        arrival: Arrival,
+        Destination { into, merge }: Destination,
         format: &str,
         chunks: impl Iterator<Item = Vec<u8>>,
     ) -> Result<(), Failure> {
         let name = table.name;
         let columns = table.column_list();
-        let merge = on_conflict(table, Dialect::Postgres, arrival);
-        let into = if merge.is_empty() { name.to_owned() } else { self.stage(name)? };
         let sql = format!("COPY {into} ({columns}) FROM STDIN (FORMAT {format})");
         self.wait(async |client| {
             let mut sink = pin!(client.copy_in(&sql).await?);
@@ -230,12 +269,8 @@ impl Database for Postgres {
     }
 
     fn insert(&mut self, table: &Table, rows: &[Row], arrival: Arrival) -> Result<(), Failure> {
-        let chunks = rows.chunks(COPY_ROWS).map(|chunk| {
-            let mut text = String::with_capacity(ROW_BYTES * chunk.len());
-            chunk.iter().for_each(|row| write_row(&mut text, row));
-            text.into_bytes()
-        });
-        self.load(table, arrival, "text", chunks)
+        let to = self.destination(table, arrival)?;
+        self.load_text(table, to, rows)
     }
 
     fn insert_typed(
@@ -244,13 +279,18 @@ impl Database for Postgres {
         rows: &[&dyn Encode],
         arrival: Arrival,
     ) -> Result<(), Failure> {
+        let Some(first) = rows.first() else { return Ok(()) };
+        let to = self.destination(table, arrival)?;
+        if !self.has_types(table, &to, first.types())? {
+            return self.load_text(table, to, &Vec::from_iter(rows.iter().map(|it| it.row())));
+        }
         let chunks = rows.chunks(COPY_ROWS).map(|chunk| {
             let mut bytes = Vec::with_capacity(ROW_BYTES * chunk.len());
             chunk.iter().for_each(|row| row.encode(&mut bytes));
             bytes
         });
         let [header, trailer] = [BINARY_HEADER, BINARY_TRAILER].map(|it| [it.to_vec()].into_iter());
-        self.load(table, arrival, "binary", header.chain(chunks).chain(trailer))
+        self.load(table, to, "binary", header.chain(chunks).chain(trailer))
     }
 }
 

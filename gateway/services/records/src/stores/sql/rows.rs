@@ -62,9 +62,11 @@ impl RowWriter<'_> {
             web_order_id: numbers.map(|numbers| numbers.number(OrderId(order.order_id))),
             ..*order
         });
-        // PostgreSQL has no COPY for a user to whom a policy applies.
-        let can_copy = self.database.dialect() == Dialect::Postgres
-            && !self.database.exists("progress WHERE row_security_active('orders')")?;
+        // PostgreSQL has no COPY into a view, or for a user to whom a policy applies.
+        let own_table = "pg_class WHERE oid = to_regclass('orders') AND relkind = 'r' \
+                         AND NOT row_security_active(oid)";
+        let can_copy =
+            self.database.dialect() == Dialect::Postgres && self.database.exists(own_table)?;
         let (copied, merged): (Vec<_>, Vec<_>) =
             numbered.partition(|order| can_copy && order.entered_ns.is_some());
         // An order that has ended comes before the one that reuses its ClOrdID.
