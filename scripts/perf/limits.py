@@ -52,16 +52,17 @@ def generate(main: Path) -> str:
 def parts(main: Path) -> Iterator[tuple[str, Limit | None, str]]:
     """Each part, its limit, and how to raise that."""
     engines = ("engine", "shadow engine")
-    yield "Gateway thread, FIX", slowest_thread(main, "single", "gateway"), "Up to 16 threads: `host.gateways`"
-    yield "Partition", slowest_thread(main, "single", *engines), "Up to 16 [partitions](partitions.md)"
-    yield "Partition in a cluster of three", slowest_thread(main, "cluster", *engines), "Partitions"
-    yield "Partition and its clients on this machine", saturation(main), "More cores, with `host.dedicated`"
+    yield "Gateway thread, FIX", slowest_thread(main, "single", "gateway"), "`host.gateways`, with a core each"
+    partitions = "Partitions, with [direct sessions](partitions.md#sessions)"
+    yield "Partition", slowest_thread(main, "single", *engines), partitions
+    yield "Partition in a cluster of three", slowest_thread(main, "cluster", *engines), partitions
+    yield "Partition and its clients on this machine", saturation(main), "More cores, with placement `split`"
 
     remedy = "[Pacing](wire/feed.md#pacing); another [`feed.transport`](wire/feed.md#transports)"
     yield "Multicast, any number of subscribers", slowest_thread(main, "single", "publisher"), remedy
     own_ports = "Partitions, with clients at [each one's port](fix/market-data.md#partitions)"
     remedies = {
-        "unicast": "A lower `feed.snapshot_kib_per_s`; [relays](wire/feed-replay.md#relay); multicast",
+        "unicast": "A limit in `feed.snapshot_kib_per_s`; [relays](wire/feed-replay.md#relay); multicast",
         "tcp": "Partitions; multicast",
         "fix-full": "Fewer instruments for each client; the binary feed",
     }
@@ -70,11 +71,12 @@ def parts(main: Path) -> Iterator[tuple[str, Limit | None, str]]:
     yield "FIX market data, best prices, one subscriber", slowest_thread(main, "single", "market-data"), own_ports
     yield "WebSocket streams", web_cpu(main, web.MESSAGE_CPU, "message"), "More web gateways; streams of 1 s"
 
+    writers = "Partitions: each has a writer, which needs its own cores"
     for name in ("PostgreSQL", "SQLite"):
         yield f"{name}, `plain`", database(main, name, "plain"), "The [`compact` layout](databases.md#layouts)"
-        yield f"{name}, `compact`", database(main, name, "compact"), "Partitions"
+        yield f"{name}, `compact`", database(main, name, "compact"), writers
     for name in ("Redis", "Kafka", "Archive"):
-        yield name, store(main, name), "Partitions"
+        yield name, store(main, name), writers
 
     yield "Web gateway: REST orders", web_orders(main), "More web gateways"
     remedy = "A faster core. Every instance applies the whole log"
