@@ -404,8 +404,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         let is_newest = self.keeping.snapshots.has_none_after(self.engine.seq());
         self.resender.lock().message_stores.snapshot_generations =
             is_newest.then(|| generations_of(&self.engine));
-        let job =
-            SnapshotJob::new(&self.engine, self.source.tail(), batch, syncs, self.writer.as_ref());
+        let job = SnapshotJob::new(&self.engine, self.source.tail(), batch, syncs);
         self.writing = Some(SnapshotPoint::of(&self.engine, self.source.tail(), job.bytes()));
         self.events_since_snapshot = 0;
         if let Some(writer) = &self.writer {

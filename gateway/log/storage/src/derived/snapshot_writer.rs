@@ -6,11 +6,10 @@ use crate::derived::snapshots::Snapshots;
 use engine::Engine;
 use engine::log::Tail;
 use problems::ProblemKind;
-use std::cell::LazyCell;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::Duration;
 use sys::Disk;
 use sys::fs::budget::WriteBudget;
@@ -19,9 +18,6 @@ use sys::threads::thread::{give_way, spawn};
 
 /// One huge page. Each chunk is freed once it is written.
 const CHUNK_BYTES: usize = 2 << 20;
-/// Chunks that are made resident ahead of the encoding.
-const CHUNKS_AHEAD: usize = 3;
-const PAGE_BYTES: usize = 4096;
 /// How long a snapshot that is due waits for the previous one.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 
@@ -35,23 +31,13 @@ pub(super) struct SnapshotJob {
 }
 
 impl SnapshotJob {
-    /// The thread of `writer` takes the page faults of new chunks, as far as it keeps ahead.
-    pub(super) fn new(
-        engine: &Engine,
-        tail: Tail,
-        batch: Option<u64>,
-        syncs: Vec<Chore>,
-        writer: Option<&SnapshotWriter>,
-    ) -> Self {
-        let resident = LazyCell::new(|| writer.map(SnapshotWriter::resident_chunks));
+    pub(super) fn new(engine: &Engine, tail: Tail, batch: Option<u64>, syncs: Vec<Chore>) -> Self {
         let mut chunks = Vec::new();
         let mut chunk = Vec::new();
         engine.save(&mut |bytes| {
             pause_point();
             if chunk.len() + bytes.len() > CHUNK_BYTES {
-                let next = resident.as_ref().and_then(|chunks| chunks.try_recv().ok());
-                let next = next.unwrap_or_else(|| Vec::with_capacity(CHUNK_BYTES));
-                chunks.push(std::mem::replace(&mut chunk, next));
+                chunks.push(std::mem::replace(&mut chunk, Vec::with_capacity(CHUNK_BYTES)));
             }
             chunk.extend_from_slice(bytes);
         });
@@ -77,17 +63,7 @@ impl SnapshotJob {
     }
 }
 
-/// An empty chunk whose pages have been written.
-fn resident_chunk() -> Vec<u8> {
-    let mut chunk = vec![0; CHUNK_BYTES];
-    chunk.iter_mut().step_by(PAGE_BYTES).for_each(|byte| *byte = 1);
-    chunk.clear();
-    chunk
-}
-
 enum Task {
-    /// Sends chunks until their receiver is dropped.
-    Chunks(SyncSender<Vec<u8>>),
     Snapshot(SnapshotJob),
     /// Deletes what the last snapshot has released. The next one reports a failure.
     Cleanup(Vec<Chore>),
@@ -112,7 +88,6 @@ impl SnapshotWriter {
             for task in submitted {
                 let pace = |bytes| budget.spend(bytes, || is_urgent.load(Ordering::Relaxed));
                 match task {
-                    Task::Chunks(chunks) => while chunks.send(resident_chunk()).is_ok() {},
                     Task::Cleanup(chores) => {
                         cleanup = cleanup.and_then(|()| run_chores(snapshots.disk(), &chores));
                         if let Err(error) = &cleanup {
@@ -134,12 +109,6 @@ impl SnapshotWriter {
             }
         });
         Self { tasks, results, is_awaited }
-    }
-
-    fn resident_chunks(&self) -> Receiver<Vec<u8>> {
-        let (sender, receiver) = sync_channel(CHUNKS_AHEAD);
-        self.send(Task::Chunks(sender));
-        receiver
     }
 
     pub(super) fn submit(&self, job: SnapshotJob) {

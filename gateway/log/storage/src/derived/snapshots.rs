@@ -180,7 +180,7 @@ impl<D: Disk> Snapshots<D> {
     /// # Errors
     /// An error of the file system. Existing snapshots are still there.
     pub fn write(&self, tail: Tail, batch: Option<u64>, engine: &Engine) -> io::Result<u64> {
-        SnapshotJob::new(engine, tail, batch, Vec::new(), None).run(self, |_| {})
+        SnapshotJob::new(engine, tail, batch, Vec::new()).run(self, |_| {})
     }
 
     /// [`Self::write`] for the output of `Engine::save`.
