@@ -1,0 +1,9 @@
+"""Plays the examples of docs/guide against real venues, for scripts/tools/test-guide.
+
+`page` reads a page into steps, and `player` executes them. `venues` starts the servers. `fix` and
+`feed` are the clients, and `expect` has the comparisons and waits that all of them share.
+"""
+
+from pathlib import Path
+
+DOCS = Path(__file__).resolve().parents[3] / "docs"

@@ -1,0 +1,185 @@
+"""The venues of the examples: a single server, a sandbox with a manual clock, and a cluster with two partitions.
+
+Their configurations are the TOML templates in this directory.
+"""
+
+import json
+import re
+import subprocess
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from string import Template
+from typing import Any
+
+from .expect import TIMEOUT_S, Failure, wait_for
+
+PASSWORD = "the password of the guide"
+HOST_NUMBERS = {"a": 1, "b": 2, "c": 3, "d": 4}
+LOG_LINES_SHOWN = 10
+
+
+@dataclass
+class FeedAddresses:
+    line: str = "239.255.42.1:9101"
+    snapshot: str = "239.255.42.3:9103"
+    replay_port: int = 9014
+
+
+class Venue:
+    """A single server, `a`."""
+
+    templates = ["market.toml", "host.toml"]
+    first_phase = "continuous"
+    fix_ports = [9011]
+
+    def __init__(self, program: Path, directory: Path, page_configuration: str) -> None:
+        self.program = program
+        self.directory = directory
+        self.page_configuration = page_configuration
+        self.environment = {"TMPDIR": str(directory), "HOME": str(directory), "PORTCULLIS_TEST_SLACK_S": "30"}
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.feed = FeedAddresses()
+        # The data directory of the host that gets the operator's commands.
+        self.leader = "a"
+        self.settings = {
+            "phase": self.first_phase,
+            "password_hash": self._run("hash-password", stdin=PASSWORD).strip(),
+            # No day order may expire during the test, whenever it runs.
+            "day_end": f"{datetime.now(UTC) + timedelta(hours=12):%H:%M}",
+        }
+
+    def start(self) -> None:
+        self.start_host("a")
+        self._wait_for_log("a", r"\bready\b")
+
+    def stop(self) -> None:
+        for process in self.processes.values():
+            process.kill()
+            process.wait()
+
+    def start_host(self, host: str, *options: str) -> None:
+        self._spawn(host, "serve", self._write_configuration(host), *options)
+
+    def kill_host(self, host: str) -> None:
+        process = self.processes.pop(host)
+        process.kill()
+        process.wait()
+
+    def advance_clock(self, time: str) -> None:
+        raise Failure(f"only a sandbox can move its clock to {time}")
+
+    def operate(self, *arguments: str) -> str:
+        return self._run("operate", "--data", self.leader, *arguments)
+
+    def show(self, table: str, *options: str) -> list[dict[str, Any]]:
+        return list(json.loads(self.operate("--json", *options, "show", table))["rows"])
+
+    def is_connected(self, comp_id: str) -> bool:
+        return any(row["session"] == comp_id and row["connected"] for row in self.show("sessions"))
+
+    def log_tails(self) -> str:
+        lines = []
+        for log in sorted(self.directory.glob("*.log")):
+            lines += [f"-- {log.name}", *log.read_text(errors="replace").splitlines()[-LOG_LINES_SHOWN:]]
+        return "\n".join(lines)
+
+    def _write_configuration(self, host: str) -> str:
+        template = Template("".join(Path(__file__).with_name(name).read_text() for name in self.templates))
+        text = template.substitute(self.settings, host=host, number=HOST_NUMBERS[host])
+        file = self.directory / f"{host}.toml"
+        file.write_text(self.page_configuration + text)
+        return file.name
+
+    def _spawn(self, host: str, *arguments: str) -> None:
+        with (self.directory / f"{host}.log").open("ab") as log:
+            self.processes[host] = subprocess.Popen(
+                [self.program, *arguments], cwd=self.directory, env=self.environment, stdout=log, stderr=log
+            )
+
+    def _run(self, *arguments: str, stdin: str = "") -> str:
+        result = subprocess.run(
+            [self.program, *arguments],
+            cwd=self.directory,
+            env=self.environment,
+            input=stdin,
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
+        if result.returncode:
+            raise Failure(f"portcullis {' '.join(arguments)}: {result.stdout}{result.stderr}")
+        return result.stdout
+
+    def _require_running(self) -> None:
+        for host, process in self.processes.items():
+            if process.poll() is not None:
+                raise Failure(f"host {host} has exited with {process.returncode}")
+
+    def _wait_for_log(self, host: str, pattern: str) -> str:
+        def matches() -> list[str]:
+            self._require_running()
+            return re.findall(pattern, (self.directory / f"{host}.log").read_text(), re.MULTILINE)
+
+        wait_for(f"the start of host {host}", matches)
+        return matches()[0]
+
+
+class Sandbox(Venue):
+    """The real gateway and engine, with a clock that the page moves."""
+
+    templates = ["market.toml"]
+    first_phase = "closed"
+
+    def start(self) -> None:
+        options = ["--no-market", "--clock=manual", "--start=2026-01-05T07:00:00Z", "--port=9011"]
+        self._spawn("a", "sandbox", *options, "--apply", self._write_configuration("a"))
+        addresses = json.loads(self._wait_for_log("a", r"^\{.*\}\n"))
+        self.leader = addresses["data"]
+        self.control = addresses["control"]
+        self.feed = FeedAddresses(addresses["feed"]["a"], addresses["feed"]["snapshot"])
+
+    def advance_clock(self, time: str) -> None:
+        self._run("sandbox", "--control", self.control, "advance", time)
+
+
+class Cluster(Venue):
+    """Partition 1 on hosts `a`, `b` and `c`, and partition 2 on host `d`."""
+
+    templates = [*Venue.templates, "cluster.toml"]
+    fix_ports = [9011, 9021, 9031]
+
+    def start(self) -> None:
+        self.start_host("a", "--first-host")
+        self.start_host("b")
+        self.start_host("c")
+        self.start_host("d", "--first-host")
+        wait_for("the cluster and the link", self._has_settled)
+
+    def start_host(self, host: str, *options: str) -> None:
+        # The file of host d must describe a valid partition 1 too.
+        self.settings["first_partition_host"] = "a" if host == "d" else host
+        super().start_host(host, "--only=2" if host == "d" else "--only=1", *options)
+
+    def kill_host(self, host: str) -> None:
+        super().kill_host(host)
+        wait_for(f"the venue to go on without host {host}", self._has_settled)
+
+    def _has_settled(self) -> bool:
+        """Partition 1 has a leader and current voters, and partition 2 either trades or is known to be down."""
+        self._require_running()
+        voters = [host for host in self.processes if host != "d"]
+        try:
+            members = self._run("operate", "--data", voters[0], "cluster")
+            leader = re.match(r"(\w) leads", members)
+            if not leader or sorted(re.findall(r"(\w) +voter .* current", members)) != sorted(voters):
+                return False
+            self.leader = leader[1]
+            is_linked = any(row["up"] for row in self.show("links"))
+            if "d" not in self.processes:
+                return not is_linked
+            phases = [row["phase"].lower() for row in self.show("instruments", "--partition=all")]
+            return is_linked and phases == ["continuous", "continuous"]
+        except Failure:
+            return False  # A host rejects commands while it starts, and during an election.
