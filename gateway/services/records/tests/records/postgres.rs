@@ -360,3 +360,24 @@ fn values_stay_right_when_a_user_changes_types_or_puts_a_view_in_place_of_orders
         assert_eq!(query(port, "SELECT COUNT(*) FROM executions WHERE price_e8 < 1"), Some(0));
     }
 }
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn a_required_column_that_a_user_adds_gets_its_default() {
+    let Some(server) = postgres() else { return };
+    let (port, venue) = (server.port, venue(URING));
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, &format!("postgres = \"{}\"", url(port, "postgres")));
+    recorder.start();
+    members.trade("a");
+    wait_for(port, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 2);
+    recorder.kill();
+
+    for table in ["orders", "session_accounts"] {
+        execute(port, &format!("ALTER TABLE {table} ADD desk INTEGER NOT NULL DEFAULT 7"));
+    }
+    recorder.start();
+    members.trade("b");
+    wait_for(port, "SELECT COUNT(*) FROM orders WHERE status = 'Filled' AND desk = 7", 4);
+    assert_eq!(query(port, "SELECT COUNT(*) FROM set_aside"), Some(0));
+}

@@ -151,11 +151,13 @@ impl Postgres {
         self.execute(&format!("INSERT INTO {name} ({columns}) SELECT {columns} FROM {into}{merge}"))
     }
 
-    /// The name of an empty temporary table like this one.
+    /// The name of an empty temporary table with this table's columns. It has no constraints,
+    /// because a column that a user has added gets its default only in the merge.
     fn stage(&mut self, name: &'static str) -> Result<String, Failure> {
         if self.staging.insert(name) {
             self.execute(&format!(
-                "CREATE TEMPORARY TABLE IF NOT EXISTS new_{name} (LIKE {name}) ON COMMIT DELETE ROWS"
+                "CREATE TEMPORARY TABLE IF NOT EXISTS new_{name} ON COMMIT DELETE ROWS \
+                 AS TABLE {name} WITH NO DATA"
             ))?;
         }
         if !self.staged.insert(name) {

@@ -101,7 +101,7 @@ impl RowWriter<'_> {
             } else if is(&FILLS) {
                 self.insert_fills(changes, rows)?;
             } else if !is(&NUMBERING) {
-                self.database.insert(stored, rows, arrival)?;
+                self.insert_rows(stored, rows, arrival)?;
             }
             has_days |= is(&TRADING_DAYS) || is(&DAY_ENDS);
         }
@@ -211,7 +211,17 @@ impl RowWriter<'_> {
             let cells = row.iter().cloned().chain([web_id.map_or(Value::Null, Value::from)]);
             completed.push(cells.collect());
         }
-        self.database.insert(table, &completed, arrival)
+        self.insert_rows(table, &completed, arrival)
+    }
+
+    fn insert_rows(
+        &mut self,
+        table: &Table,
+        rows: &[Row],
+        arrival: Arrival,
+    ) -> Result<(), Failure> {
+        rows.chunks(STATEMENT_ROWS_MAX)
+            .try_for_each(|rows| self.database.insert(table, rows, arrival))
     }
 
     fn insert_typed<'r>(
