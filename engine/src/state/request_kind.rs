@@ -1,8 +1,10 @@
 //! The kinds of client requests, and what each enters, cancels and concerns.
 //!
-//! Routing, the backlog and the waiting room all ask here, so they cannot disagree. No match on a
-//! kind has a wildcard arm: a new kind does not compile until it is classified. Only the prefetch
-//! and the fast path parse requests by themselves. Next: `rules/session/inbound.rs`.
+//! Routing, the backlog and the waiting room all ask here. No match in this file has a wildcard
+//! arm, so a new kind does not compile until it is classified. Check the callers by hand: some have
+//! wildcard arms, such as `slices/admission.rs` and `partitions/gather.rs`. The prefetch, the fast
+//! path and the `slices/waiting_*.rs` files also decode requests by themselves.
+//! Next: `rules/session/inbound.rs`.
 
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 

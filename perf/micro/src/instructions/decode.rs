@@ -153,7 +153,7 @@ impl Gateway {
         Self { version, directory, scanner: Scanner::new(), slot: Slot::EMPTY, shapes, ring }
     }
 
-    /// The command for a message, by the steps of `acceptors/src/order_entry/connection.rs`.
+    /// The command for a message, by the steps of `acceptors/src/order_entry/connection/`.
     #[inline(never)]
     fn decode(&mut self, bytes: &[u8], now: u64) -> Option<&[u8]> {
         let Frame::Message { body, .. } = next_of(self.version, bytes, MESSAGE_BYTES_MAX) else {

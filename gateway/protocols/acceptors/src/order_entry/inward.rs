@@ -1,7 +1,7 @@
 //! Takes the transport's events and reads, and decodes the clients' bytes in order of arrival.
 //!
 //! When the ring is full or a client is above its rate, nothing is decoded: the bytes stay in the
-//! transport's buffer and TCP pushes back. Next: `priority/` decides the order, and `connection.rs`
+//! transport's buffer and TCP pushes back. Next: `priority/` decides the order, and `connection/`
 //! turns bytes into commands.
 
 use crate::order_entry::Gateway;

@@ -5,7 +5,7 @@
 //! partition's ring, and writes events to clients.
 //!
 //! - `clients.rs`: accepts, admits and removes connections
-//! - `inward.rs`: reads connections in the order of `priority/`; `connection.rs` decodes their bytes
+//! - `inward.rs`: reads connections in the order of `priority/`; `connection/` decodes their bytes
 //! - `obligations.rs`: timers, and commands that must not be lost
 //! - `outward.rs`: events to clients; `resend_cursor.rs` has what a client still has to get
 

@@ -1,5 +1,5 @@
 //! Lines of the venue's log about Logons that the engine rejects. Those with a wrong secret or
-//! invalid fields are logged before: `connection.rs` and `auth/mod.rs`.
+//! invalid fields are logged before: `connection/logon.rs` and `auth/mod.rs`.
 
 use crate::auth::RejectedLogon;
 use crate::order_entry::Gateway;
