@@ -9,7 +9,7 @@ computing_checks=(loom lint alert-rules inhibit-rules benchmark-rules test-runne
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
 program_checks+=(perf-hosts lifecycle-partitions upgrade-users tutorial manual guests guests-oldest-kernel)
-program_checks+=(compare-release damage-files walkthrough)
+program_checks+=(compare-release damage-files walkthrough guide)
 full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}" first-run)
 
 # The job installs QEMU, so that a run without these checks never does. Two such jobs start together,
@@ -27,6 +27,7 @@ run_check() { # NAME
     quickfix-adapters) job "$1" scripts/test-quickfix-adapters "$target/debug" ;;
     c-client-programs) job "$1" scripts/tools/test-c-client "$target/debug" ;;
     tutorial) job "$1" scripts/tools/test-tutorial "$target/debug" ;;
+    guide) job "$1" scripts/tools/test-guide "$target/debug" ;;
     walkthrough) job "$1" scripts/tools/test-walkthrough "$target/debug" ;;
     manual) job "$1" scripts/manual --programs "$target/debug" ;;
     python-client) job "$1" scripts/tools/test-python-client "$target/debug" ;;
