@@ -12,6 +12,7 @@ mod cluster_parts;
 mod fix_codec;
 mod fix_no_alloc;
 mod fuzz;
+mod guide;
 mod health;
 mod layers;
 mod no_alloc;
