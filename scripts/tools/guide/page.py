@@ -21,7 +21,7 @@ class Step:
 @dataclass
 class Page:
     steps: list[Step] = field(default_factory=list)
-    # The `toml` blocks, which become the beginning of the venue's configuration.
+    # The `toml` blocks, which are appended to the venue's configuration.
     configuration: str = ""
 
 

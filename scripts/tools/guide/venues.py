@@ -1,6 +1,6 @@
 """The venues of the examples: a single server, a sandbox with a manual clock, and a cluster with two partitions.
 
-Their configurations are the TOML templates in this directory.
+Their configurations are the Guide's example market and the TOML templates in this directory.
 """
 
 import json
@@ -14,6 +14,7 @@ from typing import Any
 
 from .expect import TIMEOUT_S, Failure, wait_for
 
+MARKET = Path(__file__).resolve().parents[3] / "docs/examples/guide-market.toml"
 PASSWORD = "the password of the guide"
 HOST_NUMBERS = {"a": 1, "b": 2, "c": 3, "d": 4}
 LOG_LINES_SHOWN = 10
@@ -29,7 +30,7 @@ class FeedAddresses:
 class Venue:
     """A single server, `a`."""
 
-    templates = ["market.toml", "host.toml"]
+    templates = ["host.toml"]
     first_phase = "continuous"
     fix_ports = [9011]
 
@@ -42,9 +43,8 @@ class Venue:
         self.feed = FeedAddresses()
         # The data directory of the host that gets the operator's commands.
         self.leader = "a"
+        (directory / "desk.hash").write_text(self._run("hash-password", stdin=PASSWORD))
         self.settings = {
-            "phase": self.first_phase,
-            "password_hash": self._run("hash-password", stdin=PASSWORD).strip(),
             # No day order may expire during the test, whenever it runs.
             "day_end": f"{datetime.now(UTC) + timedelta(hours=12):%H:%M}",
         }
@@ -88,7 +88,8 @@ class Venue:
         template = Template("".join(Path(__file__).with_name(name).read_text() for name in self.templates))
         text = template.substitute(self.settings, host=host, number=HOST_NUMBERS[host])
         file = self.directory / f"{host}.toml"
-        file.write_text(self.page_configuration + text)
+        market = MARKET.read_text().replace('"continuous"', f'"{self.first_phase}"')
+        file.write_text(market + text + self.page_configuration)
         return file.name
 
     def _spawn(self, host: str, *arguments: str) -> None:
@@ -129,7 +130,7 @@ class Venue:
 class Sandbox(Venue):
     """The real gateway and engine, with a clock that the page moves."""
 
-    templates = ["market.toml"]
+    templates = []
     first_phase = "closed"
 
     def start(self) -> None:
