@@ -373,8 +373,10 @@ fn a_required_column_that_a_user_adds_gets_its_default() {
     wait_for(port, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 2);
     recorder.kill();
 
+    let mut user = Client::connect(&url(port, "postgres"), NoTls).unwrap();
     for table in ["orders", "session_accounts"] {
-        execute(port, &format!("ALTER TABLE {table} ADD desk INTEGER NOT NULL DEFAULT 7"));
+        let addition = format!("ALTER TABLE {table} ADD desk INTEGER NOT NULL DEFAULT 7");
+        user.batch_execute(&addition).unwrap();
     }
     recorder.start();
     members.trade("b");
