@@ -1,5 +1,5 @@
-//! The turn of the replay thread: packets from the tap into the window, messages into the views,
-//! then requests of subscribers.
+//! The turn of the replay thread: packets from the tap to the window and the live subscribers,
+//! then snapshots, the views and retransmissions.
 
 use crate::replay::source::Supply;
 use crate::replay::tcp::TcpReplay;
@@ -55,6 +55,8 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
             done += 1;
         }
         self.fanout.flush(self.udp.datagrams());
+        // Live messages do not wait for the views' books. The next turn sends the changed views.
+        let tcp_done = self.tcp.turn(&mut self.supply, &mut self.viewer.views, now, utc);
         // Each packet is sent to every unicast subscriber.
         let snapshot_packets = TURN_SNAPSHOT_PACKETS_MAX.div_ceil(1 + self.fanout.subscribers());
         for _ in 0..snapshot_packets + done / LIVE_PER_SNAPSHOT_PACKET {
@@ -70,7 +72,7 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
         self.tap.report_progress(self.viewer.next.or(self.supply.window.next()), 0);
         self.fanout.expire(now);
         self.udp.turn(&mut self.supply, &mut self.fanout, now, utc);
-        done + self.tcp.turn(&mut self.supply, &mut self.viewer.views, now, utc)
+        done + tcp_done
     }
 }
 
