@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use sys::Disk;
 
 pub(crate) const SKIP_FILE: &str = "ids.skip";
-const COPY_FILE: &str = "is.copy";
+pub(crate) const COPY_FILE: &str = "is.copy";
 /// Names the boot whose page cache has the log.
 const BOOT_FILE: &str = "unsynced.boot";
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from damage.files import DAMAGES, Batch, batches_in, overwrite
+from damage.files import DAMAGES, SECTOR_BYTES, Batch, batches_in, overwrite, shorten
 from damage.members import Members
 from damage.samples import Sample
 from damage.server import Server
@@ -71,11 +71,29 @@ def interrupted_copy_is_found(server: Server, sample: Sample) -> None:
     """The copy has no synced position, and ends before the last segment with commands."""
     segments = sorted(server.data.glob("journal/*.log"))
     last_used = max(path for path in segments if batches_in(path))
-    for path in segments[segments.index(last_used) :]:
+    first_lost = batches_in(last_used)[0].first_seq
+    for path in [*segments[segments.index(last_used) :], *server.data.glob("journal/*.spare")]:
         path.unlink()
     (server.data / "log.synced").unlink(missing_ok=True)
     last_seq = max(sample.order_seqs.values())
     require(not server.passes_backup_checks(), f"the checks of a backup pass without order {last_seq}")
+    require(not server.try_start(), f"the venue starts without order {last_seq}")
+    if "start with --restored" in server.output():
+        server.serve("--restored")
+        check_service(server, sample, first_lost=first_lost)
+    else:
+        # A lone small segment looks shortened, and a snapshot may need the missing one.
+        named = last_used if last_used.name in server.output() else segments[0]
+        follow_remedy(server, sample, f"journal/{named.name}")
+
+
+def file_ends_in_padding(server: Server, sample: Sample) -> None:
+    """The batch before that padding is whole, and stays."""
+    segment = max(path for path in server.data.glob("journal/*.log") if batches_in(path))
+    batch = [batch for batch in batches_in(segment) if batch.end % SECTOR_BYTES][-3:][0]
+    shorten(segment, batch.end)
+    require(not server.try_start(), "the venue starts with a shortened log")
+    same("outcome", follow_remedy(server, sample, batch.segment), "refuses until the file is truncated")
 
 
 def restore_repeats_no_order_id(server: Server, sample: Sample) -> None:
@@ -127,6 +145,8 @@ SCENARIOS: dict[str, Scenario] = {
     "crashed hole without a reboot": partial(other_hole_is_refused, is_synced=False),
     "aged interrupted copy": interrupted_copy_is_found,
     "crashed interrupted copy": interrupted_copy_is_found,
+    "young end in padding": file_ends_in_padding,
+    "crashed end in padding": file_ends_in_padding,
     "aged restore": restore_repeats_no_order_id,
     "aged retention": restart_applies_retention,
     "crashed retention without a snapshot": restart_applies_retention,

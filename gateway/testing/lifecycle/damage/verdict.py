@@ -5,7 +5,7 @@ import shutil
 import time
 
 from clients.feed import SCHEMA
-from damage.files import DAMAGES, batches_in
+from damage.files import DAMAGES, batches_in, kind_of
 from damage.members import TRADE_PRICE, KeptReport, Member, Members
 from damage.samples import Sample
 from damage.server import SESSIONS, FeedHistory, Server
@@ -23,8 +23,10 @@ LACKS_FEED = "names lost feed history"
 def judge_damage(server: Server, sample: Sample, name: str, damage: str) -> str:
     """Returns the outcome."""
     DAMAGES[damage](server.data / name)
+    advice = server.run_tool("journal verify").stdout if kind_of(name) == "segment" else ""
     if server.try_start():
         outcome = check_service(server, sample, name)
+        require("journal truncate" not in advice, f"the venue starts, but the advice drops commands: {advice}")
     else:
         outcome = follow_remedy(server, sample, name)
     if outcome not in (EXACT, LACKS_FEED):

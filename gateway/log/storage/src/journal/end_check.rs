@@ -4,11 +4,11 @@
 //! Zeros, a short file and a missing one all read like the end of the log. A host that can get the
 //! rest from another one needs no such check. Used by `recovery.rs` and by `journal verify`.
 
-use super::segments::Layout;
+use super::segments::{Layout, SPARE_FILE};
 use super::walk::Walk;
 use super::{OpenError, SEGMENT_BYTES};
 use crate::feed_epoch::RETIRED_EPOCH_FILE;
-use crate::lost_end::SKIP_FILE;
+use crate::lost_end::{COPY_FILE, SKIP_FILE};
 use crate::truncation::files;
 use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, Tail};
 use std::io;
@@ -17,6 +17,8 @@ use sys::{Access, Disk, DiskFile};
 
 const RESTORE_OR_VERIFY: &str =
     "Restore this file from a backup. Without one, `portcullis journal verify` shows what remains";
+const COPY_OR_GIVE_UP: &str =
+    "Copy the log again, or start with --restored to give up what is missing";
 const ZEROS_BYTES: u64 = 1 << 20;
 
 /// What is known about the end of a log that no other host has.
@@ -45,11 +47,31 @@ impl ExpectedEnd {
             && !was_truncated(disk, layout)
     }
 
-    /// Checks a log whose last readable batch ends at `tail`.
+    /// Whether the start declares a loss anyway, or the next segment was still being created.
+    fn permits_missing_successor(self, disk: &impl Disk, layout: &Layout) -> bool {
+        let marks = [SKIP_FILE, COPY_FILE, SPARE_FILE];
+        self.is_boot_unclean || marks.into_iter().any(|name| has_file(disk, layout, name))
+    }
+
+    /// [`Self::check_from`] for a `tail` that may be that of a snapshot.
+    ///
+    /// # Errors
+    /// The same.
+    pub fn check(self, disk: &impl Disk, layout: &Layout, tail: Tail) -> Result<(), OpenError> {
+        self.check_from(disk, layout, tail, tail)
+    }
+
+    /// Checks a log that is readable from `begin` to `tail`.
     ///
     /// # Errors
     /// Acknowledged commands are missing, or may be. The error has the remedy.
-    pub fn check(self, disk: &impl Disk, layout: &Layout, tail: Tail) -> Result<(), OpenError> {
+    pub fn check_from(
+        self,
+        disk: &impl Disk,
+        layout: &Layout,
+        begin: Tail,
+        tail: Tail,
+    ) -> Result<(), OpenError> {
         let seq = tail.next_seq;
         let damaged = |number: u64, finding: String, remedy: &str| {
             let path = layout.path(number);
@@ -61,27 +83,33 @@ impl ExpectedEnd {
         let reachable = reachable_segment(layout, tail);
         let numbers =
             layout.numbers(disk).map_err(|error| OpenError::io(&layout.directory, error))?;
+        let lacks_successor = self.lacks_successor(disk, layout, tail);
         // The size of a lone segment cannot be compared, but a full one would have a successor.
-        let lacks_successor = numbers == [0]
-            && layout.segment_bytes < SEGMENT_BYTES
-            && self.lacks_successor(disk, layout, tail);
+        let is_lone_and_short =
+            numbers == [0] && layout.segment_bytes < SEGMENT_BYTES && lacks_successor;
         for number in
-            numbers.into_iter().filter(|it| lacks_successor || (last..=reachable).contains(it))
+            numbers.into_iter().filter(|it| is_lone_and_short || (last..=reachable).contains(it))
         {
             let path = layout.path(number);
             let bytes = disk.open(&path, Access::Read).and_then(|file| file.bytes());
             let bytes = bytes.map_err(|error| OpenError::io(&path, error))?;
-            if number == last && ends_before(disk, layout, tail) {
+            if number == last && tail == begin && ends_before(disk, layout, tail) {
                 // The tail is that of a snapshot, and the last whole batch is not known.
                 let finding = format!("this file was shortened to {bytes} bytes");
                 return Err(damaged(number, finding, RESTORE_OR_VERIFY));
             }
-            if bytes < layout.segment_bytes || lacks_successor {
+            if bytes < layout.segment_bytes || is_lone_and_short {
                 let finding = format!(
                     "this file was shortened to {bytes} bytes, so commands from sequence {seq} on may be missing"
                 );
                 return Err(damaged(number, finding, &remedy));
             }
+        }
+        if lacks_successor && !self.permits_missing_successor(disk, layout) {
+            let finding = format!(
+                "this segment is missing after a full one, so commands from sequence {seq} on may be missing"
+            );
+            return Err(damaged(layout.number(tail.position - 1) + 1, finding, COPY_OR_GIVE_UP));
         }
         match self.synced_seq {
             Some(synced) if synced >= seq => {
@@ -96,7 +124,7 @@ impl ExpectedEnd {
 }
 
 /// Whether the file ends before a position that a snapshot has named.
-pub(super) fn ends_before(disk: &impl Disk, layout: &Layout, tail: Tail) -> bool {
+pub fn ends_before(disk: &impl Disk, layout: &Layout, tail: Tail) -> bool {
     let file = disk.open(&layout.path(layout.number(tail.position)), Access::Read);
     file.and_then(|file| file.bytes()).is_ok_and(|bytes| bytes < layout.offset(tail.position))
 }
@@ -108,8 +136,11 @@ fn reachable_segment(layout: &Layout, tail: Tail) -> u64 {
 
 /// A truncation removes the later segments, until the next start.
 fn was_truncated(disk: &impl Disk, layout: &Layout) -> bool {
-    let exists = |name| disk.open(&layout.directory.join(name), Access::Read).is_ok();
-    exists(RETIRED_EPOCH_FILE) && exists(SKIP_FILE)
+    has_file(disk, layout, RETIRED_EPOCH_FILE) && has_file(disk, layout, SKIP_FILE)
+}
+
+fn has_file(disk: &impl Disk, layout: &Layout, name: &str) -> bool {
+    disk.open(&layout.directory.join(name), Access::Read).is_ok()
 }
 
 /// The ways out, if a segment is damaged from sequence `seq` on.

@@ -82,8 +82,9 @@ pub(super) fn recover<D: Disk>(
         break why;
     };
     let tail = walk.tail;
-    let check_end = || expected.map_or(Ok(()), |expected| expected.check(disk, layout, tail));
-    if super::end_check::ends_before(disk, layout, tail) {
+    let check_end =
+        || expected.map_or(Ok(()), |expected| expected.check_from(disk, layout, begin, tail));
+    if tail == begin && super::end_check::ends_before(disk, layout, tail) {
         check_end()?;
     }
     let torn_bytes = match judge(disk, layout, &numbers, begin, tail, why) {
@@ -266,9 +267,10 @@ fn write_again<'a, D: Disk>(
     for batch in batches {
         let bytes = &mut buffer[..batch.bytes];
         let offset = layout.offset(batch.position);
-        if file.read_at(bytes, offset)? < bytes.len() {
-            return Err(io::ErrorKind::UnexpectedEof.into());
-        }
+        let read = file.read_at(bytes, offset)?;
+        // A shortened file can end within the padding of a whole batch.
+        BatchRef::trusted(&bytes[..read]).ok_or(io::ErrorKind::UnexpectedEof)?;
+        bytes[read..].fill(0);
         file.write_at(bytes, offset)?;
     }
     file.sync()

@@ -5,10 +5,11 @@
 //! apparent end or damage is read again before it counts. A segment that the venue has reused is
 //! distinguished from one that is lost.
 
+use super::snapshots::newest_whole;
 use engine::log::{BATCH_ALIGN, BatchError, BatchRef, Tail};
 use std::io;
 use std::path::{Path, PathBuf};
-use storage::journal::end_check::ExpectedEnd;
+use storage::journal::end_check::{self, ExpectedEnd};
 use storage::journal::synced::SyncedPosition;
 use storage::journal::{
     Found, Layout, OpenError, SEGMENT_BYTES, Settings, Walk, check_files, judge,
@@ -21,6 +22,8 @@ use sys::fs::reading::Reading;
 
 /// Attempts to find the beginning while a running venue moves it.
 const TRIES: usize = 100;
+const RESTORE_OR_KEEP: &str = "Restore this file from a backup. Without one, do not truncate here, \
+                               because a later snapshot includes these commands";
 
 /// Position of a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -176,11 +179,35 @@ impl JournalFiles {
 
     /// Why commands may be missing after an end that looks normal.
     pub(in crate::cli) fn shortfall(&self) -> io::Result<Option<String>> {
-        let checked = self.expected_end()?.check(&RealDisk, &self.layout, self.stands());
+        let tail = self.stands();
+        let checked = self.expected_end()?.check_from(&RealDisk, &self.layout, self.begun, tail);
+        if checked.is_err() && self.is_before_snapshot() {
+            return Ok(Some(format!(
+                "{}: the log is damaged or missing from sequence {} on. {RESTORE_OR_KEEP}",
+                self.path().display(),
+                tail.next_seq
+            )));
+        }
         Ok(checked.err().map(|error| error.to_string()))
     }
 
-    /// Why this looks like an interrupted copy. That does not prevent a start.
+    /// The ways out, if the log is damaged at the current position.
+    pub(in crate::cli) fn remedy(&self) -> String {
+        match self.is_before_snapshot() {
+            true => RESTORE_OR_KEEP.into(),
+            false => end_check::remedy(&self.path(), self.stands().next_seq),
+        }
+    }
+
+    /// Whether a start can begin at a snapshot after the current position.
+    pub(in crate::cli) fn is_before_snapshot(&self) -> bool {
+        let Ok(Some(snapshot)) = newest_whole(&self.data(), self.partition()) else { return false };
+        snapshot.next_seq > self.stands().next_seq
+            && self.numbers.contains(&self.layout.number(snapshot.position))
+            && !end_check::ends_before(&RealDisk, &self.layout, snapshot)
+    }
+
+    /// Why this looks like an interrupted copy, although a start accepts it.
     pub(in crate::cli) fn missing_successor(&self) -> io::Result<Option<String>> {
         let text = "the last segment is full, and the next one is missing. If this is a copy, it \
                     was interrupted: copy again";

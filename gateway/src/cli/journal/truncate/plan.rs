@@ -155,6 +155,8 @@ fn cut_segments(files: &JournalFiles, position: u64) -> Changes {
     match file_bytes(&last) {
         None => {}
         Some(bytes) if bytes < layout.segment_bytes => {
+            // The file can end within the padding of the last retained batch.
+            let kept = kept.min(bytes);
             changes
                 .push((last.clone(), FileChange::Shorten { kept, length: layout.segment_bytes }));
         }

@@ -1,7 +1,7 @@
 //! Creates, reuses and deletes the segments of a journal, on a cold thread.
 
 use super::writeback::Writeback;
-use super::{Fresh, GROWTH_STEP, Layout, Segments, Shared, access};
+use super::{Fresh, GROWTH_STEP, Layout, SPARE_FILE, Segments, Shared, access};
 use crate::journal::{Durability, Settings};
 use engine::log::BATCH_ALIGN;
 use problems::ProblemKind;
@@ -212,7 +212,7 @@ impl<D: Disk> SegmentAllocator<D> {
 
     /// Creates a segment under a temporary name; it gets its own name when it is complete.
     fn create(&self, path: &Path) -> io::Result<()> {
-        let spare = self.layout.directory.join("next.spare");
+        let spare = self.layout.directory.join(SPARE_FILE);
         let is_small = self.next == 0 && self.has_holes();
         let bytes = if is_small { SMALL_BYTES } else { self.layout.segment_bytes };
         let start = self.next * self.layout.segment_bytes;

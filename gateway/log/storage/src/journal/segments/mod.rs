@@ -28,6 +28,8 @@ use std::sync::mpsc::{Receiver, SyncSender, TryRecvError};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use sys::{Access, Disk, DiskFile};
 
+/// The name of a segment until it is complete.
+pub(super) const SPARE_FILE: &str = "next.spare";
 /// Old segments that are always kept for reuse.
 const OLD_KEPT_MIN: u64 = 4;
 /// Bytes of zeros in one write. The allocator of a young log is woken at this interval.

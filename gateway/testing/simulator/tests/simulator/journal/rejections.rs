@@ -98,6 +98,20 @@ fn the_log_itself_opens_from_the_beginning_and_from_every_snapshot() {
 }
 
 #[test]
+fn a_replica_whose_file_ends_in_the_padding_of_a_batch_keeps_that_batch() {
+    let (disk, _) = log();
+    let mut kept = vec![0; 2 * 26 * 512 - 1];
+    disk.open(&segment(4), Access::Read).unwrap().read_at(&mut kept, 0).unwrap();
+    disk.create(&segment(4), 0).unwrap();
+    disk.open(&segment(4), Access::Write).unwrap().write_at(&kept, 0).unwrap();
+    let (mut journal, _allocator) = lead(&disk, None);
+    assert_eq!(journal.recovered().commands, 22 * 200);
+    append(&mut journal).unwrap();
+    disk.crash();
+    assert_eq!(open(&disk, None).unwrap().recovered().commands, 23 * 200);
+}
+
+#[test]
 fn what_is_below_the_snapshot_is_not_read() {
     let (disk, tails) = log();
     disk.flip(&segment(0), 5000, 1);
