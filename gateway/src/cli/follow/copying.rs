@@ -2,13 +2,14 @@
 
 use super::FollowArgs;
 use super::heartbeat::Heartbeat;
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use config::partitions::directory_of;
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use storage::log_stream::copy::LogCopy;
+use storage::log_stream::isolation::{self, IsolationWatch};
 use storage::log_stream::subscription::Subscription;
 use storage::log_stream::{Rejection, Source, StartAt, StreamError, replacement};
 use storage::lost_end::LossMarks;
@@ -84,6 +85,9 @@ impl<'a> Copying<'a> {
 
     /// Returns the error if only a person can correct it.
     fn await_retry(&mut self, error: anyhow::Error) -> anyhow::Result<()> {
+        if error.downcast_ref().is_some_and(has_diverged) {
+            self.heartbeat.report_rejection(self.source);
+        }
         let is_mistake = !self.was_accepted && error.downcast_ref().is_some_and(suggests_mistake);
         if self.args.once || is_mistake || !StreamError::is_passing(&error) {
             return Err(error);
@@ -102,16 +106,29 @@ impl<'a> Copying<'a> {
 
     /// Afterwards there is a copy, which the subscription continues.
     fn connect(&mut self) -> anyhow::Result<Subscription> {
+        let Some(others) = isolation::without_isolated_hosts(self.source) else {
+            return self.connect_to(self.source);
+        };
+        match self.connect_to(&others) {
+            // A leader that was just elected may not know yet how far the log is committed.
+            Err(error) if error.downcast_ref().is_some_and(has_diverged) => {
+                self.connect_to(self.source)
+            }
+            connected => connected,
+        }
+    }
+
+    fn connect_to(&mut self, source: &Source) -> anyhow::Result<Subscription> {
         let FollowArgs { data, durability, .. } = self.args;
         let Some(copy) = &self.copy else {
-            let mut subscription = Subscription::open(self.source, StartAt::Newest, true)?;
+            let mut subscription = Subscription::open(source, StartAt::Newest, true)?;
             println!("{}: receiving a snapshot", subscription.host());
             self.was_accepted = true;
             mark_as_copy(data)?;
             self.copy = Some(LogCopy::receive(data, &mut subscription, *durability)?);
             return Ok(subscription);
         };
-        let resumed = copy.resume(data, self.source);
+        let resumed = copy.resume(data, source);
         match resumed.as_ref().err().and_then(host_ahead) {
             Some(host) => self.replace_copy(host),
             None => resumed,
@@ -156,7 +173,12 @@ impl<'a> Copying<'a> {
         self.failure.clear();
         let mut was_current = false;
         let mut named = Vec::new();
+        let watch = IsolationWatch::start(self.source, subscription.host());
         while !self.stop.load(Ordering::Relaxed) {
+            if watch.other_hosts().is_some() {
+                let error = io::Error::other("this host is cut off from its cluster");
+                bail!(StreamError::Io { host: subscription.host().into(), error });
+            }
             copy.turn(subscription, WAIT)?;
             self.heartbeat.beat();
             let is_current = copy.lag() == Some(0);
@@ -168,6 +190,7 @@ impl<'a> Copying<'a> {
                 println!("current at sequence {}", copy.seq());
                 was_current = true;
                 if self.args.once {
+                    warn_of_missing_leader(self.source, subscription.host());
                     return Ok(());
                 }
             }
@@ -193,6 +216,27 @@ fn host_ahead(error: &anyhow::Error) -> Option<&str> {
     match error.downcast_ref()? {
         StreamError::Refused { host, refusal: Rejection::Behind } => Some(host),
         _ => None,
+    }
+}
+
+/// The copy is of this venue, but has commands that the venue lacks.
+fn has_diverged(error: &StreamError) -> bool {
+    match error {
+        StreamError::Refused { refusal: Rejection::OtherLog { .. }, .. } => true,
+        StreamError::Refused { refusal: Rejection::Identity { venue, copy, .. }, .. } => {
+            venue.id == copy.id
+        }
+        _ => false,
+    }
+}
+
+/// No error, because a cluster that has lost its quorum needs a backup too.
+fn warn_of_missing_leader(source: &Source, host: &str) {
+    if isolation::is_leaderless(source, host) {
+        eprintln!(
+            "portcullis: warning: {host} has no leader, so other hosts may have later commands\n  \
+             fix: give --from all hosts of the cluster, and check `portcullis operate cluster`"
+        );
     }
 }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use storage::log_stream::Source;
 use storage::log_stream::consumers::Consumers;
-use storage::log_stream::reports::{Presence, Reporter};
+use storage::log_stream::reports::{Presence, Reporter, report_rejected_standby};
 use sys::host::host_name;
 use sys::threads::clock::monotonic_ns;
 
@@ -17,17 +17,26 @@ const NAME_FILE: &str = "standby.name";
 const BEAT_LASTS_NS: u64 = 2_000_000_000;
 const HOST_CHARS_MAX: usize = 40;
 
-/// Has the time until which the standby counts as copying.
 #[derive(Default)]
-pub(super) struct Heartbeat(Arc<AtomicU64>);
+pub(super) struct Heartbeat {
+    /// The time until which the standby counts as copying.
+    alive_until: Arc<AtomicU64>,
+    /// `None`: the reports have not started.
+    standby: Option<Standby>,
+}
+
+struct Standby {
+    name: String,
+    instance: u64,
+}
 
 impl Heartbeat {
     pub(super) fn beat(&self) {
-        self.0.store(monotonic_ns() + BEAT_LASTS_NS, Ordering::Relaxed);
+        self.alive_until.store(monotonic_ns() + BEAT_LASTS_NS, Ordering::Relaxed);
     }
 
     /// Starts the reports.
-    pub(super) fn report(&self, args: &FollowArgs, source: &Source) -> anyhow::Result<()> {
+    pub(super) fn report(&mut self, args: &FollowArgs, source: &Source) -> anyhow::Result<()> {
         // The same after a restart, so that the venue does not take it for a second standby.
         let place = format!("{}:{}", host_name(), args.data.canonicalize()?.display());
         let instance = crc32c::crc32c(place.as_bytes());
@@ -35,7 +44,8 @@ impl Heartbeat {
         let name = choose_name(&file, args.name.as_deref(), instance)
             .with_context(|| file.display().to_string())?;
         let consumer = format!("standby {name}");
-        let alive_until = Arc::clone(&self.0);
+        let alive_until = Arc::clone(&self.alive_until);
+        self.standby = Some(Standby { name: name.clone(), instance: instance.into() });
         let presence =
             Box::new(move || match monotonic_ns() < alive_until.load(Ordering::Relaxed) {
                 true => Presence::Standby(name.clone()),
@@ -43,6 +53,13 @@ impl Heartbeat {
             });
         Reporter { consumer, instance: instance.into(), presence }.start(source);
         Ok(())
+    }
+
+    /// Makes a restored venue expect this standby, which it has forgotten and now rejects.
+    pub(super) fn report_rejection(&self, source: &Source) {
+        if let Some(Standby { name, instance }) = &self.standby {
+            report_rejected_standby(source, name, *instance);
+        }
     }
 }
 

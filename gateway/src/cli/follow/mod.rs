@@ -32,7 +32,8 @@ use sys::fs::file::DataDir;
 
 The venue must have [log_stream] configured. Docs: docs/backup.md.")]
 pub struct FollowArgs {
-    /// Log stream addresses, separated by commas. The first that responds is used.
+    /// Log stream addresses, separated by commas. The first that responds is used, unless it is
+    /// cut off from its cluster.
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     from: Vec<String>,
     /// Log stream key: `env:NAME`, `file:PATH`, or `text:KEY` for tests.
@@ -71,7 +72,7 @@ pub fn run(args: &FollowArgs) -> anyhow::Result<ExitCode> {
     })?;
     replacement::complete(&args.data)?;
     ensure_finished(&RealDisk, &args.data)?;
-    let copying = Copying::open(args, &source, &stop)?;
+    let mut copying = Copying::open(args, &source, &stop)?;
     if !args.once {
         copying.heartbeat.report(args, &source)?;
     }

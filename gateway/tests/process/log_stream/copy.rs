@@ -40,10 +40,14 @@ impl Copy {
     }
 
     pub fn with_key(venue: &Venue, data: &Path, key: &str, arguments: &[&str]) -> Self {
+        Self::from_hosts(venue.log_stream(), data, key, arguments)
+    }
+
+    pub fn from_hosts(hosts: &str, data: &Path, key: &str, arguments: &[&str]) -> Self {
         let output = data.with_file_name("follow.txt");
         let file = File::create(&output).unwrap();
         let mut command = Command::new(program());
-        command.args(["follow", "--from", venue.log_stream(), "--key", key, "--data"]).arg(data);
+        command.args(["follow", "--from", hosts, "--key", key, "--data"]).arg(data);
         let both = (Stdio::from(file.try_clone().unwrap()), Stdio::from(file));
         let child = command.args(arguments).stdout(both.0).stderr(both.1).spawn().unwrap();
         Self { child, output }

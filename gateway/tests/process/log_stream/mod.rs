@@ -4,6 +4,7 @@
 
 pub mod copy;
 pub mod identity;
+mod isolation;
 mod keys;
 mod unattended;
 

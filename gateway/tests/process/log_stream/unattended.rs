@@ -187,3 +187,27 @@ fn a_backup_keeps_the_reports_that_its_venue_has_lost() {
     let kept = entries(&backup.data().join("replaced"));
     assert!(kept.len() == 2 && kept[1].to_string_lossy().contains("undamaged-"), "{kept:?}");
 }
+
+#[test]
+fn a_restored_venue_misses_the_standby_that_it_rejects_and_its_lost_commands_are_kept() {
+    let [mut source, mut restored, east] = [0; 3].map(|_| venue_with_short_log());
+    for venue in [&mut source, &mut restored] {
+        venue.configure(|config| config.set("feed.epoch", 7));
+    }
+    source.launch();
+    back_up(&source, &restored);
+    source.operate_ok("phase ETH-USD halted");
+    back_up(&source, &east);
+    let lost_end = end_of_log(&east.data());
+    source.kill_9();
+    restored.launch_with("--restored");
+
+    Copy::start(&restored, &east.data(), &["--name", "east"]).failure();
+    for _ in 0..3 {
+        outrun_copies(&restored);
+        back_up(&restored, &east);
+    }
+    let kept = entries(&east.data().join("replaced"));
+    assert_eq!((kept.len(), end_of_log(&kept[0])), (2, lost_end), "{kept:?}");
+    assert_eq!(await_raised("StandbyIsDown", || restored.problems())["subject"], "east");
+}

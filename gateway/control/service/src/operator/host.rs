@@ -89,7 +89,9 @@ pub(crate) fn consumers(host: &dyn Host) -> HostReply {
 pub(crate) fn remove_consumer(host: &dyn Host, name: &str) -> HostReply {
     match host.remove_consumer(name) {
         Ok(true) => HostReply::Done,
-        Ok(false) => failed(format!("there is no consumer {name}; `consumers` lists them")),
+        Ok(false) => failed(format!(
+            "there is no consumer {name}; `consumers` lists them, and `status` the standbys that are down"
+        )),
         Err(error) => failed(error),
     }
 }

@@ -1,6 +1,7 @@
 //! The committed batches of a venue, one after the other, however often the connection is lost.
 
 use crate::derived::snapshots;
+use crate::log_stream::isolation::IsolationWatch;
 use crate::log_stream::messages::{Committed, Message, Rejection, StartAt};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use engine::Engine;
@@ -43,6 +44,7 @@ pub struct Batches {
     source: Source,
     start: StartAt,
     subscription: Option<Subscription>,
+    isolation: IsolationWatch,
     /// Position after the last batch.
     tail: Option<Tail>,
     committed: Option<Committed>,
@@ -58,6 +60,7 @@ impl Batches {
             source,
             start,
             subscription: None,
+            isolation: IsolationWatch::default(),
             tail: None,
             committed: None,
             retry: Retry::new(),
@@ -89,6 +92,11 @@ impl Batches {
         wait: Duration,
         take: impl FnOnce(Next<'_>),
     ) -> Result<Update, StreamError> {
+        if self.isolation.other_hosts().is_some()
+            && let Some(subscription) = self.subscription.take()
+        {
+            tracing::warn!("{}: this host is cut off from its cluster", subscription.host());
+        }
         let result = match &self.subscription {
             Some(_) => self.receive(wait, take),
             None => self.connect(wait, take),
@@ -106,7 +114,8 @@ impl Batches {
             return Ok(Update::Nothing);
         }
         let start = self.tail.map_or(self.start, |tail| StartAt::Position(tail.into()));
-        let mut subscription = Subscription::open(&self.source, start, false)?;
+        let source = self.isolation.other_hosts().unwrap_or(&self.source);
+        let mut subscription = Subscription::open(source, start, false)?;
         let mut update = Update::Nothing;
         if self.tail.is_none() {
             let (engine, tail) = restore(&mut subscription)?;
@@ -114,6 +123,7 @@ impl Batches {
             update = Update::Restored;
             take(Next::Begin(Box::new(engine)));
         }
+        self.isolation = IsolationWatch::start(&self.source, subscription.host());
         self.subscription = Some(subscription);
         self.retry = Retry::new();
         self.denied_since = None;
@@ -165,6 +175,10 @@ impl Batches {
     /// Decides whether to go on.
     fn on_error(&mut self, error: StreamError) -> Result<Update, StreamError> {
         self.subscription = None;
+        // Only a restart from a snapshot keeps avoiding a host that was cut off.
+        if !matches!(error, StreamError::Refused { refusal: Rejection::Behind, .. }) {
+            self.isolation = IsolationWatch::default();
+        }
         let is_denied = self.tail.is_none() && error.suggests_wrong_key();
         self.denied_since = is_denied.then(|| self.denied_since.unwrap_or_else(Instant::now));
         match &error {

@@ -20,6 +20,7 @@ use crate::recovery::{limits_of_log, start};
 use anyhow::{Context, bail};
 use engine::Limits;
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail};
+use engine::rules::skipped_ids::possible_loss;
 use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
@@ -147,6 +148,12 @@ impl LogCopy {
             found.extend(ranges.first().map(|range| (id, *range.start())));
         }
         Ok(found)
+    }
+
+    /// When this log last resumed after a restore or power loss.
+    pub(super) fn last_loss_time(&mut self) -> anyhow::Result<Option<u64>> {
+        while self.derive()? {}
+        Ok(possible_loss(self.shadow.engine()).map(|loss| loss.resumed_at))
     }
 
     /// Opens readers of the copy on other threads.

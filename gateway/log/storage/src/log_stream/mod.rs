@@ -13,6 +13,7 @@
 //! | `reports/` | the problems of consumers, and whether standbys live |
 //! | `entrance.rs` | passes connections of cluster members to the replica |
 //! | `subscription.rs` | one connection to a venue, for the two below |
+//! | `isolation.rs` | notices that the followed host is cut off from its cluster |
 //! | `batches.rs` | the batches of a venue, through lost connections |
 //! | `follower.rs` | a library: an engine that follows, and passes on every event |
 //! | `mirror.rs` | a journal that is kept equal to the venue's |
@@ -24,6 +25,8 @@ pub mod consumers;
 pub mod copy;
 pub mod entrance;
 pub mod follower;
+#[doc(hidden)]
+pub mod isolation;
 pub mod lobby;
 pub mod messages;
 pub mod mirror;

@@ -29,6 +29,7 @@ pub(crate) const UNFINISHED: &str = "replace.unfinished";
 pub struct Received {
     /// Each with its first report that is damaged.
     damaged_stores: Vec<(MessageStoreId, u64)>,
+    last_loss_time: Option<u64>,
 }
 
 impl Received {
@@ -76,10 +77,11 @@ pub fn receive(
     remove_tree(&incoming)?;
     RealDisk.make_dir(&incoming)?;
     LossMarks::on(RealDisk, &incoming).mark_as_copy()?;
-    let received = LogCopy::receive(&incoming, subscription, durability).and_then(|copy| {
+    let received = LogCopy::receive(&incoming, subscription, durability).and_then(|mut copy| {
         let damaged_stores = copy.damaged_stores(&incoming);
+        let last_loss_time = copy.last_loss_time();
         copy.close()?;
-        Ok(Received { damaged_stores: damaged_stores? })
+        Ok(Received { damaged_stores: damaged_stores?, last_loss_time: last_loss_time? })
     });
     if received.is_err() {
         remove_tree(&incoming)?;
@@ -91,9 +93,15 @@ pub fn receive(
 ///
 /// # Errors
 /// An error of the file system.
-pub fn swap(data: &Path, old: LogCopy, new: &Received) -> anyhow::Result<PathBuf> {
-    let mut name =
-        format!("{KEPT_PREFIX}{}-sequence-{}", stored_epoch(&RealDisk, data)?, old.seq());
+pub fn swap(data: &Path, mut old: LogCopy, new: &Received) -> anyhow::Result<PathBuf> {
+    let epoch = stored_epoch(&RealDisk, data)?;
+    let mut name = format!("{KEPT_PREFIX}{epoch}-sequence-{}", old.seq());
+    // A fixed `feed.epoch` does not show that the venue has lost commands since.
+    if epoch == stored_epoch(&RealDisk, &data.join(INCOMING))?
+        && old.last_loss_time()? != new.last_loss_time
+    {
+        name.insert_str(0, "before-loss-");
+    }
     old.close()?;
     let old_stores = MessageStores::new(data);
     if new.damaged_stores.iter().any(|(id, number)| old_stores.has(*id, *number).unwrap_or(false)) {

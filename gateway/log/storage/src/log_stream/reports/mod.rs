@@ -14,7 +14,7 @@ mod reporter;
 mod standbys;
 
 pub use board::ConsumerProblem;
-pub use reporter::{Presence, Reporter};
+pub use reporter::{Presence, Reporter, report_rejected_standby};
 pub use standbys::StandbyStatus;
 
 use crate::log_stream::consumers::call;
@@ -53,6 +53,9 @@ pub(super) struct Report {
     instance: u64,
     /// Its name, if it is a standby and is copying now.
     standby: Option<String>,
+    /// Its name, if it is a standby whose log the venue has rejected.
+    #[serde(rename = "rejectedStandby", skip_serializing_if = "Option::is_none")]
+    rejected_standby: Option<String>,
     problems: Vec<ReportedProblem>,
 }
 
@@ -152,6 +155,9 @@ impl Reports {
         let posted = lock(&self.board).post(&report, Instant::now());
         if let Some(name) = report.standby {
             lock(&self.standbys).on_report(name, report.instance, now())?;
+        }
+        if let Some(name) = report.rejected_standby {
+            lock(&self.standbys).on_rejection(name, report.instance, now())?;
         }
         posted
     }

@@ -74,6 +74,14 @@ impl Reporter {
     }
 }
 
+/// Tells every host that this standby exists, and cannot copy the log.
+pub fn report_rejected_standby(source: &Source, name: &str, instance: u64) {
+    let report = Report { instance, rejected_standby: Some(name.into()), ..Report::default() };
+    for host in &source.hosts {
+        send(report.clone(), host, &source.key);
+    }
+}
+
 fn send(report: Report, host: &str, key: &SharedKey) {
     match call(host, key, Kind::Report, &ReportRequest::Report(report)) {
         Ok(ReportReceipt { rejection }) => {

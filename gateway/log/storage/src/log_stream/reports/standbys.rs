@@ -75,6 +75,19 @@ impl Standbys {
         Ok(())
     }
 
+    /// Expects an unknown standby. Its repeated attempts do not count as copying.
+    pub(super) fn on_rejection(
+        &mut self,
+        name: String,
+        instance: u64,
+        now: Now,
+    ) -> Result<(), String> {
+        if self.0.contains_key(&name) {
+            return Ok(());
+        }
+        self.on_report(name, instance, now)
+    }
+
     /// `false`: unknown name.
     pub(super) fn dismiss(&mut self, name: &str, now: Now) -> bool {
         let Some(Standby { entry, .. }) = self.0.get_mut(name) else { return false };
@@ -136,6 +149,7 @@ mod tests {
         hosts[0].on_report("east".into(), 1, at(0)).unwrap();
         hosts[0].on_report("east".into(), 2, at(0)).unwrap_err();
         assert_up(&mut hosts, 0, &[true]);
+        hosts[0].on_rejection("east".into(), 1, at(1)).unwrap();
         assert_up(&mut hosts, 1, &[false]);
         hosts[1].on_report("east".into(), 2, at(2)).unwrap();
         assert_up(&mut hosts, 2, &[true]);
