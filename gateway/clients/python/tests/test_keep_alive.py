@@ -131,6 +131,16 @@ class Pauses(WithFeed):
                 self.await_orders(2)
                 ordering.mass_cancel()
 
+    def test_unreachable_sessions_do_not_starve_a_healthy_one(self) -> None:
+        for number in 1, 2:
+            self.rest_order(number)
+        self.pause()
+        self.proxy.is_down = True
+        with log_on([self.host], 3, keepalive=KEEPALIVE_S, cancel_on=CancelOn.DISCONNECT) as healthy:
+            healthy.new_order("ACME", Side.BUY, 1, 1)
+            self.follow_feed(2 * PAUSE_S)
+            self.assert_undisturbed(healthy)
+
     def test_without_a_venue_a_cancel_stays_queued_and_an_old_order_is_not_applied(self) -> None:
         session = self.rest_order(repeat_within=0.1)
         self.pause()

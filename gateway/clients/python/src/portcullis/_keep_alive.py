@@ -5,6 +5,7 @@ It takes no report, and there is no background thread: a program that hangs lose
 
 from __future__ import annotations
 
+import contextlib
 import math
 import threading
 import time
@@ -44,25 +45,23 @@ class KeepAlive:
     def belongs_to(self, sessions: ThreadSessions) -> bool:
         return self.is_enabled and self._owner is sessions and self._handle.is_open
 
+    def has_paused(self) -> bool:
+        return time.monotonic() - self._worked_at > self._keepalive_s
+
     def work(self) -> float:
         """Returns the seconds until the session has more work."""
         # A feed must not take the session from the process that is to continue it after a fork.
         if not self._handle.ownership.is_held:
             return math.inf
-        # After a pause, the next request must not meet a logon that is only half done.
-        has_paused = time.monotonic() - self._worked_at > self._keepalive_s
         try:
-            self._waiter.wait_until(self._work_once, RESUMPTION_TIMEOUT_S if has_paused else 0)
+            self._handle.work(library.pc_session_work)
             return self._handle.next_deadline()
         except Error:
             return math.inf  # The session's own next call raises it.
         finally:
             self._worked_at = time.monotonic()
-
-    def _work_once(self) -> bool:
-        """True: the session is idle."""
-        self._handle.work(library.pc_session_work)
-        return self._handle.next_deadline() > BUSY_DEADLINE_S
+            with contextlib.suppress(Error):
+                self._waiter.wake_pollers()
 
 
 class ThreadSessions:
@@ -73,13 +72,29 @@ class ThreadSessions:
         self.due_at = math.inf
 
     def work(self) -> None:
+        # After a pause, the next request must not meet a logon that is only half done.
+        resuming = {member for member in self.members if member.has_paused()}
+        deadline = time.monotonic() + RESUMPTION_TIMEOUT_S
+        while True:
+            resuming &= self._work_once()
+            if not resuming or time.monotonic() >= deadline:
+                return
+            time.sleep(INTERVAL_MIN_S)
+
+    def _work_once(self) -> set[KeepAlive]:
+        """Returns the members that are still busy."""
         interval_s = math.inf
+        busy = set()
         for member in list(self.members):
-            if member.belongs_to(self):
-                interval_s = min(interval_s, member.work(), INTERVAL_MAX_S)
-            else:
+            if not member.belongs_to(self):
                 self.members.discard(member)
+                continue
+            due_in_s = member.work()
+            interval_s = min(interval_s, due_in_s, INTERVAL_MAX_S)
+            if due_in_s <= BUSY_DEADLINE_S:
+                busy.add(member)
         self.due_at = time.monotonic() + max(interval_s, INTERVAL_MIN_S)
+        return busy
 
 
 class _ThreadState(threading.local):
