@@ -24,11 +24,11 @@ pub(super) fn run(place: Place, directory: &Path, stop: &AtomicBool) -> anyhow::
     let mut fix_addresses = Vec::new();
     for (file, name) in files_at(place)?.iter().zip(CLUSTER_HOSTS) {
         file.write(&directory.join(name).with_extension("toml"))?;
-        fix_addresses.push(format!("{} ({name})", file.listeners[0].fix.listen));
+        fix_addresses.push(file.listeners[0].fix.listen.to_string());
     }
     let mut hosts =
         CLUSTER_HOSTS.map(|name| Supervised::new(format!("host {name}"), RESTART_DELAY));
-    let result = watch(&mut hosts, directory, &fix_addresses.join(", "), stop);
+    let result = watch(&mut hosts, directory, &fix_addresses, stop);
     // The user may just have killed a host, and the last one stops without a quorum.
     hosts.iter_mut().for_each(|host| host.has_started = false);
     result
@@ -39,7 +39,7 @@ pub(super) fn run(place: Place, directory: &Path, stop: &AtomicBool) -> anyhow::
 fn watch(
     hosts: &mut [Supervised],
     directory: &Path,
-    fix: &str,
+    fix_addresses: &[String],
     stop: &AtomicBool,
 ) -> anyhow::Result<()> {
     let mut options = venue_options();
@@ -57,7 +57,7 @@ fn watch(
         {
             is_ready = true;
             options.retain(|option| !FIRST_START_OPTIONS.iter().any(|it| option == it));
-            print_next_steps(directory, fix, &leader)?;
+            print_next_steps(directory, fix_addresses, &leader)?;
         }
         std::thread::sleep(5 * POLL);
     }
@@ -85,10 +85,16 @@ fn leader_of_whole_cluster(data: &Path) -> Option<String> {
     cluster["leader"].as_str().filter(|_| is_whole).map(Into::into)
 }
 
-fn print_next_steps(directory: &Path, fix: &str, leader: &str) -> io::Result<()> {
+fn print_next_steps(directory: &Path, fix_addresses: &[String], leader: &str) -> io::Result<()> {
     operate(&directory.join(CLUSTER_HOSTS[0])).arg("cluster").status()?;
     let directory = directory.display();
     let program = own_name();
+    let named = fix_addresses
+        .iter()
+        .zip(CLUSTER_HOSTS)
+        .map(|(address, name)| format!("{address} ({name})"));
+    let fix = Vec::from_iter(named).join(", ");
+    let addresses = fix_addresses.join(" ");
     let survivor = CLUSTER_HOSTS[usize::from(leader == CLUSTER_HOSTS[0])];
     writeln!(
         io::stdout(),
@@ -96,7 +102,7 @@ fn print_next_steps(directory: &Path, fix: &str, leader: &str) -> io::Result<()>
 Three hosts are ready. The leader accepts orders: FIX on {fix}.
 In another terminal:
 
-  python3 docs/examples/keep_trading.py    # a client that knows all three
+  python3 docs/examples/keep_trading.py {addresses}    # a client that knows all three
   kill -9 $(cat {directory}/{leader}.pid)    # the cluster fails over, and {leader} rejoins
   {program} operate --data {directory}/{survivor} cluster
 
