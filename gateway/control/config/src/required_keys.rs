@@ -34,11 +34,17 @@ pub(crate) fn missing_in(text: &str, file: &str) -> Option<Vec<ConfigError>> {
     let tables = DeTable::parse(text).ok()?;
     let line_ends = Vec::from_iter(text.match_indices('\n').map(|(at, _)| at));
     let mut errors = Vec::new();
+    let mut secrets = 0;
     for (name, keys) in REQUIRED_KEYS {
         let mut check = |label: &str, table: Option<&Spanned<DeValue<'_>>>| {
             let line = table.map(|it| 1 + line_ends.partition_point(|end| *end < it.span().start));
             let is_missing = |key: &&&str| table.is_none_or(|it| it.get_ref().get(**key).is_none());
-            errors.extend(keys.iter().filter(is_missing).map(|key| ConfigError {
+            let secret = match (name, table) {
+                ("session", Some(session)) => missing_secret(session.get_ref()),
+                _ => None,
+            };
+            secrets += usize::from(secret.is_some());
+            errors.extend(keys.iter().filter(is_missing).chain(&secret).map(|key| ConfigError {
                 file: file.into(),
                 line,
                 key: format!("{label}.{key}"),
@@ -57,7 +63,20 @@ pub(crate) fn missing_in(text: &str, file: &str) -> Option<Vec<ConfigError>> {
             _ => check(name, table),
         }
     }
-    (!errors.is_empty()).then_some(errors)
+    // A missing secret is not what has stopped the parser.
+    (errors.len() > secrets).then_some(errors)
+}
+
+/// The usual key for the secret of a session that has none.
+fn missing_secret(session: &DeValue<'_>) -> Option<&'static str> {
+    let alternatives = ["password_hash", "hmac_key", "ed25519_key", "customers"];
+    if alternatives.into_iter().any(|key| session.get(key).is_some()) {
+        return None;
+    }
+    match session.get("protocol").and_then(|protocol| protocol.get_ref().as_str()) {
+        Some("sbe") => Some("hmac_key"),
+        _ => Some("password_hash"),
+    }
 }
 
 #[cfg(test)]
@@ -71,6 +90,15 @@ mod tests {
         let rows = page.lines().filter(|line| line.contains("| **required** |"));
         let documented = Vec::from_iter(rows.filter_map(|row| row.split('`').nth(1)));
         assert_eq!(REQUIRED_KEYS.map(|(_, keys)| keys).concat(), documented);
+    }
+
+    #[test]
+    fn missing_secrets_are_named_with_the_other_keys() {
+        let text =
+            "session = [{comp_id = 'A'}, {comp_id = 'B', protocol = 'sbe'}, {customers = true}]";
+        let errors = Config::parse_unchecked(text, "test").unwrap_err();
+        let keys = errors.iter().filter_map(|error| error.key.strip_prefix("session"));
+        assert_eq!(Vec::from_iter(keys), ["[0].password_hash", "[1].hmac_key", "[2].comp_id"]);
     }
 
     #[test]
