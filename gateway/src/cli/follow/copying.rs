@@ -9,7 +9,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use storage::log_stream::copy::LogCopy;
-use storage::log_stream::isolation::{self, IsolationWatch};
+use storage::log_stream::isolation::{IsolationWatch, is_leaderless, subscribe_to_current_host};
 use storage::log_stream::subscription::Subscription;
 use storage::log_stream::{Rejection, Source, StartAt, StreamError, replacement};
 use storage::lost_end::LossMarks;
@@ -106,29 +106,17 @@ impl<'a> Copying<'a> {
 
     /// Afterwards there is a copy, which the subscription continues.
     fn connect(&mut self) -> anyhow::Result<Subscription> {
-        let Some(others) = isolation::without_isolated_hosts(self.source) else {
-            return self.connect_to(self.source);
-        };
-        match self.connect_to(&others) {
-            // A leader that was just elected may not know yet how far the log is committed.
-            Err(error) if error.downcast_ref().is_some_and(has_diverged) => {
-                self.connect_to(self.source)
-            }
-            connected => connected,
-        }
-    }
-
-    fn connect_to(&mut self, source: &Source) -> anyhow::Result<Subscription> {
         let FollowArgs { data, durability, .. } = self.args;
         let Some(copy) = &self.copy else {
-            let mut subscription = Subscription::open(source, StartAt::Newest, true)?;
+            let open = |source: &Source| Subscription::open(source, StartAt::Newest, true);
+            let mut subscription = subscribe_to_current_host(self.source, open)?;
             println!("{}: receiving a snapshot", subscription.host());
             self.was_accepted = true;
             mark_as_copy(data)?;
             self.copy = Some(LogCopy::receive(data, &mut subscription, *durability)?);
             return Ok(subscription);
         };
-        let resumed = copy.resume(data, source);
+        let resumed = subscribe_to_current_host(self.source, |source| copy.resume(data, source));
         match resumed.as_ref().err().and_then(host_ahead) {
             Some(host) => self.replace_copy(host),
             None => resumed,
@@ -232,7 +220,7 @@ fn has_diverged(error: &StreamError) -> bool {
 
 /// No error, because a cluster that has lost its quorum needs a backup too.
 fn warn_of_missing_leader(source: &Source, host: &str) {
-    if isolation::is_leaderless(source, host) {
+    if is_leaderless(source, host) {
         eprintln!(
             "portcullis: warning: {host} has no leader, so other hosts may have later commands\n  \
              fix: give --from all hosts of the cluster, and check `portcullis operate cluster`"

@@ -3,11 +3,13 @@
 use super::copy::{Copy, KEY, end_of_log};
 use crate::kill::venue::small;
 use std::time::Duration;
-use storage::log_stream::batches::Batches;
+use storage::log_stream::batches::{Batches, Next};
 use storage::log_stream::{Source, StartAt, Update};
 use sys::tcp::encrypted::SharedKey;
 use testkit::rig::{Cluster, LOG_KEY, URING};
 use testkit::{free_address, scratch, wait_until};
+
+const WAIT: Duration = Duration::from_millis(50);
 
 #[test]
 fn consumers_leave_a_host_that_is_cut_off() {
@@ -31,11 +33,13 @@ fn consumers_leave_a_host_that_is_cut_off() {
     });
     assert!(back_up(&hosts[0]).contains("has no leader"));
 
-    // Without a quorum, a standby has no better host than the first.
+    // Without a quorum, a consumer has no better host than the first.
     cluster["a"].kill_9();
     cluster["b"].kill_9();
     let copy = Copy::from_hosts(&hosts.join(","), &standby, LOG_KEY, &[]);
     copy.wait_for(&format!("{}: following", hosts[0]));
+    let mut reader = Batches::new(source.clone(), StartAt::Newest);
+    wait_until("it follows c", || reader.next(WAIT, |_| {}).unwrap() == Update::Restored);
     cluster["a"].spawn_with("");
     cluster["b"].spawn_with("");
     let seq = cluster.ask_leader("phase ACME halted")["sequence"].as_u64().unwrap();
@@ -44,9 +48,24 @@ fn consumers_leave_a_host_that_is_cut_off() {
 
     assert!(!back_up(&hosts.join(",")).contains("has no leader"));
     assert!(end_of_log(&backup) >= seq);
-    let mut batches = Batches::new(source, StartAt::Before { seq });
-    wait_until("a reader has the halt", || {
-        let update = batches.next(Duration::from_millis(50), |_| {}).unwrap();
+    await_command(&mut reader, seq);
+
+    // A new reader never takes the old state for the current one.
+    let mut reader = Batches::new(source, StartAt::Newest);
+    let mut last_seq = 0;
+    while reader.lag() != Some(0) {
+        let take = |next: Next<'_>| match next {
+            Next::Begin(engine) => last_seq = engine.seq(),
+            Next::Batch(batch) => last_seq = batch.end_seq() - 1,
+        };
+        reader.next(WAIT, take).unwrap();
+    }
+    assert!(last_seq >= seq);
+}
+
+fn await_command(reader: &mut Batches, seq: u64) {
+    wait_until("the reader has the command", || {
+        let update = reader.next(WAIT, |_| {}).unwrap();
         matches!(update, Update::Applied { next_seq, .. } if next_seq > seq)
     });
 }

@@ -1,7 +1,7 @@
 //! The committed batches of a venue, one after the other, however often the connection is lost.
 
 use crate::derived::snapshots;
-use crate::log_stream::isolation::IsolationWatch;
+use crate::log_stream::isolation::{IsolationWatch, subscribe_to_current_host};
 use crate::log_stream::messages::{Committed, Message, Rejection, StartAt};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use engine::Engine;
@@ -114,8 +114,13 @@ impl Batches {
             return Ok(Update::Nothing);
         }
         let start = self.tail.map_or(self.start, |tail| StartAt::Position(tail.into()));
-        let source = self.isolation.other_hosts().unwrap_or(&self.source);
-        let mut subscription = Subscription::open(source, start, false)?;
+        let open = |source: &Source| Subscription::open(source, start, false);
+        let mut subscription = match (self.isolation.other_hosts(), self.tail) {
+            (Some(others), _) => subscribe_to_current_host(others, open)?,
+            (None, None) => subscribe_to_current_host(&self.source, open)?,
+            // During a failover, the check would wait for the silent leader.
+            (None, Some(_)) => open(&self.source)?,
+        };
         let mut update = Update::Nothing;
         if self.tail.is_none() {
             let (engine, tail) = restore(&mut subscription)?;
@@ -175,10 +180,7 @@ impl Batches {
     /// Decides whether to go on.
     fn on_error(&mut self, error: StreamError) -> Result<Update, StreamError> {
         self.subscription = None;
-        // Only a restart from a snapshot keeps avoiding a host that was cut off.
-        if !matches!(error, StreamError::Refused { refusal: Rejection::Behind, .. }) {
-            self.isolation = IsolationWatch::default();
-        }
+        self.isolation = IsolationWatch::default();
         let is_denied = self.tail.is_none() && error.suggests_wrong_key();
         self.denied_since = is_denied.then(|| self.denied_since.unwrap_or_else(Instant::now));
         match &error {

@@ -3,7 +3,7 @@
 //! Such a host keeps serving its log, which then looks like that of a quiet venue. A consumer leaves
 //! it only for a host that has a leader, so the loss of the quorum moves nobody.
 
-use crate::log_stream::subscription::{Source, status_of};
+use crate::log_stream::subscription::{Source, Subscription, status_of};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 use sys::threads::thread::spawn;
@@ -41,9 +41,9 @@ fn await_isolation(source: &Source, followed: &str, result: &Weak<OnceLock<Sourc
         std::thread::sleep(CHECK_INTERVAL);
         let Some(result) = result.upgrade() else { return };
         leaderless_checks = if is_leaderless(source, followed) { leaderless_checks + 1 } else { 0 };
-        if leaderless_checks >= LEADERLESS_CHECKS_MIN && has_any_leader(source) {
-            let mut others = source.clone();
-            others.hosts.retain(|host| host != followed);
+        if leaderless_checks >= LEADERLESS_CHECKS_MIN
+            && let Some(others) = others_with_leader(source, followed)
+        {
             result.get_or_init(|| others);
             return;
         }
@@ -55,17 +55,32 @@ pub fn is_leaderless(source: &Source, host: &str) -> bool {
     matches!(status_of(host, &source.key), Ok(Some(status)) if status.leader == 0)
 }
 
-/// `None`: no host is cut off.
-pub fn without_isolated_hosts(source: &Source) -> Option<Source> {
-    if source.hosts.len() == 1 {
-        return None;
+/// Calls `open`, and again without the host that has responded if that one is cut off.
+///
+/// # Errors
+/// Those of `open`.
+pub fn subscribe_to_current_host<E>(
+    source: &Source,
+    open: impl Fn(&Source) -> Result<Subscription, E>,
+) -> Result<Subscription, E> {
+    let subscription = open(source)?;
+    if source.hosts.len() > 1
+        && is_leaderless(source, subscription.host())
+        && let Some(others) = others_with_leader(source, subscription.host())
+    {
+        drop(subscription);
+        return subscribe_to_current_host(&others, open);
     }
-    let mut others = source.clone();
-    others.hosts.retain(|host| !is_leaderless(source, host));
-    (others.hosts != source.hosts && has_any_leader(&others)).then_some(others)
+    Ok(subscription)
 }
 
-fn has_any_leader(source: &Source) -> bool {
-    let mut statuses = source.hosts.iter().map(|host| status_of(host, &source.key));
-    statuses.any(|status| matches!(status, Ok(Some(status)) if status.leader != 0))
+/// All hosts but `followed`, if any of them knows a leader and has committed at least as much.
+fn others_with_leader(source: &Source, followed: &str) -> Option<Source> {
+    let status = |host: &str| status_of(host, &source.key).ok().flatten();
+    let committed = status(followed)?.committed;
+    let mut others = source.clone();
+    others.hosts.retain(|host| host != followed);
+    let mut statuses = others.hosts.iter().filter_map(|host| status(host));
+    let has_better_host = statuses.any(|other| other.leader != 0 && other.committed >= committed);
+    has_better_host.then_some(others)
 }
