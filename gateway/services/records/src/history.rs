@@ -67,6 +67,12 @@ impl History {
         rows.with_context(|| format!("{}: a number column has text", table.name))
     }
 
+    /// Otherwise it is SQLite.
+    #[doc(hidden)]
+    pub fn is_postgres(&self) -> bool {
+        is_postgres(&self.place)
+    }
+
     fn connect(&self) -> Result<Box<dyn Database>, Failure> {
         let ending = (self.partition > 1).then(|| format!("p{}", self.partition));
         if !is_postgres(&self.place) {

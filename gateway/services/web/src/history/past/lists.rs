@@ -61,7 +61,7 @@ impl Reader {
 
     /// For those of these orders that are in a list: its first order.
     pub(crate) fn list_ids(&mut self, orders: &[OrderId]) -> anyhow::Result<HashMap<u64, OrderId>> {
-        let rest = format!("WHERE order_id IN {}", set_of(orders.iter().map(|id| id.0)));
+        let rest = format!("WHERE {}", self.of_orders(orders.iter().map(|id| id.0)));
         let pair = |row: &Cells| {
             Some((row.optional("order_id")?, OrderId(row.optional("list_order_id")?)))
         };

@@ -225,13 +225,25 @@ impl Reader {
         Ok(orders)
     }
 
+    /// SQL for the rows of these orders.
+    pub(super) fn of_orders(&self, ids: impl Iterator<Item = u64> + Clone) -> String {
+        let listed = format!("order_id IN {}", set_of(ids.clone()));
+        match (ids.clone().min(), ids.max()) {
+            // For a long list alone, PostgreSQL scans a table that is young or has no statistics.
+            (Some(first), Some(last)) if self.0.is_postgres() => {
+                format!("{listed} AND order_id BETWEEN {first} AND {last}")
+            }
+            _ => listed,
+        }
+    }
+
     fn add_executions(&mut self, orders: &mut [Order]) -> anyhow::Result<()> {
         let places: HashMap<u64, usize> =
             orders.iter().zip(0..).map(|(it, at)| (it.id.0, at)).collect();
         let rest = format!(
-            "WHERE order_id IN {} \
+            "WHERE {} \
              AND (what IN ('new', 'replaced', 'restated') OR reason = 'OtherOrder') ORDER BY exec_id",
-            set_of(places.keys().copied())
+            self.of_orders(places.keys().copied())
         );
         // Orders that their list has cancelled: place, ExecID, and the command with its session.
         let mut followers: Vec<(usize, u64, (u64, u32))> = Vec::new();
@@ -277,9 +289,10 @@ impl Reader {
 
     /// Replaces the rounded average prices, unless old fills have been deleted.
     fn add_fills(&mut self, orders: &mut [Order]) -> anyhow::Result<()> {
-        let ids = set_of(orders.iter().filter(|order| order.filled > 0).map(|order| order.id.0));
+        let traded = orders.iter().filter(|order| order.filled > 0);
+        let which = self.of_orders(traded.map(|order| order.id.0));
         let mut sums: HashMap<u64, (i64, i128)> = HashMap::new();
-        for row in self.select(&FILLS, &format!("WHERE order_id IN {ids} AND {NOT_BUSTED}"))? {
+        for row in self.select(&FILLS, &format!("WHERE {which} AND {NOT_BUSTED}"))? {
             let quantity: i64 = row.get("quantity_e8")?;
             let (filled, paid) = sums.entry(row.get("order_id")?).or_default();
             *filled += quantity;
