@@ -1,7 +1,7 @@
 //! Notices that a followed host is cut off from its cluster.
 //!
-//! Such a host keeps serving its log, which then looks like that of a quiet venue. A consumer leaves
-//! it only for a host that has a leader, so the loss of the quorum moves nobody.
+//! Such a host keeps serving its log, which then looks like that of a quiet venue. A consumer
+//! leaves it only for a host that has a leader, so the loss of the quorum moves nobody.
 
 use crate::log_stream::subscription::{Source, Subscription, status_of};
 use std::sync::{Arc, OnceLock, Weak};
