@@ -3,6 +3,9 @@
 commands/         the subcommands and their options
 bench.py          options, scratch directory and load generator of one run
 open_loop.py      options and table columns of the open-loop benchmarks
+rounds.py         compares running servers in short shuffled rounds
+estimate.py       the median of such rounds or of their ratios, with its confidence interval
+running_venue.py  a venue that runs through all such rounds
 floor.py          repeats and rejects rounds whose floor is disturbed
 shadow.py         whether the shadow engine kept up with a load
 waiting.py        the same idle strategy and cores for all servers of a comparison
@@ -21,7 +24,8 @@ sustained.py      latency of long open-loop runs at a fixed rate, beside their f
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py
 throughput.py     closed-loop throughput
-threads.py        CPU time of the busiest threads, in one build or two
+threads.py        CPU time of the busiest threads
+builds.py         latency and CPU times of two builds on the realistic flow
 latency.py        one order in flight, beside its baseline
 components.py     partitions, failover, engine, subscriber, worst cases and recovery
 instructions.py   the recorded instruction counts
@@ -32,7 +36,7 @@ availability/     REST requests while the leader and a web gateway are killed
 records.py        the recorder with PostgreSQL and SQLite, in both layouts
 stores.py         the recorder with Redis, Kafka and an archive
 records_age.py    readers of a PostgreSQL database that is 400 days old
-fix_open_loop.py  portcullis beside Philadelphia and Artio in an open loop
+fix_open_loop.py  portcullis beside Philadelphia, Artio and an older build in an open loop
 fix_servers.py    portcullis beside other FIX servers in a closed loop
 engines.py        the engine beside exchange-core
 cluster.py        three nodes beside Aeron Cluster

@@ -109,9 +109,11 @@ class Bench:
         run([self.perf, "flow", file, *options.split(), "--ops", str(operations)])
         return file
 
-    def load(self, options: Command, *, seconds: float | None = None, prefix: Command = ()) -> Result:
+    def load(
+        self, options: Command, *, seconds: float | None = None, warm_up_s: float = WARM_UP_S, prefix: Command = ()
+    ) -> Result:
         """One run of the load generator. `seconds` overrides the duration."""
-        timing = ["--warmup", str(WARM_UP_S), "--seconds", str(seconds or self.seconds)]
+        timing = ["--warmup", str(warm_up_s), "--seconds", str(seconds or self.seconds)]
         result: Result = json.loads(run([*prefix, *self.taskset, self.perf, "load", *options, *timing, "--json"]))
         if result["lost"] and result["rate"] is None:
             command = " ".join(map(str, ["portcullis-perf load", *options]))
@@ -190,6 +192,18 @@ def add_rounds(parser: argparse.ArgumentParser, *names: str) -> None:
 def add_bin(parser: argparse.ArgumentParser, *names: str) -> None:
     text = "use the programs in DIR instead of running cargo"
     parser.add_argument(*names, "--bin", dest="bin", metavar="DIR", type=Path, help=text)
+
+
+def add_against(parser: argparse.ArgumentParser, *, required: bool) -> None:
+    """The value is the path of the old build's server."""
+
+    def server(text: str) -> Path:
+        if not os.access(Path(text, "portcullis"), os.X_OK):
+            raise argparse.ArgumentTypeError(f"{text} has no program portcullis")
+        return Path(text, "portcullis")
+
+    text = "has the `portcullis` of the old build"
+    parser.add_argument("--against", metavar="DIR", type=server, required=required, help=text)
 
 
 def add_data(parser: argparse.ArgumentParser) -> None:

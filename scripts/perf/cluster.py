@@ -105,7 +105,7 @@ def report(bench: Bench, results: Results, depth: int = DEPTH) -> str:
     notes = tables.paragraph(
         f"{bench.method()} of {bench.seconds:g} s, with {depth} requests in flight.",
         f"Requests have {order} and {cancel} bytes, responses {acknowledgement} and {confirmation}.",
-        f"The idle strategy of portcullis's leader is `{waiting.of_venue(results['portcullis'][0])}`.",
+        f"The idle strategy of portcullis's leader is `{waiting.of_venue(results['portcullis'][0]['venue'])}`.",
         f"Aeron {rivals.version('aeron')} cannot block, and runs with two idle strategies." if len(results) > 1 else "",
         "Threads are counted, and the shadow engine is checked, on the leader.",
         tables.oversubscription_note(table, bench.cores),

@@ -30,9 +30,10 @@ def generate(bench: Bench, rates: Sequence[int], seconds: float) -> str:
             rounds[rate].append(measure_own(bench, rate, seconds, has_floor=has_floor) | aeron.get(rate, {}))
     rows = [row(name, rate, rounds[rate]) for rate in rates for name in rounds[rate][0]]
     table = tables.table(["requests/s", "cluster", "p50 µs", "p99 µs", "p50 / floor", "p99 / floor"], rows)
+    banner = rounds[rates[0]][0]["portcullis, SBE"]["venue"]
     notes = tables.paragraph(
         f"{bench.method()} of {seconds:g} s. All hosts and the client share {bench.cores} cores.",
-        f"The idle strategy of portcullis's leader is `{waiting.of_venue(rounds[rates[0]][0]['portcullis, SBE'])}`.",
+        f"The idle strategy of portcullis's leader is `{waiting.of_venue(banner)}`.",
         f"Aeron {rivals.version('aeron')} and its client poll, and cannot block." if rivals.has_java() else "",
     )
     return f"{table}\n\n{notes}"

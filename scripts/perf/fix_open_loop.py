@@ -1,75 +1,227 @@
-"""portcullis beside Philadelphia and Artio in an open loop.
+"""portcullis beside Philadelphia, Artio and an older build in an open loop, in the shuffled rounds of `rounds.py`.
 
 Every server gets the same sessions, requests and arrival times, and sends one ExecutionReport for each request. The
 others have no order book, so the requests are orders and their cancels. Each has one hot thread, which polls on a core
-of its own.
+of its own. AF_XDP does not work on loopback, so that venue and its reference are each behind a veth pair.
 """
 
-from collections.abc import Sequence
+import statistics
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
-from . import curves, fix_servers, floor, open_loop, tables, waiting
+from . import curves, estimate, fix_servers, floor, open_loop, rounds, running_venue, tables, waiting, xdp
 from .bench import Bench, Result
 from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
-from .processes import Command, progress
+from .processes import Command, progress, warn
 
 RATES = [10_000, 25_000]
-IMAGE = "images/fix-latency.svg"
-SERVERS = [fix_servers.SERVERS[key] for key in ("portcullis", "philadelphia", "artio-log", "floor")]
-VENUE, FLOOR = SERVERS[0], SERVERS[-1]
+ROUNDS = 60
+ROUND_S = 0.2
+# Precedes each turn. It covers the timers that a server finds expired when it resumes.
+RESUME_S = 0.05
 WARM_UP_STEP_S = 0.3
+IMAGE = "images/fix-latency.svg"
+FLOW = ["--mix", "order-cancel"]
+XDP_NOTE = (
+    "With AF_XDP, portcullis bypasses the kernel's TCP, which all rivals use. "
+    "Its reference is Philadelphia behind the same kind of veth pair."
+)
 
 
-def generate(bench: Bench, loop: OpenLoop, page: Path | None = None) -> str:
-    """With a page, also writes a plot relative to it."""
+@dataclass(frozen=True)
+class Entrant:
+    name: str
+    server: Server
+    is_behind_veth: bool = False
+    # Of portcullis.
+    transport: str = "auto"
+    is_old_build: bool = False
+
+
+def entrant(key: str) -> Entrant:
+    server = fix_servers.SERVERS[key]
+    return Entrant(server.name, server)
+
+
+VENUE = entrant("portcullis")
+OLD = Entrant("portcullis, old build", VENUE.server, is_old_build=True)
+PHILADELPHIA = entrant("philadelphia")
+FLOOR = entrant("floor")
+XDP = Entrant("portcullis, AF_XDP on veth", VENUE.server, is_behind_veth=True, transport="xdp")
+PHILADELPHIA_ON_VETH = Entrant("Philadelphia, kernel TCP on veth", PHILADELPHIA.server, is_behind_veth=True)
+# By the names of `--servers`.
+ENTRANTS = {
+    "portcullis": [VENUE],
+    "philadelphia": [PHILADELPHIA],
+    "artio-log": [entrant("artio-log")],
+    "floor": [FLOOR],
+    "xdp": [XDP, PHILADELPHIA_ON_VETH],
+}
+
+Points = dict[tuple[int, Entrant], Point]
+
+
+@dataclass(frozen=True)
+class Started:
+    """A server that is warm."""
+
+    pids: Sequence[int]
+    # One turn, with a rate and a seed.
+    measure: Callable[[int, int], Result]
+
+
+def generate_block(bench: Bench, loop: OpenLoop, page: Path) -> str:
+    """Each long round of the other blocks is 20 short ones here."""
+    short = replace(bench, rounds=bench.scaled(20 * bench.rounds), seconds=ROUND_S)
+    return generate(short, loop, select(list(ENTRANTS)), page=page)
+
+
+def select(keys: Sequence[str]) -> list[Entrant]:
+    """The named servers, as far as they can be built here."""
+    named = [each for key in keys for each in ENTRANTS[key]]
+    installed = fix_servers.installed(dict.fromkeys(each.server for each in named))
+    return [each for each in named if each.server in installed]
+
+
+def generate(
+    bench: Bench, loop: OpenLoop, entrants: Sequence[Entrant], *, old: Bench | None = None, page: Path | None = None
+) -> str:
+    """`old` adds a row for its venue. With a page, also writes a plot relative to it."""
     waiting.require_separate(loop.cores)
-    rates, servers = loop.rates or RATES, fix_servers.installed(SERVERS)
-    points = {(rate, server.name): Point(rate, []) for rate in rates for server in servers}
-    for number in bench.each_round("FIX servers, open loop"):
-        for server in servers:
-            progress(f"FIX servers, open loop: round {number + 1} of {bench.rounds}, {server.name}")
-            for rate, result in zip(rates, measure(bench, loop, server, rates), strict=True):
-                points[rate, server.name].rounds.append(result)
-    for rate in rates:
-        if not settle_floor(bench, loop, points[rate, FLOOR.name], points[rate, VENUE.name]):
-            del points[rate, FLOOR.name]
-    rows = ([name, *point.brief_cells()] for (_, name), point in points.items())
-    notes = tables.paragraph(f"{bench.method()} of {bench.seconds:g} s.", fix_servers.versions(servers), loop.note())
-    text = f"{tables.table(['server', *open_loop.BRIEF_HEADER], rows)}\n\n{notes}"
+    rates = loop.rates or RATES
+    with ExitStack() as stack:
+        stack.enter_context(open_loop.receive_timestamps())
+        started: dict[Entrant, Started] = {}
+        xdp_obstacle = xdp.obstacle() if XDP in entrants else None
+        for each in [*entrants, OLD] if old else entrants:
+            if each.is_behind_veth and xdp_obstacle:
+                continue
+            progress(f"FIX servers, open loop: starting {each.name}")
+            build = old if old and each.is_old_build else bench
+            try:
+                started[each] = stack.enter_context(running(build, loop, each, max(rates)))
+            except SystemExit as ended:
+                if each != XDP or ended.code != 1:
+                    raise
+                xdp_obstacle = "portcullis could not serve with it on this machine"
+                continue
+            rounds.suspend(started[each].pids)
+        if xdp_obstacle:
+            warn(f"not measured: AF_XDP, because {xdp_obstacle}")
+        points = measure(bench, started, rates)
+    omit_disturbed_floors(bench, points)
+    notes = tables.paragraph(
+        rounds.method(bench),
+        XDP_NOTE if XDP in started else "",
+        f"AF_XDP is not measured, because {xdp_obstacle}." if xdp_obstacle else "",
+        fix_servers.versions([each.server for each in started]),
+        loop.note(),
+    )
+    text = "\n\n".join(filter(None, [latency_table(points), old_build_table(points), notes]))
     if page is None:
         return text
-    by_server: curves.Curves = {}
-    for (_, name), point in points.items():
-        by_server.setdefault(name, []).append(point)
-    curves.plot(curves.install_matplotlib(), by_server, page.parent / IMAGE, curves.PANELS[:2], measure="wire")
+    plot(points, page.parent / IMAGE)
     return f"![Wire latency of each FIX server against the offered rate]({IMAGE})\n\n{text}"
 
 
-def settle_floor(bench: Bench, loop: OpenLoop, point: Point, venue: Point) -> bool:
-    """Repeats only the floor, which cannot favour the venue."""
+@contextmanager
+def running(bench: Bench, loop: OpenLoop, entrant: Entrant, warm_up_rate: int) -> Iterator[Started]:
+    with ExitStack() as stack:
+        network = xdp.LOOPBACK
+        if entrant.is_behind_veth:
+            network = stack.enter_context(xdp.veth())
 
-    def judge(index: int, result: Result, seen: Sequence[Result]) -> str:
-        return floor.evidence(result, floor.latency_flaws(result, [venue.rounds[index]], seen, "wire"))
+        def load(target: Command, rate: int, seed: int) -> Result:
+            options = [*target, *loop.options(rate), *FLOW, "--seed", str(seed)]
+            return checked(bench.load(options, warm_up_s=RESUME_S, prefix=network.prefix))
 
-    def repeat() -> Result:
-        return measure(bench, loop, FLOOR, [point.rate])[0]
+        def warm_up(target: Command) -> None:
+            bench.load([*target, *loop.options(warm_up_rate), *FLOW], seconds=WARM_UP_STEP_S, prefix=network.prefix)
 
-    return floor.settle(f"FIX servers at {point.rate} requests/s", point.rounds, bench, judge, repeat)
+        if entrant.server.command:
+            rival = stack.enter_context(fix_servers.running(bench, loop.cores, entrant.server, warm_up, network))
+            yield Started([rival.pid], partial(load, rival.target))
+            return
+
+        setup = running_venue.Setup(
+            flow=[*FLOW, "--sessions", str(open_loop.SESSIONS)],
+            settings=[waiting.POLL_SETTING, *loop.settings],
+            cores=loop.cores,
+            transport=entrant.transport,
+            network=network,
+        )
+        venue = stack.enter_context(running_venue.running(bench, setup))
+        waiting.require_polling(venue.banner)
+        warm_up(venue.target)
+        venue.wait_until_idle()
+
+        def load_venue(rate: int, seed: int) -> Result:
+            result = load(venue.target, rate, seed)
+            venue.wait_until_idle()
+            return result
+
+        yield Started(venue.pids, load_venue)
 
 
-def measure(bench: Bench, loop: OpenLoop, server: Server, rates: Sequence[int]) -> list[Result]:
-    """Starts a server, and runs it at each rate."""
+def measure(bench: Bench, started: dict[Entrant, Started], rates: Sequence[int]) -> Points:
+    """The rates have separate rounds, so that the turns which are compared stay close in time."""
+    points: Points = {}
+    for rate in rates:
+        turns = {each: rounds.Turn(server.pids, partial(server.measure, rate)) for each, server in started.items()}
+        for each, results in rounds.play(bench, f"FIX servers at {rate} requests/s", turns).items():
+            points[rate, each] = Point(rate, results)
+    return points
 
-    def load(target: Command, rate: int, seconds: float | None = None) -> Result:
-        return bench.load([*target, *loop.options(rate), "--mix", "order-cancel"], seconds=seconds)
 
-    def warm_up(target: Command) -> None:
-        load(target, max(rates), WARM_UP_STEP_S)
+def omit_disturbed_floors(bench: Bench, points: Points) -> None:
+    """Judges the floor by its medians. A round cannot be repeated for one server, and a few bad ones move no median."""
+    for rate in [rate for rate, each in points if each == FLOOR]:
+        typical = typical_round(points[rate, FLOOR].rounds)
+        venues = [typical_round(points[rate, VENUE].rounds)] if (rate, VENUE) in points else []
+        if evidence := floor.evidence(typical, floor.latency_flaws(typical, venues, [], "wire")):
+            floor.omit(f"FIX servers at {rate} requests/s", bench, f"because the floor is disturbed: {evidence}")
+            del points[rate, FLOOR]
 
-    if server.command is None:
-        results = [checked(load(loop.new_venue(bench, waiting.POLL_SETTING), rate)) for rate in rates]
-        waiting.require_polling(results[0])
-        return results
-    with fix_servers.running(bench, loop.cores, server, warm_up) as target:
-        return [checked(load(target, rate)) for rate in rates]
+
+def typical_round(results: Sequence[Result]) -> Result:
+    """The median of each figure by which a floor is judged."""
+    wire = {key: statistics.median(result["wire"][key] for result in results) for key in ("p50_ns", "p99_ns")}
+    keys = ("venue_cpu_ns_per_request", "answered_per_s", "steal_ms")
+    return {"wire": wire} | {key: statistics.median(result[key] for result in results) for key in keys}
+
+
+def latency_table(points: Points) -> str:
+    rows = []
+    for (rate, each), point in points.items():
+        times = [tables.latencies_us(point.rounds, at, measure) for measure, at in open_loop.LATENCIES.values()]
+        cells = [estimate.of_median(values).cell(tables.figure) for values in times]
+        reference = points.get((rate, PHILADELPHIA_ON_VETH if each.is_behind_veth else PHILADELPHIA))
+        ratios = ["", ""]
+        if reference and reference is not point:
+            ratios = [point.ratio_cell(reference, at, "wire") for at in ("p50", "p99")]
+        rows.append([each.name, point.rate_cell, *cells, *ratios])
+    return tables.table(["server", *open_loop.BRIEF_HEADER, "wire p50 / Philadelphia", "wire p99 / Philadelphia"], rows)
+
+
+def old_build_table(points: Points) -> str:
+    """The ratio of each server on loopback to the old build. Empty without one."""
+    rows = []
+    for (rate, each), point in points.items():
+        old = points.get((rate, OLD))
+        if old and each != OLD and not each.is_behind_veth:
+            ratios = [point.ratio_cell(old, at, measure) for measure, at in open_loop.LATENCIES.values()]
+            rows.append([each.name, point.rate_cell, *ratios])
+    return tables.table(["ratio to the old build", "requests/s", *open_loop.LATENCIES], rows) if rows else ""
+
+
+def plot(points: Points, image: Path) -> None:
+    """Of the servers on loopback."""
+    by_server: curves.Curves = {}
+    for (_, each), point in points.items():
+        if not each.is_behind_veth:
+            by_server.setdefault(each.name, []).append(point)
+    curves.plot(curves.install_matplotlib(), by_server, image, curves.PANELS[:2], measure="wire")

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from tempfile import TemporaryDirectory
 
-from . import floor, rivals, shadow, tables, waiting
+from . import floor, rivals, shadow, tables, waiting, xdp
 from .bench import Bench, Cores, Result
 from .processes import Command, fail, free_port, progress, run, spawn, warn
 
@@ -18,6 +18,14 @@ Results = dict[str, list[Round]]
 
 DEPTH = 256
 QUICKFIX_PACKAGES = "g++ libquickfix-dev"
+# Artio must survive being suspended between its turns. Aeron requires the last timeout to exceed the first.
+AERON_TIMEOUTS = [
+    "-Daeron.client.liveness.timeout=3600s",
+    "-Daeron.image.liveness.timeout=3600s",
+    "-Daeron.driver.timeout=3600000",
+    "-Daeron.archive.connect.timeout=3600s",
+    "-Daeron.publication.unblock.timeout=7200s",
+]
 BLOCKING_NOTE = (
     "A server that can only block is not pinned. Its latency with 1 in flight is left out, because it includes waking "
     "a CPU, which the others avoid."
@@ -32,6 +40,17 @@ class Launch:
     port: str
     data: str
     shared_memory: str
+    # Only Philadelphia listens elsewhere than on loopback.
+    address: str = xdp.LOOPBACK.address
+
+
+@dataclass(frozen=True)
+class Rival:
+    """A running server that is warm and pinned."""
+
+    pid: int
+    # The load generator's options for it.
+    target: Command
 
 
 @dataclass(frozen=True)
@@ -48,13 +67,14 @@ class Server:
 
 
 def philadelphia(launch: Launch) -> Command:
-    return [*rivals.java("philadelphia", "512m"), "Acceptor", launch.port]
+    return [*rivals.java("philadelphia", "512m"), "Acceptor", launch.port, launch.address]
 
 
 def artio(launch: Launch, *options: str) -> Command:
     arguments = [launch.port, launch.data, f"{launch.shared_memory}/aeron", *options]
     # Like the other rivals, it does not validate messages against a dictionary.
-    return [*rivals.java("artio", "512m"), "-Dfix.codecs.no_validation=true", "Acceptor", *arguments]
+    properties = ["-Dfix.codecs.no_validation=true", *AERON_TIMEOUTS]
+    return [*rivals.java("artio", "512m"), *properties, "Acceptor", *arguments]
 
 
 def quickfixj(launch: Launch, *options: str) -> Command:
@@ -169,27 +189,29 @@ def measure_round(bench: Bench, cores: Cores, server: Server, depth: int, with_l
     if server.command is None:
         venue = [*bench.new_venue(server.durability), "--set", waiting.POLL_SETTING, "--watch"]
         runs = {each: load(venue, each, s) for each, s in seconds.items()}
-        waiting.require_polling(runs[depth])
+        waiting.require_polling(runs[depth]["venue"])
         return runs
-    with running(bench, cores, server, warm_up) as target:
-        return {each: load(target, each, s) for each, s in seconds.items()}
+    with running(bench, cores, server, warm_up) as rival:
+        return {each: load(rival.target, each, s) for each, s in seconds.items()}
 
 
 @contextmanager
-def running(bench: Bench, cores: Cores, server: Server, warm_up: Callable[[Command], None]) -> Iterator[Command]:
-    """Starts, warms up and pins a server that has a command. Yields the load generator's options for it."""
+def running(
+    bench: Bench, cores: Cores, server: Server, warm_up: Callable[[Command], None], network: xdp.Network = xdp.LOOPBACK
+) -> Iterator[Rival]:
+    """Starts, warms up and pins a server that has a command."""
     assert server.command
     port = free_port()
     with TemporaryDirectory(dir=bench.scratch) as data, rivals.aeron_directory() as shared_memory:
-        command = server.command(Launch(bench, str(port), data, shared_memory))
-        with spawn(server.name, [*bench.taskset, *command]) as child:
+        command = server.command(Launch(bench, str(port), data, shared_memory, network.address))
+        with spawn(server.name, [*network.server_prefix, *bench.taskset, *command]) as child:
             child.wait_until_ready()
-            target = ["--connect", f"127.0.0.1:{port}", "--pid", str(child.pid)]
+            target = ["--connect", f"{network.address}:{port}", "--pid", str(child.pid)]
             if server.java:
                 rivals.warm_up(server.name, [child.pid], lambda: warm_up(target))
             if server.polls:
                 waiting.pin(bench, cores, child.pid, lambda: warm_up(target))
-            yield target
+            yield Rival(child.pid, target)
 
 
 def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int = DEPTH) -> str:

@@ -123,8 +123,13 @@ def settle(
             if time.monotonic() <= bench.repeat_until:
                 rounds[index] = repeat()
                 seen.append(rounds[index])
+    omit(title, bench, cause)
+    return False
+
+
+def omit(title: str, bench: Bench, cause: str) -> None:
+    """Ends the script, unless `bench` collects the floors that are left out."""
     if bench.omitted_floors is None:
         fail(f"{title}: rejected, {cause}", FIX)
     warn(f"{title}: no floor and no ratio, {cause}")
     bench.omitted_floors.append(title)
-    return False

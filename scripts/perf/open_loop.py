@@ -1,9 +1,12 @@
 """What all open-loop benchmarks share: sessions, arrivals, cores, and the columns of their tables."""
 
-from collections.abc import Sequence
+import socket
+import statistics
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 
-from . import shadow, tables
+from . import estimate, shadow, tables
 from .bench import Bench, Cores, Result
 from .processes import Command, fail
 
@@ -18,6 +21,8 @@ SATURATION_DEFINITION = (
 )
 # The kernel turns timestamps on a moment after the first socket has asked for them.
 UNSTAMPED_SHARE_MAX = 0.001
+# From socket(7).
+SO_TIMESTAMP = 29
 HEADER = [
     "offered requests/s",
     "achieved requests/s",
@@ -29,8 +34,15 @@ HEADER = [
     "generator late, p99 µs",
     "steal ms, each round",
 ]
+# The measure and the percentile of each heading.
+LATENCIES = {
+    "wire p50": ("wire", "p50"),
+    "wire p99": ("wire", "p99"),
+    "end-to-end p50": ("latency", "p50"),
+    "end-to-end p99": ("latency", "p99"),
+}
 # Without the columns that vary too much between runs on a shared machine.
-BRIEF_HEADER = ["requests/s", "wire p50 µs", "wire p99 µs", "end-to-end p50 µs", "end-to-end p99 µs"]
+BRIEF_HEADER = ["requests/s", *(f"{heading} µs" for heading in LATENCIES)]
 
 
 @dataclass(frozen=True)
@@ -52,6 +64,14 @@ class OpenLoop:
         settings = dict(setting.split("=", 1) for setting in [*own_settings, *self.settings])
         listed = ", ".join(f"`{key} = {value}`" for key, value in settings.items())
         return f"portcullis ran with {listed}." if listed else ""
+
+
+@contextmanager
+def receive_timestamps() -> Iterator[None]:
+    """Keeps the kernel's timestamps turned on, so that a short round has them from its first response."""
+    with socket.socket(type=socket.SOCK_DGRAM) as holder:
+        holder.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMP, 1)
+        yield
 
 
 def checked(result: Result) -> Result:
@@ -78,8 +98,9 @@ class Point:
         """How the server failed to sustain the rate. Empty if it did not fail."""
         if self.lost:
             return f"saturated, {self.lost} lost"
-        # All rounds have the same arrivals, which only average the rate.
-        if tables.rate(self.rounds) < SUSTAINED_SHARE * self.rounds[0]["due_per_s"]:
+        # The arrivals of a round only average the rate.
+        shares = [result["answered_per_s"] / result["due_per_s"] for result in self.rounds]
+        if statistics.median(shares) < SUSTAINED_SHARE:
             return "saturated"
         return "saturated, shadow engine behind" if any(map(shadow.is_behind, self.rounds)) else ""
 
@@ -87,11 +108,19 @@ class Point:
     def is_sustained(self) -> bool:
         return not self.saturation
 
+    @property
+    def rate_cell(self) -> str:
+        return tables.figure(self.rate) + (f" ({self.saturation})" if self.saturation else "")
+
     def brief_cells(self) -> list[str]:
         """For BRIEF_HEADER."""
-        rate = tables.figure(self.rate) + (f" ({self.saturation})" if self.saturation else "")
-        times = [tables.latencies_us(self.rounds, at, each) for each in ("wire", "latency") for at in ("p50", "p99")]
-        return [rate, *map(tables.with_range, times)]
+        times = [tables.latencies_us(self.rounds, at, measure) for measure, at in LATENCIES.values()]
+        return [self.rate_cell, *map(tables.with_range, times)]
+
+    def ratio_cell(self, reference: "Point", percentile: str, measure: str) -> str:
+        """`reference` was measured in the same rounds."""
+        own, other = (tables.latencies_us(point.rounds, percentile, measure) for point in (self, reference))
+        return estimate.of_ratio(own, other).cell(tables.hundredths)
 
     def cells(self) -> list[str]:
         """For HEADER."""

@@ -90,9 +90,9 @@ class Child:
         self.process = process
         self.pid = process.pid
 
-    def wait_until_ready(self) -> None:
-        while self.read_line() != "ready":
-            pass
+    def wait_until_ready(self) -> list[str]:
+        """Returns the lines before `ready`."""
+        return list(iter(self.read_line, "ready"))
 
     def ask(self, line: str) -> str:
         assert self.process.stdin

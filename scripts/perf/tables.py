@@ -50,6 +50,10 @@ def hundredths(value: float) -> str:
     return f"{value:.2f}"
 
 
+def thousandths(value: float) -> str:
+    return f"{value:.3f}"
+
+
 def with_range(values: Iterable[float], text: Callable[[float], str] = figure) -> str:
     """The median of the rounds, then the lowest and the highest. A median that does not repeat is left out."""
     ordered = sorted(values)

@@ -4,20 +4,26 @@ Run by `scripts/test benchmark-rules`. The load generator is replaced by prepare
 """
 
 import io
+import itertools
+import random
+import signal
 import sys
 import tempfile
 import unittest
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import nullcontext, redirect_stderr, redirect_stdout
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from unittest.mock import Mock, patch
 
 from . import (
+    builds,
     cluster,
     curves,
     disk,
     engines,
+    estimate,
     fix_open_loop,
     fix_servers,
     floor,
@@ -26,6 +32,8 @@ from . import (
     page,
     readme,
     records,
+    rounds,
+    running_venue,
     shadow,
     stores,
     sustained,
@@ -33,6 +41,7 @@ from . import (
     threads,
     throughput,
     waiting,
+    xdp,
 )
 from .bench import ROOT, WARM_UP_S, Bench, Cores, Result
 from .commands import docs, goals
@@ -93,7 +102,7 @@ class Planted(unittest.TestCase):
     def setUp(self) -> None:
         self.errors = self.enterContext(redirect_stderr(io.StringIO()))
         self.load = self.enterContext(patch.object(Bench, "load"))
-        self.enterContext(patch.object(fix_servers, "running", lambda *_: nullcontext([])))
+        self.enterContext(patch.object(fix_servers, "running", lambda *_: nullcontext(fix_servers.Rival(0, []))))
 
     def plant(self, *results: Result) -> None:
         self.load.side_effect = results
@@ -146,18 +155,6 @@ class DisturbedFloor(Planted):
         self.plant(beside(responder(14, 685)))
         self.assert_rejected(lambda: sustained.generate(replace(BENCH, repeat_until=0), LOOP, 60), "attempt 1 of 2")
 
-    def open_loop(self, rounds: int = 1, attempts: int = 2) -> str:
-        with patch.object(fix_open_loop, "SERVERS", PAIR):
-            return fix_open_loop.generate(replace(BENCH, rounds=rounds, attempts=attempts), LOOP)
-
-    def test_a_floor_above_the_venue_is_rejected_in_the_open_loop(self) -> None:
-        self.plant(venue(responder(24, 80)), *[responder(14, 90)] * 2)
-        self.assert_rejected(self.open_loop, "p99 of 90 µs is above the venue's 80 µs")
-
-    def test_a_round_far_above_the_best_round_is_rejected(self) -> None:
-        self.plant(venue(), responder(14, 130), venue(), responder())
-        self.assert_rejected(lambda: self.open_loop(rounds=2, attempts=1), "round 1: its p99 of 130 µs")
-
     def plant_closed_loop(self, its_floor: Result, run: Result) -> None:
         self.plant(*[venue(run)] * 3, *[its_floor] * 6)
 
@@ -192,10 +189,9 @@ class DisturbedFloor(Planted):
 
 
 class IdleStrategy(Planted):
-    def test_a_venue_that_does_not_poll_is_rejected_in_both_loops(self) -> None:
+    def test_a_venue_that_does_not_poll_is_rejected_in_the_closed_loop(self) -> None:
         self.plant(*[venue(idle="spin 0, yield 60, then block")] * 4)
         self.assert_rejected(closed_loop, "waits with `spin 0, yield 60, then block`")
-        self.assert_rejected(lambda: fix_open_loop.generate(BENCH, LOOP))
 
     def test_polling_on_the_core_of_the_client_is_rejected(self) -> None:
         self.assert_rejected(lambda: fix_servers.measure(BENCH, Cores(0, 0), PAIR), "would share core 0")
@@ -213,6 +209,146 @@ class IdleStrategy(Planted):
         server = fix_servers.SERVERS["quickfixj"]
         text = fix_servers.report(BENCH, [server], {server.name: [dict.fromkeys((1, 64, 256), responder())]})
         self.assertIn("| blocking | 1 |  |  | 57 |", text)
+
+
+def two_speeds(seed: int) -> Iterator[float]:
+    """The slowdown of each turn: the machine switches between two speeds, 1.5 times apart, and jitters by 3 %."""
+    generator = random.Random(seed)
+    is_slow = False
+    while True:
+        if generator.random() < 0.1:
+            is_slow = not is_slow
+        yield (1.5 if is_slow else 1) * generator.gauss(1, 0.03)
+
+
+class ShuffledRounds(unittest.TestCase):
+    def intervals(self, planted_ratio: float) -> list[tuple[float, float]]:
+        """Of 100 comparisons of 60 rounds, each with a third server between the turns."""
+        found = []
+        for seed in range(100):
+            machine = two_speeds(seed)
+
+            def measure(cost: float, _seed: int, machine: Iterator[float] = machine) -> float:
+                return cost * next(machine)
+
+            costs = {"new": planted_ratio, "old": 1, "floor": 0.6}
+            turns = {name: rounds.Turn([], partial(measure, cost)) for name, cost in costs.items()}
+            times = rounds.play(replace(BENCH, rounds=60), "", turns)
+            interval = estimate.of_ratio(times["new"], times["old"]).interval
+            assert interval
+            found.append(interval)
+        return found
+
+    def test_five_percent_are_resolved_on_a_machine_with_two_speeds(self) -> None:
+        intervals = self.intervals(0.95)
+        self.assertGreaterEqual(sum(high < 1 for _, high in intervals), 98)
+        self.assertGreaterEqual(sum(low <= 0.95 <= high for low, high in intervals), 92)
+
+    def test_equal_servers_differ_no_more_often_than_the_confidence_allows(self) -> None:
+        self.assertGreaterEqual(sum(low <= 1 <= high for low, high in self.intervals(1)), 92)
+
+    def test_the_interval_is_that_of_the_sign_test(self) -> None:
+        self.assertEqual(estimate.of_median(range(1, 7)).interval, (1, 6))
+        self.assertEqual(estimate.of_median(range(1, 101)).interval, (40, 61))
+        self.assertEqual(estimate.of_median(range(1, 6)).cell(str), "3 (too few rounds)")
+
+    def test_every_order_occurs_and_every_run_has_the_same_orders(self) -> None:
+        first, second = (list(itertools.islice(rounds.shuffled("abc"), 60)) for _ in range(2))
+        self.assertEqual(first, second)
+        self.assertEqual(set(map(tuple, first)), set(itertools.permutations("abc")))
+
+    def test_only_the_measured_server_runs_and_a_round_has_one_seed(self) -> None:
+        running: set[int] = set()
+
+        def kill(pid: int, number: int) -> None:
+            if number == signal.SIGCONT:
+                running.add(pid)
+            else:
+                running.remove(pid)
+
+        turns = {pid: rounds.Turn([pid], lambda seed: (seed, set(running))) for pid in (7, 8)}
+        with patch("os.kill", kill):
+            seen = rounds.play(replace(BENCH, rounds=2), "", turns)
+        self.assertEqual(seen, {pid: [(1, {pid}), (2, {pid})] for pid in (7, 8)})
+
+    def test_a_thread_that_never_ran_in_the_old_build_has_no_ratio(self) -> None:
+        self.assertEqual(builds.cells([1] * 6, [0] * 6, str)[-1], "-")
+        self.assertEqual(builds.cells([1] * 6, [4] * 6, str)[-1], "0.250 (0.250 to 0.250)")
+
+
+class OpenLoopServers(Planted):
+    """A server's only option is its name, by which its result is looked up."""
+
+    OLD_BENCH = replace(BENCH, programs=Path("old"))
+    VETH = xdp.Network("veth", prefix=["veth"])
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.idle_strategy = waiting.POLLING
+        self.has_xdp = True
+        self.results = {
+            "bin": responder(24, 80),
+            "old": responder(30, 160),
+            "Philadelphia": responder(20, 64),
+            "floor": responder(),
+            "veth xdp": responder(20, 70),
+            "veth Philadelphia": responder(25, 70),
+        }
+        self.load.side_effect = lambda options, prefix, **_: self.results[" ".join([*prefix, options[0]])]
+        self.obstacle = self.enterContext(patch.object(xdp, "obstacle", return_value=None))
+        self.enterContext(patch.object(xdp, "veth", lambda: nullcontext(self.VETH)))
+        self.enterContext(patch.object(running_venue, "running", self.start_venue))
+        self.enterContext(patch.object(fix_servers, "running", self.start_rival))
+        self.enterContext(patch.object(running_venue.Venue, "wait_until_idle"))
+        self.enterContext(patch("os.kill"))
+
+    def start_venue(self, bench: Bench, setup: running_venue.Setup) -> nullcontext[running_venue.Venue]:
+        if setup.transport == "xdp" and not self.has_xdp:
+            fail("portcullis exited", "see its messages")
+        name = "xdp" if setup.transport == "xdp" else bench.programs.name
+        return nullcontext(running_venue.Venue([], [f"placement   fused · {self.idle_strategy}"], [name], []))
+
+    def start_rival(self, _: Bench, __: Cores, server: fix_servers.Server, *___: object) -> nullcontext[object]:
+        return nullcontext(fix_servers.Rival(0, [server.name]))
+
+    def generate(self) -> str:
+        keys = ("portcullis", "philadelphia", "floor", "xdp")
+        entrants = [each for key in keys for each in fix_open_loop.ENTRANTS[key]]
+        return " ".join(fix_open_loop.generate(replace(BENCH, rounds=6), LOOP, entrants, old=self.OLD_BENCH).split())
+
+    def test_each_server_is_divided_by_philadelphia_on_its_own_network(self) -> None:
+        text = self.generate()
+        self.assertIn("| 80 (80 to 80) | 1.20 (1.20 to 1.20) | 1.25 (1.25 to 1.25) | | Philadelphia |", text)
+        self.assertIn("| 0.80 (0.80 to 0.80) | 1.00 (1.00 to 1.00) | | Philadelphia, kernel TCP on veth |", text)
+        self.assertIn("the kernel's TCP, which all rivals use", text)
+
+    def test_the_new_build_is_divided_by_the_old_one(self) -> None:
+        self.assertIn("| portcullis, process | 50 000 | 0.80 (0.80 to 0.80) | 0.50 (0.50 to 0.50) |", self.generate())
+
+    def test_no_load_scrapes_a_server(self) -> None:
+        self.generate()
+        words = {word for call in self.load.call_args_list for word in call.args[0]}
+        self.assertEqual(words & {"--start", "--metrics", "--watch"}, set())
+
+    def test_without_root_the_table_says_that_af_xdp_is_not_measured(self) -> None:
+        self.obstacle.return_value = "it needs root"
+        text = self.generate()
+        self.assertIn("AF_XDP is not measured, because it needs root.", text)
+        self.assertNotIn("on veth", text)
+
+    def test_a_kernel_without_af_xdp_leaves_the_other_rows(self) -> None:
+        self.has_xdp = False
+        text = self.generate()
+        self.assertIn("AF_XDP is not measured", text)
+        self.assertNotIn("on veth", text)
+
+    def test_a_floor_above_the_venue_is_rejected(self) -> None:
+        self.results["floor"] = responder(14, 90)
+        self.assert_rejected(self.generate, "p99 of 90 µs is above the venue's 80 µs")
+
+    def test_a_venue_that_does_not_poll_is_rejected(self) -> None:
+        self.idle_strategy = "spin 0, yield 60, then block"
+        self.assert_rejected(self.generate, "waits with `spin 0, yield 60, then block`")
 
 
 class ShadowEngine(Planted):

@@ -5,10 +5,10 @@ they do. Busy polling is the only strategy that portcullis, the floor, Philadelp
 """
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 
-from .bench import Bench, Cores, Result
+from .bench import Bench, Cores
 from .processes import cpu_ns_by_thread_id, fail
 
 POLLING = "busy polling"
@@ -16,13 +16,13 @@ BLOCKING = "blocking"
 POLL_SETTING = "host.waiting=poll"
 
 
-def of_venue(result: Result) -> str:
+def of_venue(banner: Sequence[str]) -> str:
     """The idle strategy that a started venue has printed, at the end of its line `placement`."""
-    return str(next(line for line in result["venue"] if line.startswith("placement")).rsplit(" · ", 1)[-1])
+    return next(line for line in banner if line.startswith("placement")).rsplit(" · ", 1)[-1]
 
 
-def require_polling(result: Result) -> None:
-    if (strategy := of_venue(result)) != POLLING:
+def require_polling(banner: Sequence[str]) -> None:
+    if (strategy := of_venue(banner)) != POLLING:
         fail(f"portcullis waits with `{strategy}`, and the other servers with {POLLING}", f"run it with {POLL_SETTING}")
 
 

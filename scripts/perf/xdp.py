@@ -1,5 +1,6 @@
 """Two temporary network namespaces joined by veth, on which every transport works, including xdp."""
 
+import itertools
 import os
 import shutil
 import subprocess
@@ -13,6 +14,8 @@ from .processes import Command, run
 VENUE_ADDRESS = "10.79.0.1"
 CLIENT_ADDRESS = "10.79.0.2"
 
+pair_numbers = itertools.count(1)
+
 
 @dataclass(frozen=True)
 class Network:
@@ -20,6 +23,9 @@ class Network:
     # What precedes the load generator's command, and its options that put the venue at the other end.
     prefix: Command = ()
     options: Command = ()
+    # The same for a server that the script starts: what precedes its command, and where it listens.
+    server_prefix: Command = ()
+    address: str = "127.0.0.1"
 
 
 LOOPBACK = Network("loopback")
@@ -44,7 +50,8 @@ def obstacle() -> str | None:
 
 @contextmanager
 def veth() -> Iterator[Network]:
-    venue, client = (f"portcullis-{role}-{os.getpid()}" for role in ("venue", "client"))
+    pair = f"{os.getpid()}-{next(pair_numbers)}"
+    venue, client = (f"portcullis-{role}-{pair}" for role in ("venue", "client"))
     with ExitStack() as stack:
         for namespace in (venue, client):
             run(["ip", "netns", "add", namespace])
@@ -57,4 +64,5 @@ def veth() -> Iterator[Network]:
             for link in ("lo", "v0"):
                 run(["ip", "-n", namespace, "link", "set", link, "up"])
         run(["ip", "-n", venue, "route", "add", str(GROUPS), "dev", "lo"])
-        yield Network("one veth pair", inside(client), ["--namespace", f"{venue},{VENUE_ADDRESS}"])
+        options = ["--namespace", f"{venue},{VENUE_ADDRESS}"]
+        yield Network("one veth pair", inside(client), options, inside(venue), VENUE_ADDRESS)

@@ -40,6 +40,8 @@ import uk.co.real_logic.artio.util.MutableAsciiBuffer;
 public final class Acceptor implements SessionHandler {
     /** Messages per poll of the library and the engine: Artio's default. With 256 it stalls under sustained load. */
     private static final int FRAGMENTS_MAX = 20;
+    /** Engine and library must not time each other out while the process is suspended. */
+    private static final long REPLY_TIMEOUT_MS = 3_600_000;
 
     private final NewOrderSingleDecoder order = new NewOrderSingleDecoder();
     private final OrderCancelRequestDecoder cancel = new OrderCancelRequestDecoder();
@@ -116,6 +118,7 @@ public final class Acceptor implements SessionHandler {
                 .framerIdleStrategy(engineIdle)
                 .archiverIdleStrategy(new YieldingIdleStrategy())
                 .scheduler(new LowResourceEngineScheduler());
+        engine.replyTimeoutInMs(REPLY_TIMEOUT_MS);
         engine.monitoringFile(aeron + "-engine-counters");
         engine.aeronContext().aeronDirectoryName(aeron);
         engine.aeronArchiveContext()
@@ -139,6 +142,7 @@ public final class Acceptor implements SessionHandler {
                 .sessionAcquireHandler((session, info) -> new Acceptor())
                 .sessionExistsHandler(new AcquiringSessionExistsHandler(true))
                 .libraryAeronChannels(List.of(CommonContext.IPC_CHANNEL));
+        configuration.replyTimeoutInMs(REPLY_TIMEOUT_MS);
         configuration.monitoringFile(aeron + "-library-counters");
         configuration.aeronContext().aeronDirectoryName(aeron);
         FixLibrary library = FixLibrary.connect(configuration);

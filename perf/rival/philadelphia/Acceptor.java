@@ -2,7 +2,7 @@
 // ExecutionReport Canceled. No book, no checks, no log. The responses to one read leave in one
 // write, as the venue's do. scripts/perf-rival builds and runs it.
 //
-//   Acceptor PORT    serves all connections on one thread, which busy-polls
+//   Acceptor PORT ADDRESS    serves all connections on one thread, which busy-polls
 import com.paritytrading.philadelphia.FIXConfig;
 import com.paritytrading.philadelphia.FIXConnection;
 import com.paritytrading.philadelphia.FIXConnectionStatusListener;
@@ -110,7 +110,7 @@ public final class Acceptor implements FIXMessageListener, FIXConnectionStatusLi
     }
 
     public static void main(String[] arguments) throws IOException {
-        InetSocketAddress address = new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[0]));
+        InetSocketAddress address = new InetSocketAddress(arguments[1], Integer.parseInt(arguments[0]));
         ServerSocketChannel listener = ServerSocketChannel.open().bind(address);
         Selector selector = Selector.open();
         listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);

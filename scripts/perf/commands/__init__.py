@@ -10,11 +10,13 @@ COMMANDS = {
     "cluster": "open-loop latency of three hosts, beside Aeron Cluster and a floor",
     "docs": "regenerate the figures of docs/performance.md and the README",
     "fanout": "market data with up to 100 subscribers of unicast, TCP and FIX; compares builds",
+    "fix-open-loop": "open-loop latency beside Philadelphia and Artio, also with AF_XDP; compares two builds",
     "full": "run most measurements once, and keep their results in a directory",
     "goals": "latency and throughput against their goals, in about two minutes",
     "growth": "the engine and whole processes, as orders, instruments and accounts grow",
     "hosts": "open loops from a client host against one venue host or three",
     "quick": "start here: the latency of two loads beside their floors, in about 90 s",
+    "realistic": "latency of the realistic flow, pinned and unpinned; compares two builds",
     "records": "the recorder and its databases; compares layouts or releases",
     "rival": "other FIX servers, exchange-core and Aeron Cluster",
     "sustained": "the saturation rate: the highest that holds, with snapshots and the shadow engine keeping up",
@@ -31,4 +33,4 @@ def main() -> None:
     name = parser.parse_args(sys.argv[1:2]).command
     # The subcommand takes its name for usage and errors from here.
     sys.argv[:2] = [f"{parser.prog} {name}"]
-    importlib.import_module(f".{name}", __name__).main()
+    importlib.import_module(f".{name.replace('-', '_')}", __name__).main()

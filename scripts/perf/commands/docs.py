@@ -10,11 +10,13 @@ that their figures are older. With the default loads, --minutes is then 51.
 `disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is `realistic-rate`
 with a lighter flow. These run only with --only, and are printed unless the page has a block for them.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
+`fix-open-loop` has 20 rounds of 0.2 s for each of --rounds.
 Other rounds of latency last 10 s, or --seconds if that is longer.
 `readme` and `limits` are derived from the other blocks, and also run whenever one of their sources is measured.
-The plots go to images/ beside the page. The veth pair of `curves` needs root, ip and ethtool; without them, it uses
-loopback and leaves out xdp. `records` and `records-age` need PostgreSQL. `stores` needs redis-server, a JDK, Maven,
-and a recorder with its default features. `benchmark rival --help` lists what the comparisons need.
+The plots go to images/ beside the page. The veth pairs of `curves` and `fix-open-loop` need root, ip and ethtool;
+without them, these use loopback and leave out xdp. `records` and `records-age` need PostgreSQL. `stores` needs
+redis-server, a JDK, Maven, and a recorder with its default features. `benchmark rival --help` lists what the
+comparisons need.
 """
 
 import math
@@ -133,7 +135,7 @@ BLOCKS = {
     fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),
     "cluster-latency": Block(450, replicated_latency),
     "realistic-rate": Block(230, lambda bench, args: sustained_rate(bench, args, "realistic")),
-    "fix-open-loop": Block(335, lambda it, args: fix_open_loop.generate(for_latency(it), loop(it, args), args.page)),
+    "fix-open-loop": Block(335, lambda it, args: fix_open_loop.generate_block(it, loop(it, args), args.page)),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
     "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
     "latency": Block(90, lambda bench, args: latency.generate(bench, cores(bench, args))),

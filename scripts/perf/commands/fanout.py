@@ -50,7 +50,6 @@ def main() -> None:
                 comparison.compare_highest_rate(max(args.subscribers), *args.between)
             if "unfollowed" in args.only:
                 comparison.compare_unfollowed()
-            comparison.order.reverse()
         print(f"\n{comparison.summary()}")
 
 

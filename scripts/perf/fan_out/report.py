@@ -1,4 +1,8 @@
-"""Alternates between the builds, and prints each trial as it ends. A summary has the ratios."""
+"""Runs the builds in a shuffled order, and prints each trial as it ends. A summary has the ratios.
+
+Unlike in `rounds.py`, each trial has a new venue and lasts seconds: its memory and losses belong to that venue, and its
+subscribers need the history and the metrics, and would time out on a suspended one.
+"""
 
 import math
 import statistics
@@ -6,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 
+from .. import rounds
 from ..tables import aligned, figure, table, whole
 from . import trial
 from .search import AGE_MS_P99_MAX, Search
@@ -25,7 +30,7 @@ class Comparison:
     def __init__(self, builds: dict[str, Path], options: Options) -> None:
         self.builds = builds
         self.options = options
-        self.order = list(builds)
+        self.orders = rounds.shuffled(list(builds))
         self.has_header = False
         # By measure and build, a value for each round.
         self.values: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
@@ -39,7 +44,7 @@ class Comparison:
         return outcome
 
     def compare_case(self, case: Case) -> None:
-        for build in self.order:
+        for build in next(self.orders):
             outcome = self.run_trial(build, case)
             measures = {
                 "age p50, ms": outcome.delivery.age_ms(50),
@@ -51,15 +56,15 @@ class Comparison:
                 self.values[f"{case.subscribers} {case.kind}: {name}"][build].append(value)
 
     def compare_highest_rate(self, subscribers: int, low: int, high: int) -> None:
-        searches = {build: Search(low, high) for build in self.order}
-        while unfinished := [build for build in self.order if not searches[build].is_done]:
+        searches = {build: Search(low, high) for build in self.builds}
+        while unfinished := [build for build in next(self.orders) if not searches[build].is_done]:
             for build in unfinished:
                 searches[build].record(self.run_trial(build, Case("unicast", subscribers, searches[build].rate)))
         for build, search in searches.items():
             self.values[f"{subscribers} unicast: requests/s within {AGE_MS_P99_MAX} ms"][build].append(search.best)
 
     def compare_unfollowed(self) -> None:
-        for build in self.order:
+        for build in next(self.orders):
             cpu_us = trial.measure_unfollowed_us(self.builds[build], self.options)
             self.values[f"An order that none of {trial.IDLE_CLIENTS} clients follows: CPU µs"][build].append(cpu_us)
 

@@ -78,8 +78,12 @@ def of_members(config: Table, addresses: Sequence[str], changes: Sequence[Table]
             hosts = {other: f"{at}:{LOG_PORT}" for other, at in members.items()}
             member["log_stream"] = {"listen": hosts[name], "key": key}
             member["cluster"] = {"name": name, "hosts": hosts, "election_ms": ELECTION_MS}
-        files.append("".join(f"{table} = {inline(value)}\n" for table, value in member.items()))
+        files.append(as_toml(member))
     return files
+
+
+def as_toml(config: Table) -> str:
+    return "".join(f"{table} = {inline(value)}\n" for table, value in config.items())
 
 
 def inline(value: Any) -> str:

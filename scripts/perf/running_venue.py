@@ -1,0 +1,145 @@
+"""A venue that runs through all rounds of a comparison, and is loaded with `portcullis-perf load --connect`.
+
+`load --start` would start a venue for each round, and scrape its metrics. This venue has the same configuration, and
+tolerates being suspended between its turns. Its data is in the scratch directory.
+"""
+
+import json
+import shutil
+import socket
+import time
+import tomllib
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from . import xdp
+from .bench import Bench, Cores
+from .hosts import config
+from .processes import Command, cpu_ns_by_thread, fail, free_ports, run, spawn, wait_for, warn
+
+# Otherwise a venue would take its suspension for an outage, or for a stalled device.
+SUSPENSION_SETTINGS = ["venue.outage_ms=86400000", "host.stall_ms=60000"]
+# The shortest load after which the generator has written its configuration.
+TRIAL_LOAD = "--rate 1000 --warmup 0.05 --seconds 0.05 --json".split()
+POLL_INTERVAL_S = 0.01
+# The threads that can lag behind the log. They have caught up once they want less than IDLE_SHARE_MAX of a core.
+BACKGROUND_THREADS = ("shadow engine", "feed", "market-data", "snapshots")
+IDLE_SHARE_MAX = 0.2
+IDLE_INTERVAL_S = 0.02
+IDLE_TIMEOUT_S = 10
+
+
+@dataclass(frozen=True)
+class Setup:
+    # The generator's options that determine the sessions and instruments.
+    flow: Command
+    # KEY=VALUE, for the configuration.
+    settings: Sequence[str] = ()
+    # None: no thread is pinned.
+    cores: Cores | None = None
+    durability: str = "process"
+    placement: str = "auto"
+    transport: str = "auto"
+    hosts: int = 1
+    network: xdp.Network = xdp.LOOPBACK
+
+    @property
+    def serve_options(self) -> Command:
+        placement = "fused" if self.cores else self.placement
+        return ["--placement", placement, "--transport", self.transport, "--durability", self.durability]
+
+
+@dataclass(frozen=True)
+class Venue:
+    # The first is the leader's.
+    pids: Sequence[int]
+    # What the leader has printed at its start.
+    banner: Sequence[str]
+    # The generator's options for order entry, and for a subscriber of FIX market data.
+    target: Command
+    subscriber: Command
+
+    def wait_until_idle(self) -> None:
+        """Lets the background threads catch up, so that no work of one round falls into the next."""
+        deadline = time.monotonic() + IDLE_TIMEOUT_S
+        while time.monotonic() < deadline:
+            before_ns = self.background_demand_ns()
+            time.sleep(IDLE_INTERVAL_S)
+            if self.background_demand_ns() - before_ns < IDLE_SHARE_MAX * IDLE_INTERVAL_S * 1e9:
+                return
+        warn(f"a venue is still busy {IDLE_TIMEOUT_S} s after its load; lower the rate")
+
+    def background_demand_ns(self) -> int:
+        hosts = [cpu_ns_by_thread(pid, with_waiting=True) for pid in self.pids]
+        return sum(threads.get(name, 0) for threads in hosts for name in BACKGROUND_THREADS)
+
+
+def with_server(bench: Bench, server: Path) -> Bench:
+    """The same generator with another server. A generator starts the server in its own directory."""
+    programs = bench.scratch / "against"
+    programs.mkdir()
+    shutil.copy(bench.perf, programs)
+    (programs / "portcullis").symlink_to(server.resolve())
+    return replace(bench, programs=programs)
+
+
+@contextmanager
+def running(bench: Bench, setup: Setup) -> Iterator[Venue]:
+    configurations = generated_configurations(bench, setup)
+    leader = configurations[0]
+    # AF_XDP needs fixed ports, and both on one address.
+    fix_port, sbe_port, market_data_port = free_ports(3, socket.SOCK_STREAM)
+    leader["fix"]["listen"] = f"{setup.network.address}:{fix_port}"
+    leader["sbe"]["listen"] = f"{setup.network.address}:{sbe_port}"
+    leader["fix_market_data"]["listen"] = f"{xdp.LOOPBACK.address}:{market_data_port}"
+    with ExitStack() as stack:
+        directory = Path(stack.enter_context(TemporaryDirectory(dir=bench.scratch)))
+        hosts = []
+        for number, configuration in enumerate(configurations, 1):
+            file = directory / f"host{number}.toml"
+            file.write_text(config.as_toml(configuration))
+            serve: Command = [bench.portcullis, "serve", file, "--data", file.with_suffix(""), *setup.serve_options]
+            founding = ["--first-host"] if number == 1 and setup.hosts > 1 else []
+            command = [*setup.network.server_prefix, *taskset(bench, setup.cores), *serve, *founding]
+            hosts.append(stack.enter_context(spawn("portcullis", command)))
+        banner = hosts[0].wait_until_ready()
+        if setup.hosts > 1:
+            wait_for(lambda: count_voters(bench, directory / "host1") == setup.hosts)
+        target = ["--connect", leader["fix"]["listen"], "--prefix", config.SESSION, "--pid", str(hosts[0].pid)]
+        subscriber = ["--market-data", leader["fix_market_data"]["listen"]]
+        yield Venue([host.pid for host in hosts], banner, target, subscriber)
+
+
+def generated_configurations(bench: Bench, setup: Setup) -> list[config.Table]:
+    """The file of each host, as `load --start` writes it. Its passwords are cheap to check: every round logs on."""
+    settings = [word for setting in [*SUSPENSION_SETTINGS, *setup.settings] for word in ("--set", setting)]
+    pinning = setup.cores.options if setup.cores else []
+    options = [*bench.new_venue(setup.durability), "--hosts", str(setup.hosts), *setup.flow, *pinning, *settings]
+    texts: list[str] = []
+    with spawn("the generator", [*bench.taskset, bench.perf, "load", *options, *TRIAL_LOAD]) as generator:
+        directory = bench.scratch / f"portcullis-perf-{generator.pid}"
+        # The generator starts a smaller venue first, and removes all files at its end.
+        while generator.process.poll() is None:
+            with suppress(FileNotFoundError):
+                texts = [(directory / f"host{number + 1}.toml").read_text() for number in range(setup.hosts)]
+            time.sleep(POLL_INTERVAL_S)
+    if generator.process.returncode or not texts:
+        fail(f"the generator could not start {bench.portcullis.resolve()}", "see its messages above")
+    return [tomllib.loads(text) for text in texts]
+
+
+def taskset(bench: Bench, cores: Cores | None) -> Command:
+    """A pinned venue reserves a core for its hot thread. Its other threads share the client's only if they must."""
+    if cores is None:
+        return bench.taskset
+    remaining = set(bench.allowed_cores) - {cores.client, cores.server}
+    allowed = {cores.server, *(remaining or {cores.client})}
+    return ["taskset", "-c", ",".join(map(str, allowed))]
+
+
+def count_voters(bench: Bench, data: Path) -> int:
+    view = json.loads(run([bench.portcullis, "operate", "--json", "cluster", "--data", data]))
+    return sum(host["part"] == "voter" for host in view["cluster"]["hosts"])
