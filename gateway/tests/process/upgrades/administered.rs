@@ -48,6 +48,15 @@ fn a_cluster_of_db69a91f_keeps_the_same_and_its_auctions_end_by_themselves() {
     });
 }
 
+#[test]
+fn a_cluster_of_56fe72d7_keeps_the_same() {
+    continue_cluster("cluster-56fe72d7", "127.77.2.1:19000", |leader| {
+        trade_under_the_new_symbols(leader);
+        continue_reversals_and_approvals(leader, [402, 468]);
+        assert_eq!(waits_for_operator(leader), Value::Null);
+    });
+}
+
 fn waits_for_operator(host: &Venue) -> Value {
     host.operate_ok("get venue")["data"]["auctions_wait_for_operator"].take()
 }
