@@ -13,12 +13,37 @@ pub fn host_name() -> String {
     name.map_or_else(|_| "localhost".into(), |name| name.trim().into())
 }
 
-/// Touches and locks all memory of this process.
+/// Touches and locks all memory of this process. Of a mapped file that it shares, such as the log,
+/// it reads nothing: that could delay a failover by seconds.
 ///
 /// # Errors
 /// An error of the kernel: there is too little memory, or no permission.
 pub fn lock_memory() -> std::io::Result<()> {
-    Ok(rustix::mm::mlockall(rustix::mm::MlockAllFlags::CURRENT)?)
+    use rustix::mm::{MlockAllFlags, mlock, mlockall};
+    let Ok(maps) = std::fs::read_to_string("/proc/self/maps") else {
+        return Ok(mlockall(MlockAllFlags::CURRENT)?);
+    };
+    mlockall(MlockAllFlags::CURRENT | MlockAllFlags::ONFAULT)?;
+    for range in maps.lines().filter_map(unless_shared_file) {
+        // Like `mlockall`, this skips what cannot be touched, such as guard pages.
+        // WHY: only a lock without ONFAULT touches the memory.
+        // SAFETY: the call changes no contents, and fails for addresses that are not mapped.
+        let _ = unsafe { mlock(std::ptr::without_provenance_mut(range.start), range.len()) };
+    }
+    Ok(())
+}
+
+/// The addresses in a line of `/proc/self/maps`.
+fn unless_shared_file(line: &str) -> Option<std::ops::Range<usize>> {
+    let mut fields = line.split_whitespace();
+    let (start, end) = fields.next()?.split_once('-')?;
+    let is_shared = fields.next()?.ends_with('s');
+    // Shared memory without a file has this name.
+    let is_file = fields.nth(3).is_some_and(|path| path.starts_with('/') && path != "/dev/zero");
+    if is_shared && is_file {
+        return None;
+    }
+    Some(usize::from_str_radix(start, 16).ok()?..usize::from_str_radix(end, 16).ok()?)
 }
 
 /// Files that this process creates from now on can be read by its group, and by nobody else.
@@ -105,6 +130,17 @@ pub fn end_with_parent(command: &mut Command) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_lock_touches_all_memory_but_shared_files() {
+        let is_touched = |rest| unless_shared_file(&format!("1000-3000 {rest}")).is_some();
+        assert!(!is_touched("rw-s 0 fe:00 7 /data/journal/000000000000.log"));
+        for other in
+            ["rw-p 0 00:00 0", "r-xp 0 fe:00 7 /bin/a", "rw-s 0 00:01 7 /dev/zero (deleted)"]
+        {
+            assert!(is_touched(other), "{other}");
+        }
+    }
 
     #[test]
     fn the_limit_of_open_files_goes_as_far_as_it_may() {

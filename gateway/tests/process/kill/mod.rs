@@ -4,7 +4,8 @@
 //! `story.rs` reads the log, and `checks.rs` compares. Each check is tested with a planted fault.
 //!
 //! `cluster.rs` does the same to the leaders of three hosts. `slices.rs` interrupts a mass cancel.
-//! `teardown.rs` checks the process that frees a killed host's memory.
+//! `teardown.rs` checks the process that frees a killed host's memory. `copying.rs` kills a writer
+//! within a copy into the mapped log.
 //!
 //! A failure prints its seed and keeps the data. `KILL_SEED=n` sets the first seed, `KILL_RUNS=n`
 //! the number of runs, `KILL_KILLS=n` the kills in each. The seed determines the configuration and
@@ -13,6 +14,7 @@
 mod checks;
 mod client;
 mod cluster;
+mod copying;
 mod full;
 mod history;
 mod listener;

@@ -29,7 +29,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 use storage::derived::shadow_engine::message_store_channel;
-use storage::journal::{self, Durability, Journal, SegmentAllocator};
+use storage::journal::{self, Durability, Journal, PagePreparer, SegmentAllocator};
 use sys::RealDisk;
 use sys::threads::event_ring::event_ring;
 use zerocopy::FromZeros;
@@ -40,6 +40,8 @@ const PASSWORD: &str = "client1";
 /// The connection learns its shapes from these.
 const WARM_UP_ORDERS: u64 = 128;
 const ORDERS: u64 = 256;
+/// Orders in one turn of the page preparer, as at 1600 a second.
+const PREPARER_ORDERS: u64 = 16;
 /// More passes than a start or a logon needs.
 const SETTLING_PASSES: usize = 32;
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -73,6 +75,7 @@ struct FusedVenue {
     events: EventSender,
     checker: Checker,
     _segments: SegmentAllocator<RealDisk>,
+    pages: PagePreparer<RealDisk>,
     client: TcpStream,
     msg_seq_num: u64,
 }
@@ -84,6 +87,7 @@ impl FusedVenue {
             ..journal::Settings::new(1, Durability::Process)
         };
         let mut journal = Journal::open(RealDisk, data, settings, None)?;
+        let pages = journal.page_preparer().context("`process` has a mapped log")?;
         let mut segments = journal.segment_allocator();
         segments.turn()?;
         let limits = Limits { orders_max: 4096, ..Limits::default() };
@@ -126,6 +130,7 @@ impl FusedVenue {
             events,
             checker,
             _segments: segments,
+            pages,
             client,
             msg_seq_num: 0,
         })
@@ -165,6 +170,9 @@ impl FusedVenue {
             self.gateway.transport_mut().wait(TIMEOUT);
         }
         self.expect("150=0")?;
+        if self.msg_seq_num.is_multiple_of(PREPARER_ORDERS) {
+            self.pages.turn()?;
+        }
         self.settle();
         Ok(())
     }

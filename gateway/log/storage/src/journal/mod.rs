@@ -10,9 +10,11 @@
 //! ```
 //! With `disk` there is one write at a time, and everything appended meanwhile is in the next one.
 //! The journal does not perform writes itself: its own thread does ([`Journal::write_on_thread`]),
-//! or the gateway's ring (`gateway/src/server/threads.rs`), or a test. `recovery.rs` finds the end of the log,
-//! `segments/` manages the files, `walk.rs` reads them, and `reader.rs` follows the log while it
-//! is written.
+//! or the gateway's ring (`gateway/src/server/threads.rs`), or a test. Otherwise `append` gives
+//! each batch to the kernel: by a copy into the mapped segment (`segments/mapped.rs`), or `pwrite`.
+//!
+//! `recovery.rs` finds the end of the log, `segments/` manages the files, `walk.rs` reads them, and
+//! `reader.rs` follows the log while it is written.
 
 mod beginning;
 mod copying;
@@ -32,6 +34,8 @@ pub use copying::CopyError;
 pub use errors::OpenError;
 pub use reader::{JournalReader, JournalReaders};
 pub use recovery::Recovered;
+#[doc(hidden)]
+pub use segments::PagePreparer;
 pub use segments::SegmentAllocator;
 
 // The journal tools (cli/journal/reading/files.rs) use the same checks as a start.
@@ -347,6 +351,21 @@ impl<D: Disk> Journal<D> {
         self.segment_allocator.as_mut().expect("the allocator does not run yet").budget = budget;
     }
 
+    /// Lets batches be copied into the mapped segments, as far as the turns of the returned
+    /// preparer have made their pages ready. `None` with `disk`. The first mapping installs a
+    /// handler of SIGBUS.
+    ///
+    /// # Panics
+    /// If the segment allocator runs already.
+    #[doc(hidden)]
+    pub fn page_preparer(&mut self) -> Option<PagePreparer<D>> {
+        if self.durability == Durability::Disk {
+            return None;
+        }
+        let allocator = self.segment_allocator.as_mut().expect("the allocator does not run yet");
+        Some(self.segments.map(allocator))
+    }
+
     /// Lets the allocator bring a new log to its full size now, before it is needed.
     pub fn grow(&mut self) {
         self.segments.grow();
@@ -396,6 +415,7 @@ impl<D: Disk> Journal<D> {
             (Durability::Disk, false) => {
                 "the kernel's cache and a sync, as there is no O_DIRECT for 512-byte sectors here"
             }
+            _ if self.segments.is_mapped() => "a copy into the mapped segment",
             (Durability::Process | Durability::None, _) => "pwrite",
         })
     }
@@ -437,6 +457,7 @@ impl<D: Disk> Journal<D> {
             return Ok(()); // Every batch is durable already.
         }
         let Some(current) = self.segments.current_number() else { return Ok(()) };
+        self.segments.update_modification_time()?;
         // An earlier process that was killed may have left its segments to the kernel too.
         for number in self.layout.numbers(&self.disk)?.into_iter().filter(|it| *it <= current) {
             match self.disk.open(&self.layout.path(number), Access::Write) {
@@ -497,9 +518,17 @@ impl<D: Disk> Journal<D> {
         self.committed.push_back(group);
     }
 
-    /// Writes the current group to the kernel, which is sufficient for `process`.
+    /// Gives the current group, a single batch, to the kernel, which is sufficient for `process`.
     fn write_through(&mut self) {
         let Some(mut group) = self.filling.take() else { return };
+        if self.segments.copy(&group.buffer[..group.bytes], group.offset).is_err() {
+            self.write_to_cache(&mut group);
+        }
+        self.commit(group);
+        self.open_next_group();
+    }
+
+    fn write_to_cache(&self, group: &mut Group) {
         // The kernel reads a block from the device before it changes a part of it. So the write
         // that enters a block fills it with zeros, and later ones find it in the cache.
         let end = group.offset + group.bytes as u64;
@@ -517,8 +546,6 @@ impl<D: Disk> Journal<D> {
                 self.layout.directory.display()
             );
         }
-        self.commit(group);
-        self.open_next_group();
     }
 
     fn open_next_group(&mut self) {

@@ -180,6 +180,60 @@ pub trait DiskFile: Clone + Send + Sync + 'static {
 
     /// Whether writes bypass the kernel's cache.
     fn is_direct(&self) -> bool;
+
+    /// Whether [`Self::map`] is meant for this file's file system.
+    fn is_mappable(&self) -> bool {
+        false
+    }
+
+    /// Maps the first `bytes` of a file that is open for writing.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn map(&self, _bytes: u64) -> io::Result<Box<dyn FileMapping>> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+}
+
+/// An aligned [`Piece`] of this length is copied wholly or not at all.
+pub const WORD_BYTES: usize = 8;
+
+/// Bytes for a place in a mapped file.
+#[derive(Clone, Copy, Debug)]
+pub struct Piece<'a> {
+    /// Offset in the file.
+    pub offset: u64,
+    /// The data.
+    pub bytes: &'a [u8],
+}
+
+/// The file has a part of the bytes at most. [`DiskFile::write_at`] writes them or gives the cause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NotCopied;
+
+/// The pages of a file in the kernel's cache. A copy is as durable as [`DiskFile::write_at`].
+pub trait FileMapping: Send + Sync {
+    /// Makes a range writable without a page fault, until the kernel writes it to the device.
+    ///
+    /// # Errors
+    /// An error of the kernel, such as a full disk.
+    fn prepare(&self, range: std::ops::Range<u64>) -> io::Result<()>;
+
+    /// Copies the pieces in their order. If the process dies meanwhile, any bytes of one piece
+    /// are written, and none of the later ones.
+    ///
+    /// # Errors
+    /// See [`NotCopied`].
+    fn copy(&self, pieces: &[Piece<'_>]) -> Result<(), NotCopied>;
+
+    /// Undoes [`Self::prepare`]. What was copied stays in the file.
+    fn release(&self, range: std::ops::Range<u64>);
+
+    /// Sets the file's modification time, which a copy does not.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn mark_modified(&self) -> io::Result<()>;
 }
 
 /// One block with the alignment that devices need.

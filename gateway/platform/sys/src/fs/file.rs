@@ -3,10 +3,11 @@
 //! Durable writes bypass the kernel's cache if the file system supports it (`O_DIRECT`, one
 //! `pwritev2` with `RWF_DSYNC`); otherwise they use `pwrite` and `fdatasync`. Contract: `disk.rs`.
 //!
-//! The direct route commits a batch in a single device write. Files are not memory-mapped: write
-//! faults cost more CPU time than `pwrite`, and a disk error would arrive as SIGBUS.
+//! The direct route commits a batch in a single device write. `mapping.rs` writes to the cache
+//! without a system call.
 
-use crate::fs::disk::{Access, Blocks, DISK_BLOCK, DISK_SECTOR, Disk, DiskFile};
+use crate::fs::disk::{Access, Blocks, DISK_BLOCK, DISK_SECTOR, Disk, DiskFile, FileMapping};
+use crate::fs::mapping::{SharedMapping, is_mappable};
 use crate::fs::reading::read_at;
 use rustix::fs::{Advice, AtFlags, FallocateFlags, StatxFlags, fallocate};
 use rustix::io::{Errno, ReadWriteFlags};
@@ -253,6 +254,14 @@ impl DiskFile for RealFile {
 
     fn is_direct(&self) -> bool {
         self.direct
+    }
+
+    fn is_mappable(&self) -> bool {
+        is_mappable(&self.file)
+    }
+
+    fn map(&self, bytes: u64) -> io::Result<Box<dyn FileMapping>> {
+        Ok(Box::new(SharedMapping::new(Arc::clone(&self.file), bytes as usize)?))
     }
 }
 

@@ -3,6 +3,7 @@
 pub mod budget;
 pub mod disk;
 pub mod file;
+mod mapping;
 pub mod mounts;
 pub mod reading;
 pub mod rotating;

@@ -12,7 +12,9 @@ use engine::log::simulated::Dice;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use storage::derived::shadow_engine::DerivedStores;
-use storage::journal::{Durability, Journal, JournalReader, SegmentAllocator, Settings};
+use storage::journal::{
+    Durability, Journal, JournalReader, PagePreparer, SegmentAllocator, Settings,
+};
 use storage::recovery;
 use sys::fs::sim_disk::{Fault, Lie, SimDisk, SimWrite};
 use sys::{Disk, DiskFile, DiskWritten};
@@ -61,6 +63,7 @@ pub struct Real {
     pub disk: SimDisk,
     dice: Dice,
     segment_allocator: Option<SegmentAllocator<SimDisk>>,
+    page_preparer: Option<PagePreparer<SimDisk>>,
     /// Current write, and the number of turns until it ends.
     writing: Option<(SimWrite, u64)>,
     write_turns: u64,
@@ -117,6 +120,7 @@ impl Real {
             disk,
             dice,
             segment_allocator: None,
+            page_preparer: None,
             writing: None,
             damaged: false,
             writes: 0,
@@ -230,6 +234,7 @@ impl Store for Real {
         if self.dice.hits(300) {
             begun.journal.keep_recent_bytes(16 << 10);
         }
+        self.page_preparer = begun.journal.page_preparer();
         self.segment_allocator = Some(begun.journal.segment_allocator());
         let keeping = DerivedStores {
             history: begun.history,
@@ -254,6 +259,9 @@ impl Store for Real {
             && let Some(segment_allocator) = &mut self.segment_allocator
         {
             let _ = segment_allocator.turn(); // It is tried again, and the journal says when there is none left.
+            if let Some(page_preparer) = &mut self.page_preparer {
+                let _ = page_preparer.turn(); // The journal then writes without it.
+            }
         }
         self.dead()?;
         self.carry_writes(journal);
@@ -268,7 +276,9 @@ impl Store for Real {
 
     fn end(&mut self, _: Option<Self::Log>) {
         self.deaths.in_recovery += u64::from(self.segment_allocator.is_none());
-        (self.writing, self.segment_allocator) = (None, None);
+        self.writing = None;
+        self.segment_allocator = None;
+        self.page_preparer = None;
         self.disk.forget_plans();
         self.disk.set_space(u64::MAX); // Somebody has made room.
         if self.trouble.durability == Durability::Disk && self.dice.hits(700) {

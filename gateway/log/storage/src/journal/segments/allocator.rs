@@ -1,5 +1,6 @@
 //! Creates, reuses and deletes the segments of a journal, on a cold thread.
 
+use super::mapped::MappedSegments;
 use super::writeback::Writeback;
 use super::{Fresh, GROWTH_STEP, Layout, SPARE_FILE, Segments, Shared, access};
 use crate::journal::{Durability, Settings};
@@ -46,6 +47,8 @@ pub struct SegmentAllocator<D: Disk> {
     /// It has a thread of its own, on which it may wait for the log to grow.
     follows_growth: bool,
     pub(in crate::journal) budget: WriteBudget,
+    /// `None`: the log is not mapped.
+    pub(super) mapped: Option<MappedSegments<D::File>>,
     shared: Arc<Shared>,
 }
 
@@ -67,7 +70,7 @@ pub(in crate::journal) fn open<D: Disk>(
             file.sync()?;
         }
         let file = disk.open(&layout.path(number), access(settings.durability))?;
-        Some(Fresh { number, file })
+        Some(Fresh { number, file, mapped: None })
     } else {
         None
     };
@@ -95,6 +98,7 @@ pub(in crate::journal) fn open<D: Disk>(
         growth,
         follows_growth: false,
         budget: WriteBudget::new(0),
+        mapped: None,
         shared: Arc::clone(&shared),
     };
     Ok((
@@ -163,6 +167,7 @@ impl<D: Disk> SegmentAllocator<D> {
             disk: self.disk.clone(),
             layout: self.layout.clone(),
             shared: Arc::downgrade(&self.shared),
+            mapped: self.mapped.clone(),
             started_bytes: self.shared.log_bytes.load(Ordering::Relaxed),
         }
     }
@@ -207,7 +212,8 @@ impl<D: Disk> SegmentAllocator<D> {
         self.old.push_back(number);
         self.next += 1;
         self.remove_surplus()?;
-        Ok(Fresh { number, file })
+        let mapped = self.mapped.as_ref().and_then(|mapped| mapped.add(number, &file));
+        Ok(Fresh { number, file, mapped })
     }
 
     /// Creates a segment under a temporary name; it gets its own name when it is complete.

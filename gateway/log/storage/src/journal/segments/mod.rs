@@ -10,22 +10,29 @@
 //!
 //! A new log starts small, so that a venue for a test does not take three whole segments: its first
 //! segment has holes after 8 MiB. The allocator fills them, and creates the next
-//! segments, in proportion to the length of the log. Next: `allocator.rs`, `writeback.rs`.
+//! segments, in proportion to the length of the log. Next: `allocator.rs`, `preparer.rs`,
+//! `writeback.rs`.
 
 mod allocator;
+mod mapped;
+mod preparer;
 mod writeback;
 
 pub use allocator::SegmentAllocator;
 pub(super) use allocator::open;
+pub use preparer::PagePreparer;
 
 use crate::journal::Durability;
 use engine::log::BATCH_ALIGN;
+use mapped::{MappedSegment, MappedSegments};
+use preparer::Growth;
 use std::collections::VecDeque;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
+use sys::fs::disk::NotCopied;
 use sys::{Access, Disk, DiskFile};
 
 /// The name of a segment until it is complete.
@@ -89,6 +96,8 @@ impl Layout {
 struct Fresh<F> {
     number: u64,
     file: F,
+    /// `None`: all its batches are written with `pwrite`.
+    mapped: Option<Arc<MappedSegment<F>>>,
 }
 
 /// State shared by the journal and its allocator, beside the segments themselves.
@@ -230,13 +239,14 @@ impl<F: DiskFile> Segments<F> {
         // Nothing was written since a start at the end of a segment.
         if self.current.is_none() && number < self.first_allocated {
             let last = self.first_allocated - 1;
-            self.current = Some(Fresh { number: last, file: open(&self.layout.path(last))? });
+            let file = open(&self.layout.path(last))?;
+            self.current = Some(Fresh { number: last, file, mapped: None });
         }
         while let Some(current) = self.current.take_if(|current| current.number > number) {
             let before = current.number - 1;
             let file = open(&self.layout.path(before))?;
             self.returned.push_front(current);
-            self.current = Some(Fresh { number: before, file });
+            self.current = Some(Fresh { number: before, file, mapped: None });
             self.known.retain(|(known, _)| *known <= before);
         }
         Ok(())
@@ -249,6 +259,43 @@ impl<F: DiskFile> Segments<F> {
     /// The segment that is being written.
     pub(super) fn current(&self) -> &F {
         &self.current.as_ref().expect("a batch was placed in it").file
+    }
+
+    /// Copies a batch into the current segment, if that is mapped and its pages are ready.
+    #[inline]
+    pub(super) fn copy(&self, batch: &[u8], offset: u64) -> Result<(), NotCopied> {
+        self.current_mapped().ok_or(NotCopied)?.copy(batch, offset)
+    }
+
+    /// Lets the current segment's modification time include the last copy.
+    pub(super) fn update_modification_time(&self) -> io::Result<()> {
+        match self.current_mapped() {
+            Some(mapped) if mapped.take_is_modified() => mapped.mark_modified(),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn is_mapped(&self) -> bool {
+        self.current_mapped().is_some()
+    }
+
+    #[inline]
+    fn current_mapped(&self) -> Option<&MappedSegment<F>> {
+        self.current.as_ref()?.mapped.as_deref()
+    }
+
+    /// Maps the current segment and all that `allocator` will make.
+    pub(super) fn map<D: Disk<File = F>>(
+        &mut self,
+        allocator: &mut SegmentAllocator<D>,
+    ) -> PagePreparer<D> {
+        let segments = MappedSegments::new(self.layout.segment_bytes);
+        if let Some(current) = &mut self.current {
+            current.mapped = segments.add(current.number, &current.file);
+        }
+        allocator.mapped = Some(segments.clone());
+        let growth = Growth::new(self.shared.log_bytes.load(Ordering::Relaxed));
+        PagePreparer { shared: Arc::downgrade(&self.shared), segments, growth }
     }
 
     /// Number of the current segment; `None`: the first one is not ready yet.

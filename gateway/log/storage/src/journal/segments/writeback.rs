@@ -3,6 +3,7 @@
 //! Left alone, Linux writes back half a minute of log at once, which stalls orders for tens of
 //! milliseconds. This makes nothing durable, and never waits for the device to finish.
 
+use super::mapped::MappedSegments;
 use super::{Layout, Shared};
 use problems::ProblemKind;
 use std::io;
@@ -17,10 +18,11 @@ const INTERVAL: Duration = Duration::from_millis(250);
 const PIECE_BYTES: u64 = 64 << 10;
 
 /// See the top of this file.
-pub(in crate::journal) struct Writeback<D> {
+pub(in crate::journal) struct Writeback<D: Disk> {
     pub(super) disk: D,
     pub(super) layout: Layout,
     pub(super) shared: Weak<Shared>,
+    pub(super) mapped: Option<MappedSegments<D::File>>,
     /// The length of the log whose writeback has been started.
     pub(super) started_bytes: u64,
 }
@@ -65,6 +67,9 @@ impl<D: Disk> Writeback<D> {
     }
 
     fn start(&self, part: Part) -> io::Result<()> {
+        if let Some(mapped) = &self.mapped {
+            mapped.release(part.segment, part.bytes.clone());
+        }
         match self.disk.open(&self.layout.path(part.segment), Access::Read) {
             // A snapshot has replaced the segment.
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
@@ -81,8 +86,13 @@ mod tests {
     fn each_whole_piece_is_written_once_and_again_after_a_rewind() {
         const P: u64 = PIECE_BYTES;
         let layout = Layout::new("data".as_ref(), 4 * P);
-        let mut writeback =
-            Writeback { disk: sys::RealDisk, layout, shared: Weak::new(), started_bytes: 0 };
+        let mut writeback = Writeback {
+            disk: sys::RealDisk,
+            layout,
+            shared: Weak::new(),
+            mapped: None,
+            started_bytes: 0,
+        };
         let mut parts =
             |log_bytes| Vec::from_iter(std::iter::from_fn(|| writeback.next_part(log_bytes)));
         let part = |segment, bytes| Part { segment, bytes };

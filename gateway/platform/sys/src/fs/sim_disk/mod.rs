@@ -6,9 +6,11 @@
 //! Faults are planned by the number of the I/O operation that they affect. The same seed and the
 //! same calls give the same disk. `state.rs` is the device. Contract: `fs/disk.rs`.
 
+mod mapping;
 mod state;
 
-use crate::fs::disk::{Access, Disk, DiskFile, DiskWrite, DiskWritten};
+use crate::fs::disk::{Access, Disk, DiskFile, DiskWrite, DiskWritten, FileMapping};
+use mapping::SimMapping;
 use state::State;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -36,6 +38,16 @@ pub enum Lie {
     Sync,
     /// Syncs of directories have no effect.
     SyncDir,
+}
+
+/// The copies into mapped files so far.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Copies {
+    /// They have ended.
+    pub whole: u64,
+    /// A fault has interrupted them.
+    pub cut: u64,
 }
 
 /// The disk. Clones refer to the same one.
@@ -67,6 +79,11 @@ impl SimDisk {
     /// Number of operations so far, which is the number of the next one.
     pub fn operations(&self) -> u64 {
         self.state().operations
+    }
+
+    /// See [`Copies`].
+    pub fn copies(&self) -> Copies {
+        self.state().copies
     }
 
     /// Whether a [`Fault::Crash`] has occurred.
@@ -277,6 +294,16 @@ impl DiskFile for SimFile {
 
     fn is_direct(&self) -> bool {
         true
+    }
+
+    fn is_mappable(&self) -> bool {
+        true
+    }
+
+    fn map(&self, _: u64) -> io::Result<Box<dyn FileMapping>> {
+        self.check()?;
+        self.disk.state().operation()?;
+        Ok(Box::new(SimMapping(self.clone())))
     }
 }
 

@@ -1,7 +1,7 @@
 //! The device behind a `SimDisk`: durable data, data that only the kernel has, and how they
 //! diverge.
 
-use crate::fs::sim_disk::{Fault, Lie};
+use crate::fs::sim_disk::{Copies, Fault, Lie};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -46,6 +46,7 @@ pub(super) struct State {
     random: u64,
     pub(super) life: u64,
     pub(super) operations: u64,
+    pub(super) copies: Copies,
     pub(super) plans: Vec<(Fault, u64)>,
     pub(super) lies: Vec<Lie>,
     pub(super) dead: bool,
@@ -73,6 +74,7 @@ impl State {
             random: seed,
             life: 0,
             operations: 0,
+            copies: Copies::default(),
             plans: Vec::new(),
             lies: Vec::new(),
             dead: false,
@@ -87,7 +89,7 @@ impl State {
     }
 
     /// A number below `end`.
-    fn below(&mut self, end: usize) -> usize {
+    pub(super) fn below(&mut self, end: usize) -> usize {
         crate::split_mix::split_mix(&mut self.random) as usize % end
     }
 
@@ -116,6 +118,11 @@ impl State {
         due.map(|at| self.plans.remove(at)).is_some()
     }
 
+    /// Whether a fault is due. It still occurs in the next operation to which it applies.
+    pub(super) fn is_planned(&self, fault: Fault) -> bool {
+        self.plans.iter().any(|(planned, from)| *planned == fault && *from < self.operations)
+    }
+
     pub(super) fn changes(&self) -> io::Result<()> {
         if self.read_only { Err(io::ErrorKind::ReadOnlyFilesystem.into()) } else { Ok(()) }
     }
@@ -125,6 +132,18 @@ impl State {
     pub(super) fn write(&mut self, inode: usize, bytes: &[u8], offset: u64) -> io::Result<()> {
         let begun = self.start(inode, bytes, offset, false);
         begun.and_then(|_| if self.hits(Fault::Write) { Err(failed()) } else { Ok(()) })
+    }
+
+    /// Stores bytes into a mapping. The kernel writes whole sectors back.
+    pub(super) fn store(&mut self, at: usize, bytes: &[u8], offset: usize) {
+        let id = self.next_id;
+        self.next_id += 1;
+        let inode = &mut self.inodes[at];
+        put(&mut inode.now, offset, bytes);
+        let start = offset - offset % SECTOR;
+        let end = (offset + bytes.len()).next_multiple_of(SECTOR).min(inode.now.len());
+        let bytes = inode.now[start..end].to_vec();
+        inode.pending.push(Pending { id, offset: start, bytes, hidden: false });
     }
 
     /// Starts a durable write. Readers do not see it before it ends.
@@ -203,7 +222,7 @@ impl State {
         Ok(())
     }
 
-    fn take_space(&mut self, at: usize, offset: usize, bytes: usize) -> io::Result<()> {
+    pub(super) fn take_space(&mut self, at: usize, offset: usize, bytes: usize) -> io::Result<()> {
         let taken = &mut self.inodes[at].taken;
         let end = (offset + bytes).div_ceil(BLOCK);
         taken.resize(taken.len().max(end), false);

@@ -73,6 +73,33 @@ fn what_the_kernel_has_survives_any_kill() {
 }
 
 #[test]
+fn a_kill_in_the_middle_of_any_copy_leaves_an_end_that_a_start_accepts() {
+    let mut cut_copies = 0;
+    each_seed(10, "a_kill_in_the_middle", |seed| {
+        let plan = Plan { steps: 120, ..Plan::new(seed, Durability::Process) };
+        let undisturbed = SimDisk::new(seed);
+        World::default().live(&undisturbed, &plan, 0)?;
+        for at in 0..undisturbed.operations() {
+            let reported = |why| format!("kill at operation {at}: {why}");
+            let disk = SimDisk::new(seed ^ at << 32);
+            let mut world = World::default();
+            disk.plan(Fault::Crash, at);
+            world.live(&disk, &plan, 0).map_err(reported)?;
+            die(&disk, false);
+            if disk.copies().cut == 0 {
+                continue;
+            }
+            cut_copies += 1;
+            world.live(&disk, &plan, 1).map_err(reported)?;
+            die(&disk, false);
+            world.live(&disk, &Plan { steps: 0, ..plan }, 2).map_err(reported)?;
+        }
+        Ok(())
+    });
+    assert!(cut_copies >= 50, "{cut_copies} copies were cut");
+}
+
+#[test]
 fn a_crash_at_every_operation_and_another_during_recovery_change_nothing() {
     let mut most = 0;
     each_seed(tier::cases(3), "a_crash_at_every_operation", |seed| {

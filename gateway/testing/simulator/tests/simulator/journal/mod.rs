@@ -5,6 +5,7 @@
 //! `rejections.rs` tests every reason not to start, and its message.
 
 mod crash;
+mod mapped;
 mod rejections;
 mod world;
 

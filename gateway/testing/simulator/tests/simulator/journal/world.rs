@@ -14,7 +14,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::PathBuf;
 use std::sync::Once;
 use storage::journal::{
-    Begin, Durability, Journal, JournalReader, OpenError, SegmentAllocator, Settings,
+    Begin, Durability, Journal, JournalReader, OpenError, PagePreparer, SegmentAllocator, Settings,
 };
 use sys::fs::sim_disk::{Lie, SimDisk, SimWrite};
 use sys::{Blocks, Disk, DiskWritten};
@@ -128,6 +128,7 @@ struct Life<'a> {
     dice: Dice,
     journal: Journal<SimDisk>,
     segment_allocator: SegmentAllocator<SimDisk>,
+    page_preparer: Option<PagePreparer<SimDisk>>,
     reader: JournalReader<SimDisk>,
     /// Batches that the reader has seen since the beginning of the log.
     read: usize,
@@ -167,6 +168,7 @@ impl World {
             }
             Err(error) => return Err(format!("cannot open: {error}")),
         };
+        let page_preparer = journal.page_preparer();
         let segment_allocator = journal.segment_allocator();
         self.be_told(&mut journal, from)?;
         let reader = journal.reader(None);
@@ -178,6 +180,7 @@ impl World {
             dice,
             journal,
             segment_allocator,
+            page_preparer,
             reader,
             read: from,
             writing: None,
@@ -246,6 +249,11 @@ impl Life<'_> {
             6 => {
                 let batches = self.dice.below(8);
                 self.follow(batches)?;
+            }
+            7 | 8 => {
+                if let Some(page_preparer) = &mut self.page_preparer {
+                    let _ = page_preparer.turn(); // The journal then writes without it.
+                }
             }
             _ => {}
         }
