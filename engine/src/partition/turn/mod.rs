@@ -289,6 +289,12 @@ impl<L: Log> Partition<L> {
         self.pacing.tick_due().filter(|end| self.live && self.last_time < *end)
     }
 
+    /// Lets [`Self::request_memory`] also request the first part of each table, `bytes_max` in all.
+    #[doc(hidden)]
+    pub fn want_first_memory(&mut self, bytes_max: usize) {
+        *self.residency = Residency::with_first_parts(&self.engine, bytes_max);
+    }
+
     /// Calls `request` with the addresses that the engine will touch soon, each range until it is
     /// accepted.
     #[inline]

@@ -12,7 +12,9 @@ use std::cell::Cell;
 use std::io;
 use std::ops::Range;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{SyncSender, sync_channel};
+use std::time::Duration;
 
 /// Requests that may wait.
 const QUEUE_MAX: usize = 4096;
@@ -24,6 +26,9 @@ const BLOCK_BYTES_MIN: usize = 4096;
 const STACK_BYTES: usize = 256 << 10;
 
 static QUEUE: OnceLock<SyncSender<Range<usize>>> = OnceLock::new();
+
+/// Requests that the thread has not finished.
+static PENDING: AtomicUsize = AtomicUsize::new(0);
 
 thread_local! {
     /// Bytes that this thread's next allocations may still have populated.
@@ -47,6 +52,7 @@ pub fn start(on_unsupported: impl FnOnce() + Send + 'static) {
             for range in requests {
                 // It fails for memory that has been freed since, which nobody will touch.
                 let _ = advise(range, libc::MADV_POPULATE_WRITE);
+                PENDING.fetch_sub(1, Ordering::Release);
             }
         });
         queue
@@ -55,7 +61,20 @@ pub fn start(on_unsupported: impl FnOnce() + Send + 'static) {
 
 /// Has a range of addresses populated, without waiting. `false`: the queue is full.
 pub fn request(range: Range<usize>) -> bool {
-    QUEUE.get().is_none_or(|queue| queue.try_send(range).is_ok())
+    let Some(queue) = QUEUE.get() else { return true };
+    PENDING.fetch_add(1, Ordering::Relaxed);
+    let is_queued = queue.try_send(range).is_ok();
+    if !is_queued {
+        PENDING.fetch_sub(1, Ordering::Relaxed);
+    }
+    is_queued
+}
+
+/// Waits until everything that was requested is resident.
+pub fn await_requests() {
+    while PENDING.load(Ordering::Acquire) > 0 {
+        std::thread::sleep(Duration::from_millis(1));
+    }
 }
 
 /// Has the memory populated that `build` allocates, in order of allocation and up to 64 MiB. It
@@ -82,6 +101,7 @@ pub(crate) fn on_allocated(block: *mut u8, bytes: usize) -> *mut u8 {
         && let Some(queue) = QUEUE.get()
     {
         BUDGET.set(0); // A full queue allocates.
+        PENDING.fetch_add(1, Ordering::Relaxed);
         let _ = queue.send(block.addr()..block.addr() + bytes);
         BUDGET.set(left);
     }

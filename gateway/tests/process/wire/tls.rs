@@ -181,9 +181,9 @@ fn large_records_cause_no_page_faults_on_the_hot_thread() {
         let logon = format!("98=0|108=600|141=Y|553={name}|554=client{number}|");
         let mut client = Client::connect(&authority, venue.tls_addresses()[0], &[]);
         assert!(exchange(&mut client, &route.message("A", 1, now_ns(), &logon)).has("35=A"));
-        // One write of about 15 KiB, with a response to its last message.
-        let mut burst = Vec::from_iter((2..190).flat_map(|n| route.message("0", n, now_ns(), "")));
-        burst.extend(route.message("1", 190, now_ns(), "112=last|"));
+        // One write that fills a record of 16 KiB, with a response to its last message.
+        let mut burst = Vec::from_iter((2..300).flat_map(|n| route.message("0", n, now_ns(), "")));
+        burst.extend(route.message("1", 300, now_ns(), "112=last|"));
         (client, burst)
     });
     let faults = clients.each_mut().map(|(client, burst)| {

@@ -14,8 +14,9 @@ const PIECE_BYTES: usize = 4096;
 const WIRE_BYTES: usize = 16 << 10;
 /// The receive buffer of rustls begins with this size, and grows to that of a record.
 const FIRST_READ_BYTES: usize = 4096;
-/// More than the longest record.
-const HEAP_RESERVE_BYTES: usize = 24 << 10;
+/// That buffer doubles to 32 KiB for the longest record, and is copied from its former 16 KiB. A
+/// reserve of 64 KiB would be a mapping of its own, and leave the heap when it is freed.
+const HEAP_RESERVE_BYTES: usize = 56 << 10;
 
 /// Buffer sizes of a connection, as in `TransportLimits`.
 #[derive(Clone, Copy)]
@@ -57,6 +58,9 @@ impl Session {
         let mut tls = ServerConnection::new(config)?;
         // `encrypt` gives it more only when it has sent everything.
         tls.set_buffer_limit(None);
+        // Filled once, so that this thread takes the page faults.
+        let mut wire = vec![1; WIRE_BYTES];
+        std::hint::black_box(&mut wire).clear();
         Ok(Self {
             tls,
             peer,
@@ -64,7 +68,7 @@ impl Session {
             send: vec![0; sizes.send].into(),
             filled: 0,
             wanted: 0,
-            wire: Vec::with_capacity(WIRE_BYTES),
+            wire,
             heap_reserve: Vec::new(),
             end: None,
             is_full: false,
