@@ -8,10 +8,11 @@
 //! | `journal` | Writes and syncs the log with durability `disk`, unless the gateway's io_uring does so. |
 //! | `publisher` | Sends the packets of lines A and B, which it takes from a ring. |
 //! | `segments` | Preallocates and recycles log segments (`journal/segments/allocator.rs`). By default, a new standalone log starts with 8 MiB and grows in steps (docs/wire/journal.md#reused-files). |
+//! | `log pages` | Maps the log's segments and prepares their next pages, unless the durability is `disk` (`journal/segments/preparer.rs`). |
 //! | `writeback` | Has the kernel write the log to the device in small steps, unless the durability is `disk`. |
 //! | `populate` | Takes the page faults (docs/memory.md) of the hot threads in advance. |
 //! | `consumers` | Saves the positions of named log consumers, and shares them with the other hosts. |
-//! | `shadow engine` | Reapplies committed batches and compares hashes with the engine. Writes message stores, feed history and cluster membership, encodes snapshots in memory, and sends the snapshot channel. Since it may share a core with a hot thread, it runs at low priority and yields between short bursts of work. |
+//! | `shadow engine` | Reapplies committed batches and compares hashes with the engine. Writes message stores, feed history and cluster membership, encodes snapshots in memory, and sends the snapshot channel. Since it may share a core with a hot thread, it runs at low priority and yields between short bursts of work. While it stays behind, a second thread of this name does its work at normal priority. |
 //! | `snapshots` | Syncs the message stores, then writes the encoded snapshot. It shares a write budget (docs/backup.md#background-writes) with `segments`. |
 //! | `resends` | Serves resends, also while the shadow engine encodes a snapshot or a cycle of the snapshot channel. |
 //! | `queries` | Reads the shadow engine's state between its turns, for admin requests and metrics, and runs the admin service's jobs on the catalog. It runs at normal priority, so that a busy host still plans a large import in time. |

@@ -11,8 +11,9 @@ pub mod statistics;
 use crate::book::{Book, Level};
 use crate::feed_event::{FeedEvent, State};
 use crate::instrument_map::InstrumentMap;
+use crate::packet::Packet;
 use crate::subscriber::{Line, Subscriber, SubscriberLimits};
-use crate::{BookMessage, Instrument};
+use crate::{BookMessage, Instrument, ends_event};
 use daily::{Traded, day_end};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
@@ -40,6 +41,10 @@ pub struct Views {
     instruments: InstrumentMap<Of>,
     days: DayEnds,
     next: u64,
+    limits: SubscriberLimits,
+    keeps_books: bool,
+    /// The last message that the subscriber did not get has not ended its event.
+    is_amid_event: bool,
 }
 
 /// The end of the trading day that a time belongs to, in nanoseconds UTC.
@@ -54,33 +59,49 @@ impl Views {
     /// The same with days that end when `days` says, such as by the clock of a place.
     pub fn with_days(limits: SubscriberLimits, days: DayEnds) -> Self {
         let subscriber = Subscriber::new(limits);
-        Self { subscriber, instruments: InstrumentMap::default(), days, next: 0 }
+        let instruments = InstrumentMap::default();
+        Self {
+            subscriber,
+            instruments,
+            days,
+            next: 0,
+            limits,
+            keeps_books: true,
+            is_amid_event: false,
+        }
+    }
+
+    /// From now on only the statistics follow the feed. Its packets must come once, and in order.
+    #[doc(hidden)]
+    pub fn drop_books(&mut self) {
+        self.is_amid_event = !self.is_between_events();
+        self.keeps_books = false;
+        self.subscriber = Subscriber::new(self.limits);
+        self.instruments.values_mut().for_each(|of| of.depth = None);
+    }
+
+    /// Undoes [`Self::drop_books`]. The books join at the next packet, and need a snapshot.
+    #[doc(hidden)]
+    pub fn keep_books(&mut self) {
+        self.keeps_books = true;
     }
 
     /// Handles a packet of the full channel or of the snapshot channel.
     pub fn on_packet(&mut self, line: Line, packet: &[u8], now: u64) {
-        let Self { subscriber, instruments, days, next } = self;
+        if !self.keeps_books {
+            return self.count_trades(line, packet);
+        }
+        let Self { subscriber, instruments, days, next, is_amid_event, .. } = self;
         subscriber.on_packet(line, packet, now, &mut |event| {
             let changed = match event {
                 FeedEvent::Message { sequence, time, bytes } => {
                     *next = sequence.saturating_add(1);
-                    if let Some(traded) = Traded::in_message(bytes) {
-                        let of = instruments.get_or_insert_with(traded.instrument, Of::default);
-                        if of.statistics.on_trade(&traded, time, &*days) {
-                            of.traded = *next;
-                        }
-                    }
+                    *is_amid_event = false;
+                    count_trade(instruments, bytes, time, days, *next);
                     match BookMessage::decode(bytes) {
                         None | Some(BookMessage::Checksum(_)) => None,
                         Some(message) => Some(message.instrument()),
                     }
-                }
-                FeedEvent::Bust { bust } => {
-                    let of = instruments.get_or_insert_with(bust.instrument.get(), Of::default);
-                    if of.statistics.on_bust(bust) {
-                        of.traded = *next;
-                    }
-                    None
                 }
                 FeedEvent::Defined { definition } => Some(definition.instrument.get()),
                 FeedEvent::Phase { status } => Some(status.instrument.get()),
@@ -88,9 +109,32 @@ impl Views {
                 _ => None,
             };
             if let Some(instrument) = changed {
-                instruments.get_or_insert_with(instrument, Of::default).changed = *next;
+                instruments.get_or_insert_with(instrument, Of::default).changed = (*next).max(1);
             }
         });
+    }
+
+    fn count_trades(&mut self, line: Line, packet: &[u8]) {
+        let Ok(packet) = Packet::parse(packet) else { return };
+        if line == Line::Snapshot {
+            return;
+        }
+        let time = packet.header.time.get();
+        let mut next = packet.header.sequence.get();
+        let mut last = None;
+        for message in packet.messages() {
+            next = next.saturating_add(1);
+            count_trade(&mut self.instruments, message, time, &self.days, next);
+            last = Some(message);
+        }
+        if let Some(last) = last {
+            self.next = next;
+            self.is_amid_event = !ends_event(last);
+        }
+    }
+
+    fn is_between_events(&self) -> bool {
+        !self.is_amid_event && self.subscriber.is_between_events()
     }
 
     /// Sequence of the first message of the full channel that is not included; 0 before the first.
@@ -111,7 +155,7 @@ impl Views {
     /// Whether a view has changed for a client that has seen everything below `seen`. False in the
     /// middle of an event; the rest of it follows.
     pub fn has_news(&self, view: types::View, instrument: u32, seen: u64) -> bool {
-        let of = self.instruments.get(instrument).filter(|_| self.subscriber.is_between_events());
+        let of = self.instruments.get(instrument).filter(|_| self.is_between_events());
         of.is_some_and(|of| match view {
             types::View::Top => of.changed.max(of.traded) > seen,
             types::View::Depth => of.changed > seen,
@@ -140,7 +184,7 @@ impl Views {
     /// Ten price levels of both sides, under the same conditions as [`Self::top`].
     pub fn depth(&mut self, number: u32, seen: u64) -> Option<md::BookDepth> {
         let of = self.instruments.get(number)?;
-        if !self.subscriber.is_between_events() {
+        if !self.is_between_events() {
             return None;
         }
         let changed = of.changed;
@@ -162,7 +206,7 @@ impl Views {
     /// Statistics of the day, under the same conditions as [`Self::top`]; `None`: there was no
     /// trade.
     pub fn statistics(&self, number: u32, seen: u64) -> Option<md::Statistics> {
-        let is_whole = self.subscriber.is_between_events();
+        let is_whole = self.is_between_events();
         let of = self
             .instruments
             .get(number)
@@ -193,8 +237,29 @@ impl Views {
     }
 
     fn live(&self, number: u32) -> Option<&Instrument> {
-        let is_whole = self.subscriber.is_between_events();
+        let is_whole = self.is_between_events();
         self.subscriber.instrument(number).filter(|i| is_whole && i.state() == State::Live)
+    }
+}
+
+/// Adds a trade or a bust to the statistics. `next` is the sequence after its message.
+fn count_trade(
+    instruments: &mut InstrumentMap<Of>,
+    message: &[u8],
+    time: u64,
+    days: &DayEnds,
+    next: u64,
+) {
+    if let Some(traded) = Traded::in_message(message) {
+        let of = instruments.get_or_insert_with(traded.instrument, Of::default);
+        if of.statistics.on_trade(&traded, time, days) {
+            of.traded = next;
+        }
+    } else if let Ok((bust, ..)) = md::TradeBust::decode(message) {
+        let of = instruments.get_or_insert_with(bust.instrument.get(), Of::default);
+        if of.statistics.on_bust(bust) {
+            of.traded = next;
+        }
     }
 }
 

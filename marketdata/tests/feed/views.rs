@@ -125,6 +125,52 @@ fn views_are_what_the_engine_has_after_every_batch() {
 }
 
 #[test]
+fn views_that_drop_their_books_keep_the_statistics_and_equal_the_others_after_a_snapshot() {
+    for seed in 0..6 {
+        let mut venue = Venue::new(3, seed);
+        let mut steady = Views::new(SubscriberLimits::default(), 0);
+        let mut lazy = Views::new(SubscriberLimits::default(), 0);
+        for turn in 0..400 {
+            for _ in 0..venue.dice.below(12) {
+                venue.random();
+            }
+            for packet in venue.commit() {
+                steady.on_packet(Line::Tcp, &packet, turn);
+                lazy.on_packet(Line::Tcp, &packet, turn);
+            }
+            venue.now += MS;
+            match turn % 20 {
+                5 => lazy.drop_books(),
+                12 => {
+                    lazy.keep_books();
+                    lazy.on_packet(Line::Tcp, &venue.heartbeat(), turn);
+                }
+                15 => {
+                    venue.snapshot().iter().for_each(|it| lazy.on_packet(Line::Snapshot, it, turn))
+                }
+                _ => {}
+            }
+            for instrument in 1..=3 {
+                let context = format!("seed {seed}, turn {turn}");
+                assert_eq!(lazy.statistics(instrument, 0), steady.statistics(instrument, 0));
+                let depth = lazy.depth(instrument, 0);
+                match turn % 20 {
+                    5..12 => {
+                        assert_eq!((depth, lazy.top(instrument, 0)), (None, None), "{context}")
+                    }
+                    12..15 => {}
+                    _ => {
+                        assert_eq!(depth, steady.depth(instrument, 0), "{context}");
+                        assert_eq!(lazy.top(instrument, 0), steady.top(instrument, 0), "{context}");
+                        assert!(lazy.has_news(View::Depth, instrument, 0), "{context}");
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
 fn news_are_told_to_who_has_not_seen_them() {
     use sbe_schemas::types::View;
     let mut venue = Venue::new(2, 5);

@@ -12,6 +12,7 @@
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 
+pub mod book_requests;
 pub mod channels;
 mod cycle_queue;
 mod joiner;

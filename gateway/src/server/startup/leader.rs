@@ -8,8 +8,8 @@ use super::lock_memory;
 use super::open_feed::{OpenFeed, open_feed};
 use super::placement::{self, pin};
 use super::process::Process;
-use super::replay_service::{Service, open_replay, spawn_service};
-use super::shadow_thread::SnapshotFeed;
+use super::replay_service::{OpenReplay, open_replay, spawn_service};
+use super::snapshot_feed::SnapshotFeed;
 use super::standby::{EdgeEnds, Host, Standby};
 use crate::server::administration::{Admin, Elected};
 use crate::server::config::{Config, Placement};
@@ -26,6 +26,7 @@ use engine::Event;
 use engine::partition::pacing::PacketRule;
 use engine::rules::market::extension::waits_for_operator;
 use engine::state::partitions::incarnation::Incarnation;
+use feed::book_requests::BookSender;
 use feed::channels::OutLines;
 use feed::publisher::Publisher;
 use feed::snapshot_sender::SnapshotSender;
@@ -120,12 +121,9 @@ impl Leader {
         let bytes_per_s = NonZeroU64::new(u64::from(start.feed.snapshot_kib_per_s) << 10);
         let sender =
             SnapshotSender::new(new_cycle, feed.snapshots, feed.fix_snapshot_taps, bytes_per_s);
+        let (replay, books) = feed.replay.map(|opened| process.serve_replay(opened)).unzip();
         // Its thread ends the process if it fails.
-        let _ = shadow.feed.send(SnapshotFeed { sender, monitor, begins_at: seq });
-        let replay = feed.replay.map(|(address, service)| {
-            process.cold.add("feed", spawn_service(service, Arc::clone(&process.cold.stop)));
-            address
-        });
+        let _ = shadow.feed.send(SnapshotFeed { sender, books, monitor, begins_at: seq });
         if config.host.lock_memory {
             lock_memory(config)?;
         }
@@ -223,6 +221,11 @@ impl Process {
         })
     }
 
+    fn serve_replay(&mut self, opened: OpenReplay) -> (SocketAddr, BookSender) {
+        self.cold.add("feed", spawn_service(opened.service, Arc::clone(&self.cold.stop)));
+        (opened.address, opened.books)
+    }
+
     fn open_links(
         &self,
         config: &Config,
@@ -317,7 +320,7 @@ struct Feed {
     /// For FIX market data, here and in partition 1.
     fix_snapshot_taps: Vec<TapIn>,
     over_fix: Option<Opened>,
-    replay: Option<(SocketAddr, Service)>,
+    replay: Option<OpenReplay>,
     /// Transport of lines A and B, and why it is not the configured one.
     sent_by: String,
     fallback: Option<String>,
@@ -368,7 +371,7 @@ impl Feed {
             });
         let fix_snapshot_taps = std::mem::take(&mut snapshots.taps);
         let mut replay = open_replay(config, channel, reference, &mut lines, &mut snapshots)?;
-        if let Some((_, service)) = &mut replay {
+        if let Some(OpenReplay { service, .. }) = &mut replay {
             unsent.add(service.udp.datagrams().unsent());
             taps.extend(lines.taps.last().map(|tap| ("feed", tap.gauge())));
         }

@@ -14,6 +14,7 @@ mod banner;
 mod clock_jump;
 mod cluster;
 mod consumers;
+mod first_memory;
 pub mod fix_market_data;
 mod gateways;
 mod leader;
@@ -28,6 +29,7 @@ mod process;
 mod replay;
 mod replay_service;
 mod shadow_thread;
+mod snapshot_feed;
 mod standby;
 
 use crate::server::config::Config;

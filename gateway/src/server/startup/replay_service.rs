@@ -4,6 +4,7 @@
 use crate::server::config::Config;
 use acceptors::reference::Reference;
 use anyhow::anyhow;
+use feed::book_requests::{BookSender, book_requests};
 use feed::channels::{FeedTransport, OutLines};
 use feed::replay::service::{FeedService, Viewer};
 use feed::replay::source::Supply;
@@ -13,6 +14,7 @@ use feed::tap::tap;
 use feed::unicast::Fanout;
 use feed::unicast_port::UnicastPort;
 use marketdata::SubscriberLimits;
+use marketdata::snapshot::SnapshotCycle;
 use marketdata::views::Views;
 use problems::ProblemKind;
 use std::net::SocketAddr;
@@ -33,12 +35,22 @@ const TAP_PACKETS: usize = 1024;
 const SNAPSHOT_TAP_PACKETS: usize = 256;
 /// Recent packets kept in memory.
 const WINDOW_PACKETS: usize = 4096;
+/// Messages that the views can keep until their books come from a shadow engine that lags.
+const WAITING_MESSAGES_MIN: usize = 1 << 20;
 /// Interval at which the idle thread polls for packets.
 const SERVICE_SLEEP: Duration = Duration::from_millis(1);
 /// A connection without a request is closed after this time.
 const REPLAY_IDLE_NS: u64 = 30_000_000_000;
 
 pub(super) type Service = FeedService<RealDisk, UnicastPort>;
+
+/// The service before its thread runs.
+pub(super) struct OpenReplay {
+    pub(super) address: SocketAddr,
+    pub(super) service: Service,
+    /// For the shadow engine.
+    pub(super) books: BookSender,
+}
 
 /// Opens the service, if the configuration has an address for it, and taps both channels.
 ///
@@ -50,7 +62,7 @@ pub(super) fn open_replay(
     reference: &Arc<Reference>,
     lines: &mut OutLines,
     snapshot_lines: &mut OutLines,
-) -> anyhow::Result<Option<(SocketAddr, Service)>> {
+) -> anyhow::Result<Option<OpenReplay>> {
     let feed = &config.feed;
     let Some(wanted) = feed.replay else { return Ok(None) };
     let rejected = |error: std::io::Error| {
@@ -114,7 +126,7 @@ pub(super) fn open_replay(
     let supply = Supply::new(channel, feed.epoch, WINDOW_PACKETS);
     let trading_day = reference.trading_day().map_or_else(|| config.trading_day(), Ok)?;
     let views = SubscriberLimits {
-        waiting_max: config.limits.orders_max as usize,
+        waiting_max: WAITING_MESSAGES_MIN.max(config.limits.orders_max as usize),
         ..SubscriberLimits::growing()
     };
     let reader = history::HistoryReader::open(RealDisk, &config.host.data);
@@ -122,13 +134,15 @@ pub(super) fn open_replay(
     let first = trading_day.clone();
     let day_end = move |time| reference.trading_day().as_ref().unwrap_or(&first).end_after(time);
     let views = Views::with_days(views, Box::new(day_end));
-    let viewer = Viewer::new(views, reader, trading_day);
+    let (requester, books) = book_requests(SnapshotCycle::new(channel + 1, feed.epoch));
+    let viewer = Viewer::new(views, reader, trading_day)
+        .with_books_on_demand(requester, channel, feed.epoch);
     let (snapshot_tap, mut snapshots) = tap(SNAPSHOT_TAP_PACKETS);
-    snapshots.set_open(true);
+    snapshots.set_open(has_unicast);
     snapshot_lines.taps.push(snapshot_tap);
     let fanout = Fanout::new(feed.unicast.clone(), feed.unicast_leases_max.into());
     let service = FeedService { tap: packets, snapshots, supply, viewer, tcp, udp, fanout };
-    Ok(Some((address, service)))
+    Ok(Some(OpenReplay { address, service, books }))
 }
 
 /// Serves until `stop` is set.

@@ -1,28 +1,29 @@
 //! The cold threads of the shadow engine. One follows the log, writes message stores, feed history
-//! and snapshots, and sends the snapshot channel in small bursts. Between its turns, the second
+//! and snapshots, and sends the snapshot channel (`snapshot_feed.rs`). Between its turns, the second
 //! thread serves queries. The third serves resends at any time.
 
-use crate::server::monitoring::monitor::Monitor;
 use crate::server::monitoring::shadow_lag::ShadowLag;
 use crate::server::operator::Question;
 use crate::server::startup::placement::pin;
+use crate::server::startup::snapshot_feed::{SnapshotFeed, TimeShare};
 use acceptors::back_pressure::Health;
-use feed::snapshot_sender::SnapshotSender;
 use parking_lot::FairMutex;
+use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::Receiver;
+use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
 use std::time::Duration;
 use storage::derived::internal::SharedResender;
-use storage::derived::shadow_engine::{ShadowEngine, Stop};
+use storage::derived::shadow_engine::{Done, ShadowEngine, Stop};
 use storage::journal::{Durability, JournalReader};
-use sys::threads::background::{Bursts, pause_point};
-use sys::threads::clock::monotonic_ns;
+use sys::threads::background::Bursts;
+use sys::threads::clock::{monotonic_ns, thread_cpu_ns};
 use sys::threads::lag::LagMeter;
 use sys::threads::thread::{give_way, spawn};
 use sys::{Doorbell, Sleeper};
 
+const THREAD_NAME: &str = "shadow engine";
 /// Longest interval at which the shadow engine polls for batches while it is not behind. On a core
 /// shared with hot threads, fewer and longer turns delay fewer orders.
 const SLEEP_MAX: Duration = Duration::from_millis(10);
@@ -48,14 +49,6 @@ pub(super) struct Doorbells {
     pub(super) gateways: Vec<Doorbell>,
 }
 
-/// What the thread does beside following, once this host leads.
-pub(super) struct SnapshotFeed {
-    pub(super) sender: SnapshotSender,
-    pub(super) monitor: Monitor,
-    /// Subscribers cannot use books from before this sequence.
-    pub(super) begins_at: u64,
-}
-
 pub(super) struct ShadowSettings {
     pub(super) snapshot_interval: Duration,
     pub(super) durability: Durability,
@@ -76,8 +69,6 @@ pub(super) fn spawn_shadow_engine(
     settings: ShadowSettings,
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
-    let ShadowSettings { snapshot_interval, durability, is_background, core, lag, health } =
-        settings;
     let Doorbells { own, resends, gateways } = doorbells;
     spawn_resends(
         shadow_engine.resender(),
@@ -88,75 +79,146 @@ pub(super) fn spawn_shadow_engine(
     );
     let shared = Arc::new(FairMutex::new(shadow_engine));
     spawn_queries(Arc::downgrade(&shared), questions);
-    let work = move || {
-        pin(core).unwrap_or_else(|error| panic!("{error:#}"));
-        // At normal priority, this thread raises the tail latency of orders on a shared core.
-        if is_background {
-            give_way();
-        }
-
-        let mut feed = None;
-        let mut pause = SLEEP_MAX;
-        let mut bursts = Bursts::default();
-        let mut is_behind = false;
-        let mut lag_meter = LagMeter::default();
-        let apply_retention = || {
-            shared.lock().apply_retention().unwrap_or_else(|error| fail(&Stop::Io(error)));
-            monotonic_ns() + LOW_DISK_RETENTION_NS
-        };
-        let mut retention_due = apply_retention();
-        let mut has_replayed = false;
-        loop {
-            if health.disk_is_low() && monotonic_ns() >= retention_due {
-                retention_due = apply_retention();
-            }
-            if feed.is_none() {
-                feed = to_come.try_recv().ok();
-            }
-            if let Some(feed) = &mut feed {
-                if is_background {
-                    bursts.begin_turn(is_behind);
-                }
-                feed.monitor.look();
-            }
-            // Read before the turn, which then sees every batch committed before the stop.
-            let is_stopping = stop.load(Ordering::Acquire);
-            let done = shared.lock().turn().unwrap_or_else(|stop| fail(&stop));
-            lag.on_turn(&mut lag_meter);
-            is_behind = done.is_behind();
-            if !has_replayed && !is_behind {
-                has_replayed = true;
-                retention_due = apply_retention();
-            }
-            if done.pieces > 0 {
-                gateways.iter().for_each(Doorbell::ring);
-            }
-            if let Some(feed) = &mut feed {
-                let now = monotonic_ns();
-                if feed.sender.is_cycle_due(now)
-                    && let shadow_engine = shared.lock()
-                    && shadow_engine.engine().seq() >= feed.begins_at
-                {
-                    let next = now + snapshot_interval.as_nanos() as u64;
-                    feed.sender.begin_cycle(shadow_engine.engine(), now..next, pause_point);
-                }
-                feed.sender.send_burst(now);
-            }
-            if done.is_nothing() && is_stopping {
-                let finished = shared.lock().finish_snapshot();
-                return finished.unwrap_or_else(|error| fail(&Stop::Io(error)));
-            }
-            if !is_behind && own.announce() {
-                let delays_orders = feed.is_some() && durability != Durability::Disk;
-                let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
-                pause = pause_after(pause, done.commands as u32).max(pause_min);
-                let is_sending = feed.as_ref().is_some_and(|feed| feed.sender.is_sending());
-                let rest = if is_sending { pause.min(BURST_SLEEP) } else { pause };
-                own.wait(rest);
-            }
-        }
+    let turns = Turns {
+        shared,
+        settings,
+        stop,
+        sleeper: own,
+        gateways,
+        to_come,
+        feed: None,
+        share: TimeShare::default(),
+        bursts: Bursts::default(),
+        lag_meter: LagMeter::default(),
+        pause: SLEEP_MAX,
+        retention_due: 0,
+        is_behind: false,
+        has_replayed: false,
     };
-    spawn("shadow engine", work)
+    spawn(THREAD_NAME, move || run(Box::new(turns)))
+}
+
+/// At normal priority the shadow engine raises the tail latency of orders on a shared core, and at
+/// low priority it starves near saturation. A thread cannot raise its priority again without a
+/// privilege. So the turns move between two threads: this one has them only during an overload,
+/// or if it has a core of its own.
+fn run(mut turns: Box<Turns>) {
+    let core = turns.settings.core;
+    pin(core).unwrap_or_else(|error| panic!("{error:#}"));
+    turns.apply_retention();
+    if core.is_some() || !turns.settings.is_background {
+        while turns.turn().is_continue() {}
+        return;
+    }
+    let (lend, lent) = channel::<Box<Turns>>();
+    let (give_back, given_back) = channel();
+    spawn(THREAD_NAME, move || {
+        give_way();
+        for mut turns in lent {
+            if turns.run_while(|bursts| !bursts.is_overloaded()).is_break() {
+                return;
+            }
+            give_back.send(turns).expect("the other thread waits");
+        }
+    });
+    loop {
+        lend.send(turns).expect("the other thread waits");
+        let Ok(overloaded) = given_back.recv() else { return };
+        turns = overloaded;
+        if turns.run_while(Bursts::is_overloaded).is_break() {
+            return;
+        }
+    }
+}
+
+/// The work of the shadow engine's thread.
+struct Turns {
+    shared: Arc<FairMutex<ShadowEngine<JournalReader>>>,
+    settings: ShadowSettings,
+    stop: Arc<AtomicBool>,
+    sleeper: Sleeper,
+    gateways: Vec<Doorbell>,
+    to_come: Receiver<SnapshotFeed>,
+    /// `None`: this host does not lead yet.
+    feed: Option<SnapshotFeed>,
+    share: TimeShare,
+    bursts: Bursts,
+    lag_meter: LagMeter,
+    pause: Duration,
+    retention_due: u64,
+    is_behind: bool,
+    has_replayed: bool,
+}
+
+impl Turns {
+    /// `Break`: the venue stops, and all work is done.
+    fn run_while(&mut self, holds: impl Fn(&Bursts) -> bool) -> ControlFlow<()> {
+        while holds(&self.bursts) {
+            self.turn()?;
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn turn(&mut self) -> ControlFlow<()> {
+        if self.settings.health.disk_is_low() && monotonic_ns() >= self.retention_due {
+            self.apply_retention();
+        }
+        if self.feed.is_none() {
+            self.feed = self.to_come.try_recv().ok();
+        }
+        self.bursts.on_turn(self.is_behind);
+        if let Some(feed) = &mut self.feed {
+            if self.settings.is_background {
+                self.bursts.begin_burst();
+            }
+            feed.monitor.look();
+        }
+        // Read before the turn, which then sees every batch committed before the stop.
+        let is_stopping = self.stop.load(Ordering::Acquire);
+        let done = self.follow_log();
+        if let Some(feed) = &mut self.feed {
+            feed.turn(&self.shared, self.settings.snapshot_interval, &mut self.share);
+        }
+        if done.is_nothing() && is_stopping {
+            self.shared.lock().finish_snapshot().unwrap_or_else(|error| fail(&Stop::Io(error)));
+            return ControlFlow::Break(());
+        }
+        if !self.is_behind && self.sleeper.announce() {
+            self.sleep_after(done);
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn follow_log(&mut self) -> Done {
+        let begun_cpu_ns = thread_cpu_ns();
+        let done = self.shared.lock().turn().unwrap_or_else(|stop| fail(&stop));
+        self.share.on_other_time(thread_cpu_ns() - begun_cpu_ns);
+        self.settings.lag.on_turn(&mut self.lag_meter);
+        self.is_behind = done.is_behind();
+        if !self.has_replayed && !self.is_behind {
+            self.has_replayed = true;
+            self.apply_retention();
+        }
+        if done.pieces > 0 {
+            self.gateways.iter().for_each(Doorbell::ring);
+        }
+        done
+    }
+
+    fn sleep_after(&mut self, done: Done) {
+        let delays_orders = self.feed.is_some() && self.settings.durability != Durability::Disk;
+        let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
+        self.pause = pause_after(self.pause, done.commands as u32).max(pause_min);
+        let is_sending = self.feed.as_ref().is_some_and(SnapshotFeed::is_sending);
+        let begun_ns = monotonic_ns();
+        self.sleeper.wait(if is_sending { self.pause.min(BURST_SLEEP) } else { self.pause });
+        self.share.on_other_time(monotonic_ns() - begun_ns);
+    }
+
+    fn apply_retention(&mut self) {
+        self.shared.lock().apply_retention().unwrap_or_else(|error| fail(&Stop::Io(error)));
+        self.retention_due = monotonic_ns() + LOW_DISK_RETENTION_NS;
+    }
 }
 
 /// A request that this thread cannot serve yet is served by a later turn of the shadow engine.

@@ -1,12 +1,14 @@
 //! The second stage of a start: recovers the state, starts what a follower runs, and replays the
 //! log until this host leads. Next: `leader.rs`.
 
+use super::first_memory::first_memory_bytes;
 use super::gateways::open_transport;
 use super::log_stream::{open_log_stream, watch_read_keys};
 use super::placement::{self, Layout, pin};
 use super::process::Process;
 use super::replay::{Follower, replay};
-use super::shadow_thread::{Doorbells, SnapshotFeed, spawn_shadow_engine};
+use super::shadow_thread::{Doorbells, spawn_shadow_engine};
+use super::snapshot_feed::SnapshotFeed;
 use super::{cluster, consumers, lock_memory};
 use crate::server::administration::{Admin, AdminInputs, Elected, Responses, ThisHost, socket};
 use crate::server::config::{Config, Placement};
@@ -20,6 +22,7 @@ use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
 use acceptors::links::Links;
 use anyhow::Context;
 use engine::partition::pacing::PacketRule;
+use engine::partition::residency::Residency;
 use engine::{Event, Limits, Partition};
 use net::BoxedTransport;
 use problems::ProblemKind;
@@ -195,6 +198,12 @@ impl Standby {
             flags,
         )?;
         peers.into_iter().for_each(|peers| engine.rings.add_links(peers));
+        let first_bytes = first_memory_bytes(config);
+        engine.partition.want_first_memory(first_bytes);
+        Residency::request_first_parts(shadow.engine.engine(), first_bytes, |range| {
+            // If the queue is full, the shadow engine takes these page faults itself.
+            populate::request(range);
+        });
         let reports = shadow.engine.counts();
         // A sandbox's logons and controls wait for that thread, often on a busy host.
         let feed = process.run_shadow(config, shadow, &host, questions, start.simulated.is_none());
@@ -223,7 +232,10 @@ impl Standby {
         // With fused placement, the engine's doorbell is that of the transport.
         let ring = (host.placement != Placement::Split).then_some(&mut *host.transports[0]);
         let Some(shared) = &self.cluster else {
-            return replay(engine, ring, admin, simulated).map(Some);
+            let elected = replay(engine, ring, admin, simulated)?;
+            // In a cluster, this is over before the first election, and must not delay a failover.
+            populate::await_requests();
+            return Ok(Some(elected));
         };
         process.serve_operators(admin)?;
         let flags = &process.flags;
@@ -382,6 +394,9 @@ fn recover(
     let Start { outboxes: message_stores, snapshots, history, .. } = begun;
     let budget = WriteBudget::new(u64::from(config.host.background_mib_per_s) << 20);
     journal.limit_zeros(budget.clone());
+    if let Some(preparer) = journal.page_preparer() {
+        spawn("log pages", move || preparer.run());
+    }
     journal.allocate_segments_on_thread(cluster.is_some());
     if config.host.preallocate_log {
         journal.grow();

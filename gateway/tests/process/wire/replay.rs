@@ -244,6 +244,29 @@ fn the_first_view_after_a_restart_has_the_current_price() {
     view_of_acme(&venue, View::Top, |view: &md::TopOfBook| view.instrument.get(), is_current);
 }
 
+#[test]
+fn the_first_view_is_exact_and_waits_for_no_cycle_of_the_snapshot_channel() {
+    let venue = Setup::on(MIO)
+        .set("feed.replay", "127.0.0.1:0")
+        .set("feed.snapshot_ms", 3_600_000)
+        .set("feed.snapshot_kib_per_s", 2)
+        .start();
+    let mut buyer = venue.log_on("CLIENT1");
+    let mut seller = venue.log_on("CLIENT2");
+    trade(&mut buyer, &mut seller, 0..60);
+    buyer.order("bid", "1", "5", "9.5");
+    buyer.expect("35=8 150=0 11=bid");
+    seller.order("ask", "2", "7", "11");
+    seller.expect("35=8 150=0 11=ask");
+    let is_exact = |view: &md::TopOfBook| {
+        let prices = [view.bid.price, view.ask.price, view.last_price].map(|it| it.to_string());
+        assert_eq!(prices, ["9.5", "11", "10"]);
+        true
+    };
+    view_of_acme(&venue, View::Top, |view: &md::TopOfBook| view.instrument.get(), is_exact);
+    check_views(&venue, 120);
+}
+
 /// Each round is a trade of 4 at 10; returns the TradeID (527) of the last.
 fn trade(a: &mut FixClient, b: &mut FixClient, rounds: std::ops::Range<u32>) -> u64 {
     let mut trade_id = 0;

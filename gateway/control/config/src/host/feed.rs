@@ -63,7 +63,7 @@ pub struct Feed {
     /// Range: 1 or more.
     #[serde(default = "heartbeat_ms")]
     pub heartbeat_ms: u64,
-    /// Time from one snapshot cycle to the next.
+    /// Shortest time from one snapshot cycle to the next.
     ///
     /// Default: 1000.
     /// Range: 1 or more.

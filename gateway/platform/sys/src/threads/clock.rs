@@ -13,14 +13,21 @@ const SLEW_PART: u64 = 16;
 const SKEW_NS_MAX: u64 = STEP_NS / 10;
 
 /// Nanoseconds since 1970-01-01 UTC: one read of the host's clock, without a system call. Can jump.
+#[inline]
 pub fn utc_now_ns() -> u64 {
     // Through the C library, so that `faketime` can step the clock in tests.
     read_ns(libc::CLOCK_REALTIME)
 }
 
 /// Nanoseconds of a monotonic clock, for intervals and deadlines.
+#[inline]
 pub fn monotonic_ns() -> u64 {
     read_ns(libc::CLOCK_MONOTONIC)
+}
+
+/// CPU time of the calling thread, in nanoseconds. It is a system call.
+pub fn thread_cpu_ns() -> u64 {
+    read_ns(libc::CLOCK_THREAD_CPUTIME_ID)
 }
 
 /// The error bound of the UTC clock in microseconds, as the time daemon has reported to the kernel.
@@ -73,6 +80,19 @@ impl SteadyClock {
         self.at(utc_ns, boot_ns)
     }
 
+    /// The current time shortly after [`Self::now_ns`], one clock read. It leaves a step of the UTC
+    /// clock to the next such call.
+    pub fn advance(&mut self) -> u64 {
+        let boot_ns = since_boot_ns();
+        let passed = boot_ns.saturating_sub(self.boot_ns);
+        if passed > SKEW_NS_MAX || self.ahead_ns != 0 {
+            return self.now_ns();
+        }
+        self.boot_ns = boot_ns;
+        self.steady_ns += passed;
+        self.steady_ns
+    }
+
     /// How far this clock was ahead of the host's UTC clock when it was last read; below 0: behind
     /// it. 0 if the host's clock has not been stepped.
     pub fn ahead_ns(&self) -> i64 {
@@ -115,6 +135,7 @@ fn read_both(mut last_boot_ns: u64, utc: impl Fn() -> u64, boot: impl Fn() -> u6
 }
 
 /// Reads a clock without a system call.
+#[inline]
 fn read_ns(clock: libc::clockid_t) -> u64 {
     let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
     // WHY: rustix asks the kernel for the vDSO's address, and crashes because valgrind has unmapped
@@ -122,8 +143,8 @@ fn read_ns(clock: libc::clockid_t) -> u64 {
     // SAFETY: the call only writes `time`.
     let result = unsafe { libc::clock_gettime(clock, &raw mut time) };
     assert!(result == 0, "Linux has this clock");
-    let seconds = u64::try_from(time.tv_sec).unwrap_or(0);
-    seconds.saturating_mul(1_000_000_000).saturating_add(u64::try_from(time.tv_nsec).unwrap_or(0))
+    // Linux keeps its clocks as positive nanoseconds in 64 bits.
+    (time.tv_sec as u64).wrapping_mul(1_000_000_000).wrapping_add(time.tv_nsec as u64)
 }
 
 #[cfg(test)]

@@ -7,3 +7,4 @@ pub mod service;
 pub mod source;
 pub mod tcp;
 pub mod udp;
+mod viewer;

@@ -62,7 +62,7 @@ pub struct Supply {
     /// a start the end of the history is written again; until then missing messages can still
     /// appear.
     pub is_whole: bool,
-    /// The views are still reading the day from the history, so their prices are not current.
+    /// The views are still reading the day from the history, or have no books.
     pub(super) are_views_past: bool,
     repacker: Repacker,
 }

@@ -217,6 +217,11 @@ impl<D: Disk> TcpReplay<D> {
         &mut self.transport
     }
 
+    /// Whether a connection has requested views.
+    pub(super) fn has_viewers(&self) -> bool {
+        self.peers.iter().flatten().any(|peer| matches!(peer.state, State::Viewing(_)))
+    }
+
     /// Counts since the start.
     pub fn counts(&self) -> Counts {
         self.counts
