@@ -221,7 +221,8 @@ impl MioTransport {
             match self.connections.at(slot).phase {
                 Phase::Free => continue,
                 Phase::Open => {
-                    if !self.connections.hold_send(slot) {
+                    let has_bytes = self.connections.at(slot).send.queued_bytes() > 0;
+                    if has_bytes && !self.connections.hold_send(slot) {
                         self.write(slot);
                     }
                     self.read(slot);
@@ -395,7 +396,9 @@ impl StreamTransport for MioTransport {
             self.settle();
         }
         self.poll_kernel(Duration::ZERO);
-        self.accept();
+        if self.listeners.iter().any(|listener| listener.may_accept) {
+            self.accept();
+        }
         self.expire();
         self.settle();
         self.connections.take_events(events)

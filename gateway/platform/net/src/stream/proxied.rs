@@ -274,6 +274,14 @@ impl StreamTransport for Proxied {
         self.inner.read_clock()
     }
 
+    fn read_utc_ns(&self) -> u64 {
+        self.inner.read_utc_ns()
+    }
+
+    fn read_monotonic_ns(&self) -> u64 {
+        self.inner.read_monotonic_ns()
+    }
+
     fn writes_files(&self) -> bool {
         self.inner.writes_files()
     }

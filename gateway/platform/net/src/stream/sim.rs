@@ -470,6 +470,14 @@ impl StreamTransport for SimTransport {
         ClockReading { before_ns: now_ns, utc_ns, after_ns: now_ns }
     }
 
+    fn read_utc_ns(&self) -> u64 {
+        self.read_clock().utc_ns
+    }
+
+    fn read_monotonic_ns(&self) -> u64 {
+        self.read_clock().after_ns
+    }
+
     fn doorbell(&self) -> Doorbell {
         self.sleeper.doorbell()
     }

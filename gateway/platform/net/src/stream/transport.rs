@@ -285,6 +285,16 @@ pub trait StreamTransport {
         ClockReading::of_host()
     }
 
+    /// [`ClockReading::utc_ns`] alone.
+    fn read_utc_ns(&self) -> u64 {
+        sys::threads::clock::utc_now_ns()
+    }
+
+    /// [`ClockReading::after_ns`] alone.
+    fn read_monotonic_ns(&self) -> u64 {
+        sys::threads::clock::monotonic_ns()
+    }
+
     /// Whether this transport also writes files to the device.
     fn writes_files(&self) -> bool {
         false

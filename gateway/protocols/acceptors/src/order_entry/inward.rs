@@ -21,8 +21,11 @@ struct Decoded {
 
 impl Gateway {
     pub(super) fn take_net_events(&mut self, now: u64) -> usize {
-        self.arrivals.begin_poll(self.transport.read_clock());
+        self.arrivals.begin_poll(self.transport.read_utc_ns());
         let events = self.transport.poll(&mut self.net_events);
+        let utc_ns = self.transport.read_utc_ns();
+        let monotonic_ns = self.transport.read_monotonic_ns();
+        self.arrivals.end_poll(utc_ns, monotonic_ns, || self.transport.read_clock());
         self.reads.clear();
         self.transport.take_reads(&mut self.reads);
         if !self.reads.is_empty() {
@@ -45,7 +48,7 @@ impl Gateway {
     }
 
     fn queue_reads(&mut self) {
-        self.arrivals.rank(&self.reads, self.transport.read_clock(), &mut self.ranked_reads);
+        self.arrivals.rank(&self.reads, &mut self.ranked_reads);
         self.read_queue.keep_cancels_ahead_of(&self.ranked_reads);
         for (read, &arrival) in self.reads.iter().zip(&self.ranked_reads) {
             if let Some(unqueued) = self.unqueued_bytes(read.conn) {

@@ -33,7 +33,7 @@ impl Gateway {
     pub(super) fn write_events(&mut self, now: u64) -> usize {
         for done in 0..TURN_EVENTS_MAX {
             let Some(event) = self.events.peek() else { return done };
-            let own_event = match event.kind() {
+            let own_kind = match event.kind() {
                 Some(EventKind::Market) => {
                     self.directory.learn(event);
                     None
@@ -56,18 +56,22 @@ impl Gateway {
                 }
                 // Only the publisher needs the end of a batch.
                 Some(EventKind::Control) if event.get::<j::BatchEnd>().is_some() => None,
-                kind => kind.map(|kind| (kind, *event)),
+                kind => kind,
             };
+            let Some(kind) = own_kind else {
+                self.events.release();
+                continue;
+            };
+            let event = *event;
             self.events.release();
-            match &own_event {
-                Some((EventKind::Report, event)) if event.has_details() => {
+            match kind {
+                EventKind::Report if event.has_details() => {
                     let details = self.details.take();
-                    self.on_report(now, event, details.as_ref());
+                    self.on_report(now, &event, details.as_ref());
                 }
-                Some((EventKind::Report, event)) => self.on_report(now, event, None),
-                Some((_, event)) if event.is_details() => self.details = Some(*event),
-                Some((_, event)) => self.on_control(now, event),
-                None => {}
+                EventKind::Report => self.on_report(now, &event, None),
+                _ if event.is_details() => self.details = Some(event),
+                _ => self.on_control(now, &event),
             }
         }
         TURN_EVENTS_MAX

@@ -49,6 +49,7 @@ impl Connection {
                 State::AwaitLogon { .. } => {
                     self.version = version_of(rest).unwrap_or(FixVersion::Fix44)
                 }
+                State::Live(_) if rest.is_empty() => return (consumed, Outcome::NeedsBytes),
                 State::Live(_) => {}
             }
             match self.next_frame(rest, shared.limits.message_bytes_max) {

@@ -33,7 +33,9 @@ pub(crate) struct Arrivals {
     next_read: u64,
     /// When the current poll began, UTC.
     poll_utc_ns: u64,
-    clock: ClockReading,
+    /// Both clocks just after the current poll.
+    utc_ns: u64,
+    monotonic_ns: u64,
     /// How far UTC is ahead of the monotonic clock, according to the readings since its last step.
     utc_offset: Offset,
     /// The timestamps of earlier polls may be from both sides of a step.
@@ -50,7 +52,8 @@ impl Arrivals {
             poll: 0,
             next_read: 0,
             poll_utc_ns: clock.utc_ns,
-            clock,
+            utc_ns: clock.utc_ns,
+            monotonic_ns: clock.after_ns,
             utc_offset: Offset::of(clock),
             first_trusted_poll: 0,
             passed_ns: 0,
@@ -59,20 +62,37 @@ impl Arrivals {
     }
 
     /// Call it just before each poll.
-    pub(crate) fn begin_poll(&mut self, clock: ClockReading) {
+    pub(crate) fn begin_poll(&mut self, utc_ns: u64) {
         self.poll += 1;
-        self.poll_utc_ns = clock.utc_ns;
-        self.follow_clock(clock);
+        self.poll_utc_ns = utc_ns;
+    }
+
+    /// Call it just after each poll, with UTC and then the monotonic clock. If their difference has
+    /// changed, a full reading tells a step of UTC from a pause between the two.
+    pub(crate) fn end_poll(
+        &mut self,
+        utc_ns: u64,
+        monotonic_ns: u64,
+        read_clock: impl FnOnce() -> ClockReading,
+    ) {
+        self.utc_ns = utc_ns;
+        self.monotonic_ns = monotonic_ns;
+        let offset_ns = utc_ns.wrapping_sub(monotonic_ns).cast_signed();
+        if !self.utc_offset.is_confirmed_by(offset_ns) {
+            self.follow_clock(read_clock());
+        }
     }
 
     /// The poll has read nothing, and no connection waits.
     pub(crate) fn on_idle_poll(&mut self) {
-        self.counted_from_ns = self.clock.before_ns;
+        if self.poll >= self.first_trusted_poll {
+            let poll_ns = self.utc_ns.saturating_sub(self.poll_utc_ns);
+            self.counted_from_ns = self.monotonic_ns.saturating_sub(poll_ns);
+        }
     }
 
-    /// Replaces `ranked` by the arrival of each read. `clock` was read after the poll.
-    pub(crate) fn rank(&mut self, reads: &[Read], clock: ClockReading, ranked: &mut Vec<Arrival>) {
-        self.follow_clock(clock);
+    /// Replaces `ranked` by the arrival of each read.
+    pub(crate) fn rank(&mut self, reads: &[Read], ranked: &mut Vec<Arrival>) {
         let latest_ns = reads.iter().filter_map(|read| self.usable_timestamp(read)).max();
 
         // A read's first byte came before the last byte of every connection that became ready later.
@@ -130,7 +150,7 @@ impl Arrivals {
 
     /// The latest reading of the monotonic clock.
     pub(crate) fn now_ns(&self) -> u64 {
-        self.clock.after_ns
+        self.monotonic_ns
     }
 
     fn without_read(&self, priority: Priority) -> Arrival {
@@ -154,12 +174,14 @@ impl Arrivals {
     }
 
     fn waiting_since_ns(&self, read: &Read) -> u64 {
-        let age_ns = read.timestamp_ns.map_or(0, |ns| self.clock.utc_ns.saturating_sub(ns));
+        let age_ns = read.timestamp_ns.map_or(0, |ns| self.utc_ns.saturating_sub(ns));
         self.now_ns().saturating_sub(age_ns).max(self.counted_from_ns)
     }
 
+    #[cold]
     fn follow_clock(&mut self, clock: ClockReading) {
-        self.clock = clock;
+        self.utc_ns = clock.utc_ns;
+        self.monotonic_ns = clock.after_ns;
         let offset = Offset::of(clock);
         if let Some(common) = self.utc_offset.overlap(offset) {
             self.utc_offset = common;
@@ -185,6 +207,11 @@ impl Offset {
     fn of(clock: ClockReading) -> Self {
         let ahead_of = |monotonic_ns| clock.utc_ns.wrapping_sub(monotonic_ns).cast_signed();
         Self { min_ns: ahead_of(clock.after_ns), max_ns: ahead_of(clock.before_ns) + STEP_NS_MIN }
+    }
+
+    /// Whether a difference is so near both bounds that no step lies between.
+    fn is_confirmed_by(self, offset_ns: i64) -> bool {
+        (self.max_ns - 2 * STEP_NS_MIN..=self.min_ns + STEP_NS_MIN).contains(&offset_ns)
     }
 
     fn overlap(self, other: Self) -> Option<Self> {

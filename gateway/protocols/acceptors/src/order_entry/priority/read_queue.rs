@@ -102,6 +102,7 @@ impl ReadQueue {
     }
 
     /// Adds a read. With no bytes, it causes another visit to the earlier ones.
+    #[inline]
     pub(crate) fn add(&mut self, slot: u16, bytes: usize, arrival: Arrival) {
         let list = &mut self.lists[usize::from(slot)];
         list.added_bytes += bytes as u64;
@@ -201,6 +202,7 @@ impl ReadQueue {
         self.enqueue(visit.slot);
     }
 
+    #[inline(always)]
     fn enqueue(&mut self, slot: u16) {
         if let Some(priority) = self.lists[usize::from(slot)].priority() {
             self.waiting.push(Reverse(Waiting { priority, slot }));

@@ -46,8 +46,9 @@ impl Rig {
         let reads: Vec<Read> = reads.split_whitespace().map(&mut parse).collect();
         let clock = clock(now_ms, self.utc_ahead_ms);
         let mut ranked = Vec::new();
-        self.arrivals.begin_poll(clock);
-        self.arrivals.rank(&reads, clock, &mut ranked);
+        self.arrivals.begin_poll(clock.utc_ns);
+        self.arrivals.end_poll(clock.utc_ns, clock.after_ns, || clock);
+        self.arrivals.rank(&reads, &mut ranked);
         self.queue.keep_cancels_ahead_of(&ranked);
         for (read, arrival) in reads.iter().zip(ranked) {
             self.queue.add(read.conn.slot, read.bytes, arrival);
@@ -240,4 +241,22 @@ fn only_long_waits_that_keep_coming_are_a_lasting_queue() {
     assert!(!is_lasting(49, &[1000, 2000, 3000], 3000));
     assert!(!is_lasting(9000, &[9000, 9001], 9001), "one pause");
     assert!(!is_lasting(100, &[1000, 3000, 5000], 5000), "separate bursts");
+}
+
+#[test]
+fn only_a_changed_difference_of_the_clocks_costs_a_full_reading() {
+    let mut arrivals = Arrivals::new(clock(0, 7));
+    let mut reads_again = |utc_error_ns: i64| {
+        let clock = clock(10, 7);
+        let mut has_read = false;
+        let read_clock = || {
+            has_read = true;
+            clock
+        };
+        let utc_ns = clock.utc_ns.checked_add_signed(utc_error_ns).unwrap();
+        arrivals.end_poll(utc_ns, clock.after_ns, read_clock);
+        has_read
+    };
+    assert_eq!([0, -900, 900].map(&mut reads_again), [false; 3]);
+    assert_eq!([-1100, 1100].map(&mut reads_again), [true; 2]);
 }
