@@ -25,7 +25,7 @@ fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
 fn a_cluster_of_bebad70d_also_keeps_its_renames_reversals_and_pending_approvals() {
     continue_cluster("cluster-bebad70d", "127.77.2.1:19000", |leader| {
         trade_under_the_new_symbols(leader);
-        continue_reversals_and_approvals(leader, [402, 454]);
+        continue_reversals_and_approvals(leader, [402, 454], u64::MAX);
         assert_eq!(waits_for_operator(leader), Value::Null);
     });
 }
@@ -34,7 +34,7 @@ fn a_cluster_of_bebad70d_also_keeps_its_renames_reversals_and_pending_approvals(
 fn a_cluster_of_84a04c31_keeps_the_same_and_its_auctions_wait_for_the_operator() {
     continue_cluster("cluster-84a04c31", "127.77.2.1:19000", |leader| {
         trade_under_the_new_symbols(leader);
-        continue_reversals_and_approvals(leader, [402, 468]);
+        continue_reversals_and_approvals(leader, [402, 468], 1_799_326_000);
         wait_until("the catalog has the setting", || waits_for_operator(leader) == true);
     });
 }
@@ -43,7 +43,7 @@ fn a_cluster_of_84a04c31_keeps_the_same_and_its_auctions_wait_for_the_operator()
 fn a_cluster_of_db69a91f_keeps_the_same_and_its_auctions_end_by_themselves() {
     continue_cluster("cluster-db69a91f", "127.77.2.1:19000", |leader| {
         trade_under_the_new_symbols(leader);
-        continue_reversals_and_approvals(leader, [402, 469]);
+        continue_reversals_and_approvals(leader, [402, 469], 1_799_461_700);
         assert_eq!(waits_for_operator(leader), Value::Null);
     });
 }
@@ -52,7 +52,7 @@ fn a_cluster_of_db69a91f_keeps_the_same_and_its_auctions_end_by_themselves() {
 fn a_cluster_of_56fe72d7_keeps_the_same() {
     continue_cluster("cluster-56fe72d7", "127.77.2.1:19000", |leader| {
         trade_under_the_new_symbols(leader);
-        continue_reversals_and_approvals(leader, [402, 468]);
+        continue_reversals_and_approvals(leader, [402, 468], 1_799_541_800);
         assert_eq!(waits_for_operator(leader), Value::Null);
     });
 }
@@ -203,15 +203,34 @@ fn trade_under_the_new_symbols(host: &Venue) {
     }
 }
 
-fn continue_reversals_and_approvals(host: &Venue, pending_ids: [u64; 2]) {
+/// The approvals last for a week from their recording, at least until `pending_until_s` in Unix time.
+/// Those of bebad70d last for a week from the upgrade.
+fn continue_reversals_and_approvals(host: &Venue, pending_ids: [u64; 2], pending_until_s: u64) {
     for (amount, reference) in [(200, "card-early"), (30, "card-late")] {
         let again = format!("reverse deposit {amount} EUR to=70/BOB reference={reference}");
         assert_eq!(host.operate_ok(&again)["result"], "AlreadyBooked");
     }
     assert_eq!(funds(host, "70/BOB"), ["EUR 900 0"]);
     let pending = || host.operate_ok("show approvals")["rows"].as_array().unwrap().clone();
+    if testkit::fix::now_ns() / 1_000_000_000 > pending_until_s {
+        return decide_old_approvals(host, pending_ids);
+    }
     let ids: Vec<_> = pending().iter().map(|row| row["approval"].as_u64().unwrap()).collect();
     assert_eq!(ids, pending_ids);
     ids.iter().for_each(|id| drop(host.operate_ok(&format!("approve {id}"))));
     assert_eq!((funds(host, "70/BOB"), pending()), (vec!["EUR 45900 0".into()], vec![]));
+}
+
+/// Each deposit is booked if its approval is still pending, and otherwise known to have expired.
+fn decide_old_approvals(host: &Venue, ids: [u64; 2]) {
+    let mut balance = 900;
+    for (id, amount) in ids.into_iter().zip([5000, 40_000]) {
+        let response = host.operate(&format!("approve {id}"));
+        if response["ok"] == true {
+            balance += amount;
+        } else {
+            assert!(response.to_string().contains("expired"), "{response}");
+        }
+    }
+    assert_eq!(funds(host, "70/BOB"), [format!("EUR {balance} 0")]);
 }
