@@ -2,16 +2,27 @@
 //! (`engine/src/partition/residency.rs`).
 
 use crate::server::config::Config;
+use engine::partition::residency::Residency;
+use engine::{Engine, Log, Partition};
 
 const BYTES_MAX: u64 = 128 << 20;
 /// All engines of a host together take at most one of so many parts of its available memory.
 const MEMORY_PARTS: u64 = 8;
 const ENGINES_PER_PARTITION: u64 = 2;
 
-/// The budget of each engine of this process. All partitions may be on this host.
-pub(super) fn first_memory_bytes(config: &Config) -> usize {
+/// Has the first parts of both engines populated. All partitions may be on this host.
+pub(super) fn request_first_memory(
+    config: &Config,
+    hot: &mut Partition<impl Log>,
+    shadow: &Engine,
+) {
     let partitions = config.venue.partitions.map_or(1, u64::from);
-    budget(sys::memory::available_bytes(), partitions) as usize
+    let bytes = budget(sys::memory::available_bytes(), partitions) as usize;
+    hot.want_first_memory(bytes);
+    Residency::request_first_parts(shadow, bytes, |range| {
+        // If the queue is full, the shadow engine takes these page faults itself.
+        sys::populate::request(range);
+    });
 }
 
 fn budget(available_bytes: u64, partitions: u64) -> u64 {

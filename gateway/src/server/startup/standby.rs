@@ -1,7 +1,7 @@
 //! The second stage of a start: recovers the state, starts what a follower runs, and replays the
 //! log until this host leads. Next: `leader.rs`.
 
-use super::first_memory::first_memory_bytes;
+use super::first_memory::request_first_memory;
 use super::gateways::open_transport;
 use super::log_stream::{open_log_stream, watch_read_keys};
 use super::placement::{self, Layout, pin};
@@ -22,7 +22,6 @@ use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
 use acceptors::links::Links;
 use anyhow::Context;
 use engine::partition::pacing::PacketRule;
-use engine::partition::residency::Residency;
 use engine::{Event, Limits, Partition};
 use net::BoxedTransport;
 use problems::ProblemKind;
@@ -198,12 +197,7 @@ impl Standby {
             flags,
         )?;
         peers.into_iter().for_each(|peers| engine.rings.add_links(peers));
-        let first_bytes = first_memory_bytes(config);
-        engine.partition.want_first_memory(first_bytes);
-        Residency::request_first_parts(shadow.engine.engine(), first_bytes, |range| {
-            // If the queue is full, the shadow engine takes these page faults itself.
-            populate::request(range);
-        });
+        request_first_memory(config, &mut engine.partition, shadow.engine.engine());
         let reports = shadow.engine.counts();
         // A sandbox's logons and controls wait for that thread, often on a busy host.
         let feed = process.run_shadow(config, shadow, &host, questions, start.simulated.is_none());

@@ -34,9 +34,7 @@ pub use copying::CopyError;
 pub use errors::OpenError;
 pub use reader::{JournalReader, JournalReaders};
 pub use recovery::Recovered;
-#[doc(hidden)]
-pub use segments::PagePreparer;
-pub use segments::SegmentAllocator;
+pub use segments::{PagePreparer, SegmentAllocator};
 
 // The journal tools (cli/journal/reading/files.rs) use the same checks as a start.
 pub use recovery::{check_files, judge};

@@ -18,6 +18,7 @@ use marketdata::views::Views;
 use marketdata::{Line, State};
 use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::types::PacketFlags;
+use std::sync::Mutex;
 use storage::derived::feed_history::{HistoryError, HistoryReader, Limit};
 use sys::Disk;
 
@@ -58,7 +59,7 @@ impl<D: Disk> Viewer<D> {
     ) -> Self {
         self.views.drop_books();
         self.on_demand = Some(Box::new(BooksOnDemand {
-            requester,
+            requester: Mutex::new(requester),
             heartbeat: PacketBuffer::new(channel, epoch, PacketFlags::EMPTY),
             books: Books::Dropped,
             wanted_until_ns: 0,
@@ -157,7 +158,8 @@ enum Books {
 }
 
 struct BooksOnDemand {
-    requester: BookRequester,
+    /// Never locked. It lets a viewer be `Sync`.
+    requester: Mutex<BookRequester>,
     heartbeat: PacketBuffer,
     books: Books,
     wanted_until_ns: u64,
@@ -173,12 +175,12 @@ impl BooksOnDemand {
                 views.keep_books();
                 // The views join the channel here, also if it is quiet.
                 views.on_packet(Line::Tcp, self.heartbeat.heartbeat(next, 0), now);
-                self.requester.request(next);
+                self.requester().request(next);
                 self.books = Books::Restoring;
             }
             Books::Restoring | Books::Repairing => {
                 let take = |packet: &[u8]| views.on_packet(Line::Snapshot, packet, now);
-                if let Received::Part { packets } = self.requester.receive(next, take) {
+                if let Received::Part { packets } = self.requester().receive(next, take) {
                     return packets;
                 }
                 self.books = Books::Kept { check_due_ns: now + self.check_interval_ns };
@@ -194,6 +196,10 @@ impl BooksOnDemand {
         0
     }
 
+    fn requester(&mut self) -> &mut BookRequester {
+        self.requester.get_mut().expect("it is never locked")
+    }
+
     /// Requests a cycle after a gap, or for an instrument that was listed since the last one.
     fn check(&mut self, views: &mut Views, next: u64, now: u64) {
         // A gap counts as lost only at a later packet, which a quiet market does not send.
@@ -203,7 +209,7 @@ impl BooksOnDemand {
             self.books = Books::Kept { check_due_ns: now + CHECK_NS_MIN };
         } else {
             self.check_interval_ns = CHECK_NS_MAX.min(2 * self.check_interval_ns);
-            self.requester.request(next);
+            self.requester().request(next);
             self.books = Books::Repairing;
         }
     }

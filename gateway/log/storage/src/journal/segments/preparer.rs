@@ -31,6 +31,7 @@ const NEAR_PART: u64 = 8;
 const STEP_BYTES: u64 = 32 << 10;
 
 /// Prepares the pages after the end of a log. See [`crate::journal::Journal::page_preparer`].
+#[doc(hidden)]
 pub struct PagePreparer<D: Disk> {
     pub(super) shared: Weak<Shared>,
     pub(super) segments: MappedSegments<D::File>,
