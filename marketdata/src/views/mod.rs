@@ -155,8 +155,10 @@ impl Views {
     /// Whether a view has changed for a client that has seen everything below `seen`. False in the
     /// middle of an event; the rest of it follows.
     pub fn has_news(&self, view: types::View, instrument: u32, seen: u64) -> bool {
-        let of = self.instruments.get(instrument).filter(|_| self.is_between_events());
-        of.is_some_and(|of| match view {
+        if !self.is_between_events() {
+            return false;
+        }
+        self.instruments.get(instrument).is_some_and(|of| match view {
             types::View::Top => of.changed.max(of.traded) > seen,
             types::View::Depth => of.changed > seen,
             types::View::Statistics => of.traded > seen,

@@ -203,8 +203,8 @@ fn trade_under_the_new_symbols(host: &Venue) {
     }
 }
 
-/// The approvals last for a week from their recording, at least until `pending_until_s` in Unix time.
-/// Those of bebad70d last for a week from the upgrade.
+/// The approvals last for a week from their recording, at least until `pending_until_s` in Unix
+/// time. Those of bebad70d last for a week from the upgrade.
 fn continue_reversals_and_approvals(host: &Venue, pending_ids: [u64; 2], pending_until_s: u64) {
     for (amount, reference) in [(200, "card-early"), (30, "card-late")] {
         let again = format!("reverse deposit {amount} EUR to=70/BOB reference={reference}");
