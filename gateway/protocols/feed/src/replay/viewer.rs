@@ -1,6 +1,6 @@
 //! Keeps the views current: the day's statistics always, and the books while a client wants views.
 //!
-//! Books cost four times as much as all other work of the thread. Statistics cost little, and
+//! Books cost more than all other work of the thread together. Statistics cost little, and
 //! could not be restored later if the history is shorter than the day.
 //!
 //! ```text
