@@ -94,7 +94,7 @@ fn the_workers_of_io_uring_stay_off_the_core_of_a_follower_and_a_leader() {
         return testkit::tier::skip_for_kernel("io_uring is not available here");
     }
     let mut rig = Rig::new();
-    // Such a host is pinned while it follows, so every worker starts from a pinned thread.
+    // A host is pinned while it follows, so every worker starts from a pinned thread.
     rig["a"].configure(|config| config.set("host.dedicated", true).set("host.placement", "fused"));
     let core = plan_of(&rig["a"]).1[0];
     rig.start("a", "--first-host --transport uring");
@@ -125,10 +125,14 @@ fn only_the_hot_thread_may_run_on_its_core_before_and_after_a_step_down() {
     rig["a"].configure(|config| config.set("host.gateway_core", core));
     rig.start("a", "--first-host --transport mio --placement fused");
     ["b", "c"].into_iter().for_each(|name| rig.start(name, ""));
-    for (leader, pinned) in [("a", 1), ("b", 0), ("a", 1)] {
+    for leader in ["a", "b", "a"] {
         rig.await_voters(&["a", "b", "c"]);
         rig.hand_over(leader);
-        wait_until("no other thread is there", || threads_on(&rig, "a", core) == pinned);
+        if leader == "b" {
+            // The restarted process has no thread on the core until it follows.
+            rig["a"].await_log("following b");
+        }
+        wait_until("no other thread is there", || threads_on(&rig, "a", core) == 1);
     }
     // A leader pins its thread before it prints the banner.
     wait_until("both banners are printed", || rig["a"].log().matches("\nready\n").count() == 2);
