@@ -78,7 +78,8 @@ pub const FILES: &[File] = files! {
         "trading/history-bar.js" "trading/shortcuts.js" "common/focus.js" "trading/listing.js"
         "console/views/order-search.js" "console/views/order.js"
         "console/views/account-activity.js" "console/partitions.js" "trading/balances.js"
-        "console/problems.js";
+        "console/problems.js" "console/schedule.js" "console/forms/schedule.js"
+        "console/forms/schedule-row.js";
 };
 
 /// The admin token of a demo.

@@ -35,7 +35,8 @@ export function createTable(label, columns) {
       for (const row of rows) {
         let key = JSON.stringify(row);
         while (shown.has(key)) key += "+";
-        const cells = () => columns.map(({ cell, style }) => h("td", { class: style }, cell(row)));
+        const cells = () =>
+          columns.map(({ title, cell, style }) => h("td", { class: style, "data-title": title }, cell(row)));
         shown.set(key, before.get(key) ?? h("tr", { tabindex: "-1" }, ...cells()));
       }
       for (const [key, row] of before) if (!shown.has(key)) row.remove();

@@ -5,6 +5,7 @@ import { sleep } from "../shared.js";
 /** @typedef {{token?: string, operatorKey?: import("../common/rest.js").Credentials}} Login */
 /** @typedef {{method?: string, path: string, body: unknown, partition?: number}} Command Partition 1 forwards one without `partition`. */
 /** @typedef {number | "all"} Scope The partitions that a query covers. */
+/** @typedef {{key: string, problem: string, fix: string}} InvalidKey */
 
 const RETRY_MS = 1000;
 const ATTEMPTS = 8;
@@ -29,13 +30,14 @@ const capitalized = (text) => text.replace(/^(?!portcullis)[a-z]/, (first) => fi
 /** The venue or the gateway has not executed a request. */
 export class AdminError extends Error {
   /**
-   * @param {{error?: string, result: string, outcome: string}} response
+   * @param {{error?: string, result: string, outcome: string, problems?: InvalidKey[]}} response
    * @param {number} status Of HTTP.
    */
-  constructor({ error = "", result, outcome }, status) {
+  constructor({ error = "", result, outcome, problems = [] }, status) {
     super(capitalized(error) || result);
     this.result = result;
     this.outcome = outcome;
+    this.problems = problems;
     this.status = status;
   }
 }

@@ -1,6 +1,7 @@
 // Shows what a command would change, or has changed.
 
 import { h } from "../shared.js";
+import { scheduleDifference } from "./schedule.js";
 import { number, sentence, valueText } from "./widgets.js";
 
 const CHANGES_MAX = 100;
@@ -18,11 +19,16 @@ export const difference = (name, before, after, isNew) =>
 function entityChange({ kind, id, before, after, effects = [] }) {
   const isNoise = (/** @type {unknown} */ value) => !before && ["0", "false", "{}"].includes(JSON.stringify(value));
   const fields = Object.entries(after).filter(([, value]) => !isNoise(value));
+  /** @param {[string, any]} field */
+  const describeField = ([name, value]) =>
+    kind === "schedule" && Array.isArray(value)
+      ? scheduleDifference(before?.[name] ?? [], value)
+      : difference(name, before?.[name], value, !before);
   return h(
     "section",
     { class: "change" },
     h("h3", {}, `${before ? "Change" : "Create"} ${kind.replace("api-", "API-").replace("-", " ")} ${id}`),
-    ...fields.map(([name, value]) => difference(name, before?.[name], value, !before)),
+    ...fields.map(describeField),
     ...effects.map((/** @type {string} */ effect) => h("p", { class: "notice warning" }, effect)),
   );
 }

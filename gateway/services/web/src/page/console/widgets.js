@@ -65,6 +65,13 @@ export const textColumn = (title, name) => ({ title, cell: (row) => String(row[n
 /** @type {(title: string, name: string) => Column} */
 export const numberColumn = (title, name) => ({ title, style: "number", cell: (row) => number(row[name]) });
 
+/**
+ * On a phone, a table with a `card-title` column shows each row as a card: its titles, then its
+ * figures, then the other columns.
+ * @type {(part: "title" | "figure", column: Column) => Column}
+ */
+export const inCard = (part, column) => ({ ...column, style: `${column.style ?? ""} card-${part}`.trim() });
+
 /** A list has it only while it shows several partitions. */
 export const partitionColumn = textColumn("Partition", "partition");
 

@@ -3,6 +3,7 @@
 import re
 
 from browser_rig import administer, browser, click, confirm, enter, expect_cells, operator, rows, signed, visit
+from browser_settings import check_settings_and_phone
 from playwright.sync_api import expect
 
 RECORDS = re.compile(r"/admin/v1/(orders|account-\w+)[/?]")
@@ -90,3 +91,5 @@ with browser() as open_page:
     check_search_and_timeline(console, web_id)
     check_account(console)
     check_cut_results_and_lag(console)
+    console.close()
+    check_settings_and_phone(open_page)

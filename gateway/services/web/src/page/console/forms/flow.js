@@ -39,6 +39,13 @@ const describeLacking = (outcomes) =>
     .map(({ partition, reason }) => ` Partition ${partition} does not have it${reason ? `: ${reason}` : ""}.`)
     .join("");
 
+/** A response can have warnings that its preview lacked. @param {any} response */
+function notifyOfWarnings({ warnings = [] }) {
+  // `notify` names the partitions that lack the command.
+  const others = warnings.filter((/** @type {string} */ warning) => !/^partition \d+ does not have it/.test(warning));
+  if (others.length) toast(others.map((/** @type {string} */ warning) => `Warning: ${warning}`).join("\n"), "warning");
+}
+
 /**
  * @param {any} response
  * @param {string} done The text if all of the command has taken effect.
@@ -102,6 +109,7 @@ export async function review({ command, label, done, summary = [], secrets, next
         if (!dialog.open) toast(`${label}: ${message}`, "error");
         throw new Error(message);
       });
+      notifyOfWarnings(result);
       notify(result, done);
       dialog.close();
       onDone?.();

@@ -3,6 +3,8 @@
 import { createTable } from "../../common/table.js";
 import { query } from "../api.js";
 import { editEntity } from "../forms/entity.js";
+import { editSchedule } from "../forms/schedule.js";
+import { scheduleTable } from "../schedule.js";
 import { action, card, columns, fieldList, heading, textColumn } from "../widgets.js";
 
 /**
@@ -23,13 +25,18 @@ async function settingsCard(kind) {
   const path = kind.toLowerCase();
   const entity = await query(path);
   const edit = () => editEntity({ kind, path, title: path, entity, fixed: ["comp_id", "partition"] });
-  const rows = entity.tiers ?? entity.lines;
-  const content = rows ? rowTable(kind, rows) : fieldList(entity);
-  return card(kind, content, action("Edit", kind === "Schedule" ? "market-operations" : "administrator", edit));
+  const content = entity.tiers ? rowTable(kind, entity.tiers) : fieldList(entity);
+  return card(kind, content, action("Edit", "administrator", edit));
+}
+
+async function scheduleCard() {
+  const { lines } = await query("schedule");
+  return card("Schedule", scheduleTable(lines), action("Edit", "market-operations", editSchedule));
 }
 
 /** @type {import("../router.js").View} */
 export async function settings() {
-  const [venue, limits, fees, schedule] = await Promise.all(["Venue", "Limits", "Fees", "Schedule"].map(settingsCard));
-  return [heading("Settings", []), columns(venue, limits), columns(fees, schedule)];
+  const cards = [...["Venue", "Limits", "Fees"].map(settingsCard), scheduleCard()];
+  const [venue, limits, fees, schedule] = await Promise.all(cards);
+  return [heading("Settings", []), columns(venue, limits), fees, schedule];
 }
