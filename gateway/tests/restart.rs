@@ -44,6 +44,11 @@ fn an_order_its_reports_and_the_feed_continue_after_a_kill() {
             line["type"] == "OrderExecute" && published.trim_matches('"') == trade_id.to_string()
         });
     }
+    // `--verify` needs a snapshot of the current books. A new subscriber shows that one was sent, and
+    // a later message that the first subscriber has run since.
+    venue.listen(&["--print"]).wait_until_live("ACME");
+    venue.operate_ok("phase ETH-USD halted");
+    feed.wait_for("the halt", |line| line["symbol"] == "ETH-USD" && line["phase"] == "Halted");
     let lines = feed.finish();
     assert_eq!(lines.iter().filter(|line| line["type"] == "OrderExecute").count(), 2);
 
