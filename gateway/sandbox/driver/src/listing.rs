@@ -24,10 +24,12 @@ pub(crate) fn list(
     }
     ensure!(price.0 > 0, "the price must be above 0");
     let table = table(symbol, price, fineness);
-    let mut new_assets = Vec::new();
+    let mut funded_assets = Vec::new();
     for asset in ["base", "quote"].into_iter().filter_map(|key| table[key].as_str()) {
-        if venue.get(Kind::Asset, asset)?.is_none() {
-            new_assets.push(asset);
+        // A million of a pair at 100 costs all the ordinary funds in an existing asset.
+        let needs_more = fineness == Fineness::Open && !venue.ample_assets.contains(asset);
+        if needs_more || venue.get(Kind::Asset, asset)?.is_none() {
+            funded_assets.push(asset);
         }
     }
     let tables_of =
@@ -42,9 +44,9 @@ pub(crate) fn list(
         // of the book then has room for 23 billion units.
         venue.command_without_warnings(Command::Apply(tables_of(&table)?))?;
         market.open_symbols.insert(symbol.into());
-        venue.ample_assets.extend(new_assets.iter().map(ToString::to_string));
+        venue.ample_assets.extend(funded_assets.iter().map(ToString::to_string));
     }
-    new_assets.into_iter().try_for_each(|asset| members.fund(venue, asset))?;
+    funded_assets.into_iter().try_for_each(|asset| members.fund(venue, asset))?;
     Ok(true)
 }
 

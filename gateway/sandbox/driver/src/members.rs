@@ -100,7 +100,8 @@ impl Members {
         if !self.is_strict {
             for session in sessions.filter_map(Value::as_object_mut) {
                 let credentials = ["password", "password_hash", "hmac_key", "ed25519_key"];
-                if !credentials.iter().any(|field| session.contains_key(*field)) {
+                let logs_on = session.get("customers").is_none_or(|is| is != true);
+                if logs_on && !credentials.iter().any(|field| session.contains_key(*field)) {
                     session
                         .extend(credential(session.get("protocol").is_some_and(|it| it == "sbe")));
                     self.open_sessions

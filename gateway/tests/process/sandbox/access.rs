@@ -10,13 +10,14 @@ use testkit::fix::{Route, now_ns};
 use testkit::sandbox::Sandbox;
 use testkit::{FixClient, program, scratch};
 
-/// Firm 1001 is the one that the sandbox would create first.
+/// Firm 1001 is the one that the sandbox would create first. An export has a customer session.
 const MEMBERS: &str = r#"
 firm = [{number = 1001}]
 account = [{name = "ACC-001", firm = 1001, funded = false}]
 session = [
     {comp_id = "OMS", firm = 1001, account = "ACC-001", password = "the real one"},
     {comp_id = "OPEN", firm = 1001, account = "ACC-001"},
+    {comp_id = "CUSTOMERS-1001", firm = 1001, customers = true},
 ]
 "#;
 

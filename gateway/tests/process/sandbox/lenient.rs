@@ -168,3 +168,11 @@ fn the_first_order_of_a_symbol_limits_no_later_one() {
     client.send("D", "11=taker|55=DBK|54=1|38=5000|40=1|60=NOW|");
     assert!(client.expect_skipping("11=taker 150=F 31=15.66").number("32") > 0);
 }
+
+#[test]
+fn a_market_buy_of_a_million_of_a_pair_is_covered_in_an_existing_asset() {
+    let sandbox = Sandbox::start(LENIENT);
+    let mut client = sandbox.log_on("MINE");
+    client.send("D", "11=a|55=GBP/USD|54=1|60=NOW|38=1000000|40=1|");
+    client.expect("35=8 150=0");
+}
