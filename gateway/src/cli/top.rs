@@ -20,7 +20,7 @@ const CLEAR: &str = "\u{1b}[H\u{1b}[J";
 const ROWS: usize = 10;
 const RESTART_WAIT: Duration = Duration::from_secs(3);
 
-/// Monitor a running venue's health, latency and sessions.
+/// Monitor a running venue's health, latency and sessions. Press q to quit.
 #[derive(Clone, Debug, clap::Args)]
 pub struct TopArgs {
     /// Data directory of the running venue.
@@ -66,12 +66,13 @@ impl Seen {
     }
 }
 
-/// Runs until it is interrupted, or the venue ends.
+/// Runs until `q` or an interrupt, or the venue ends.
 ///
 /// # Errors
 /// The venue cannot be reached.
 pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
     let mut before = Seen::request(&args.data)?;
+    let _quit_key = if args.once { None } else { super::quit_key::QuitKey::watch() };
     loop {
         std::thread::sleep(Duration::from_secs(args.every));
         let now = Seen::request(&args.data).or_else(|_| {

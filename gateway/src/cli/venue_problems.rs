@@ -40,8 +40,10 @@ pub(super) fn of_earlier_release(health: &Value) -> Vec<CurrentProblem> {
 
 /// On standard error: like warnings, they stay out of the table that scripts read.
 pub(super) fn print(problems: &[CurrentProblem]) {
-    if problems.iter().all(|problem| problem.known_severity() == Severity::Advice) {
-        eprintln!("the venue is healthy");
+    match problems.iter().filter(|problem| problem.known_severity() != Severity::Advice).count() {
+        0 => eprintln!("the venue is healthy"),
+        1 => eprintln!("the venue has 1 problem"),
+        count => eprintln!("the venue has {count} problems"),
     }
     for problem in problems {
         eprintln!("{problem}\n  remedy: {}", problem.remedy);

@@ -21,12 +21,12 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
     } else if let Some(cluster) = response["cluster"].as_object() {
         print_cluster(cluster);
     } else if let Some(columns) = response["columns"].as_array() {
-        print_table(columns, response);
         if let Some(problems) = response.get("current_problems") {
             venue_problems::print(&Vec::deserialize(problems)?);
         } else if is_status(operation) {
             venue_problems::print(&venue_problems::of_earlier_release(&response["rows"][0]));
         }
+        print_table(columns, response);
     } else if let Some(added) = response["added"].as_array()
         && response["dry_run"] != true
     {
