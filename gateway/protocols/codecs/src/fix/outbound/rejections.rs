@@ -9,6 +9,7 @@ use crate::fix::tables::tag;
 use crate::fix::time::Precision;
 use crate::fix::write::Writer;
 use engine::rules::orders::forgotten::RESEND_FORGOTTEN;
+use engine::state::market::instrument::TICKS_MAX_DEFAULT;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -19,6 +20,8 @@ use sbe_schemas::types::{
 
 /// Side (54) of a report about no order.
 const UNDISCLOSED: u8 = b'7';
+
+const ABOVE_DEFAULT_PRICE_MAX: &[u8] = b"a price is above the highest allowed, price_max ";
 
 /// If another order has the ClOrdID, the report has that order's terms and state, and nothing of
 /// the request that a client could take for a change of that order.
@@ -72,11 +75,12 @@ pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &
     let is_for_field = m.reason.known() == Some(OrdRejReason::UnsupportedOrderCharacteristic);
     let objection = objection.filter(|objection| is_for_field || *objection == RESEND_FORGOTTEN);
     let mut named = [0; 64];
-    let message_text = match step_that_is_missed(m, c) {
-        Some(step) => {
-            let step = Printed::decimal(step);
-            let length =
-                join(&mut named, &[b"a price is not a multiple of its tick, ", step.as_bytes()]);
+    let missed_step = step_that_is_missed(m, c)
+        .map(|step| (&b"a price is not a multiple of its tick, "[..], step));
+    let exceeded_default = || Some((ABOVE_DEFAULT_PRICE_MAX, default_that_is_exceeded(m, c)?));
+    let message_text = match missed_step.or_else(exceeded_default) {
+        Some((words, value)) => {
+            let length = join(&mut named, &[words, Printed::decimal(value).as_bytes()]);
             named.get(..length).unwrap_or_default()
         }
         None => m.reason.known().map_or(&b""[..], texts::rejected),
@@ -124,6 +128,17 @@ fn step_that_is_missed(m: &oe::ExecutionReportRejected, c: &Context<'_>) -> Opti
     }
     let instrument = c.directory.instrument(text(&m.symbol));
     c.directory.description(instrument)?.tick_at(price).filter(|step| price % step != 0)
+}
+
+/// The default of `price_max`, which no table shows.
+fn default_that_is_exceeded(m: &oe::ExecutionReportRejected, c: &Context<'_>) -> Option<i64> {
+    if m.reason != OrdRejReason::PriceAboveMax.into() {
+        return None;
+    }
+    let terms = c.directory.description(c.directory.instrument(text(&m.symbol)))?.terms();
+    // Without `price_min`, the lowest price is one tick.
+    let default = terms.price_min.get().checked_mul(TICKS_MAX_DEFAULT)?;
+    (terms.price_max.get() == default).then_some(default)
 }
 
 pub(super) fn cancel_reject(w: &mut Writer<'_>, m: &oe::CancelReject, c: &Context<'_>) {
