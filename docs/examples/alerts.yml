@@ -777,6 +777,20 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Check the space and the speed of its disk."
+      - alert: OperatorKeyIsPublic
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="OperatorKeyIsPublic"})
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Other hosts can reach the web gateway, and a key with operator rights is a sample.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='OperatorKeyIsPublic',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Remove the key from the `--accounts` file, or give it a secret of its own and no `demo`. No restart is needed."
       - alert: ApiKeyIsUnusable
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="ApiKeyIsUnusable"})

@@ -299,6 +299,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="CertificateExpiresSoon",kind="CertificateExpiresSoon",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ReloadFails",kind="ReloadFails",severity="warning",subject="x"}', values: 1x6 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="SetupIsLimited",kind="SetupIsLimited",severity="advice",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="SetupIsDoubtful",kind="SetupIsDoubtful",severity="advice",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="NobodyCanTrade",kind="NobodyCanTrade",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="RecoveryLasts",kind="RecoveryLasts",severity="page",subject="cause 1"}', values: 1x3 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="AuctionExtended",kind="AuctionExtended",severity="page",subject="x"}', values: 1x1 stale }
@@ -357,6 +358,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="WebNearlyFull",kind="WebNearlyFull",severity="warning",subject="limit 1"}', values: 1x6 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="WebEvictsConnections",kind="WebEvictsConnections",severity="warning",subject="limit 1"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="RequestLogLosesLines",kind="RequestLogLosesLines",severity="warning",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="OperatorKeyIsPublic",kind="OperatorKeyIsPublic",severity="warning",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ApiKeyIsUnusable",kind="ApiKeyIsUnusable",severity="warning",subject="x"}', values: 1x6 stale }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing",partition="CertificateExpires"}', eval_time: 1m,
@@ -370,6 +372,7 @@ tests:
           exp_samples: [{ labels: 'ALERTS{alertname="ReloadFails",job="j",instance="a",partition="ReloadFails",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="ReloadFails"}', eval_time: 7m }
       - { expr: 'ALERTS{alertstate="firing",partition="SetupIsLimited"}', eval_time: 1m }
+      - { expr: 'ALERTS{alertstate="firing",partition="SetupIsDoubtful"}', eval_time: 1m }
       - { expr: 'ALERTS{alertstate="firing",partition="NobodyCanTrade"}', eval_time: 1m }
       - { expr: 'ALERTS{alertstate="firing",partition="RecoveryLasts"}', eval_time: 119s }
       - { expr: 'ALERTS{alertstate="firing",partition="RecoveryLasts"}', eval_time: 3m,
@@ -558,6 +561,9 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="RequestLogLosesLines"}', eval_time: 1m,
           exp_samples: [{ labels: 'ALERTS{alertname="RequestLogLosesLines",job="j",instance="a",partition="RequestLogLosesLines",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="RequestLogLosesLines"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="OperatorKeyIsPublic"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="OperatorKeyIsPublic",job="j",instance="a",partition="OperatorKeyIsPublic",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="OperatorKeyIsPublic"}', eval_time: 2m }
       - { expr: 'ALERTS{alertstate="firing",partition="ApiKeyIsUnusable"}', eval_time: 299s }
       - { expr: 'ALERTS{alertstate="firing",partition="ApiKeyIsUnusable"}', eval_time: 6m,
           exp_samples: [{ labels: 'ALERTS{alertname="ApiKeyIsUnusable",job="j",instance="a",partition="ApiKeyIsUnusable",severity="warning",alertstate="firing"}', value: 1 }] }

@@ -16,8 +16,7 @@ const DAYS: u64 = 14;
 
 /// Validate a configuration file.
 ///
-/// Does not read the data directory, so conflicts with an existing log are detected only when the
-/// venue starts.
+/// Does not read the log, so conflicts with it are detected only when the venue starts.
 #[derive(Clone, Debug, clap::Args)]
 pub struct CheckArgs {
     /// Configuration file (TOML).
@@ -71,7 +70,8 @@ fn print_valid(
         |home: Option<u8>| !has_siblings || config.venue.partition == u32::from(home.unwrap_or(1));
     let instruments = config.instrument.iter().filter(|it| is_own(it.partition)).count();
     let sessions = config.session.len();
-    let mut warnings = config.warnings();
+    let is_first_start = !config.host.data.join("journal").exists();
+    let mut warnings = file.warnings(utc_now_ns(), is_first_start);
     warnings.extend(config.passed_expiries(utc_now_ns()));
     warnings.extend(file.isolation_warning());
     warnings.extend(config.certificates().ok().flatten().and_then(|loaded| loaded.warning()));

@@ -98,16 +98,8 @@ pub(crate) mod in_startup {
 
     #[deprecated(note = "use `run`")]
     pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
-        let gateways = config::compat::gateway_count(&config.host);
-        let options = config::VenueOptions::default();
-        let feed = config::FeedOptions::default();
-        let file = config::ConfigFile {
-            config: config.clone(),
-            gateways,
-            options,
-            feed,
-            timestamps: None,
-        };
+        let file = config::ConfigFile::without_text(config.clone());
+        let config::ConfigFile { options, feed, stated, .. } = file.clone();
         let threads = Assignment::of(&[file], 0, Launch::Separate)?;
         run(
             config,
@@ -119,6 +111,7 @@ pub(crate) mod in_startup {
                 timestamps: None,
                 options,
                 feed,
+                stated,
                 simulated: None,
             },
             out,

@@ -9,6 +9,7 @@ DELAYS_S: dict[str, int | None] = {
     "CertificateExpiresSoon": 0,
     "ReloadFails": 300,
     "SetupIsLimited": None,
+    "SetupIsDoubtful": None,
     "NobodyCanTrade": None,  # The alarm NobodyCanTrade.
     "RecoveryLasts": 120,
     "AuctionExtended": 0,
@@ -66,6 +67,7 @@ DELAYS_S: dict[str, int | None] = {
     "WebNearlyFull": 300,
     "WebEvictsConnections": 0,
     "RequestLogLosesLines": 0,
+    "OperatorKeyIsPublic": 0,
     "ApiKeyIsUnusable": 300,
     # End of the generated part.
 }

@@ -1,7 +1,8 @@
 //! A configuration file as the startup code needs it: with the facts that [`Config`] has no key for.
 
 use crate::checks::first;
-use crate::{Config, ConfigError, FeedOptions, ReceiveTimestamps, text_of};
+use crate::partitions::PartitionedFile;
+use crate::{Config, ConfigError, FeedOptions, ReceiveTimestamps, StatedKeys, text_of};
 use admin::tables::VenueOptions;
 use serde::Deserialize;
 use std::path::Path;
@@ -46,6 +47,8 @@ pub struct ConfigFile {
     pub feed: FeedOptions,
     /// `host.receive_timestamps`, if the file has the key. `config` cannot tell `off` from no key.
     pub timestamps: Option<ReceiveTimestamps>,
+    /// The keys that its tables of reference data state.
+    pub stated: StatedKeys,
 }
 
 #[derive(Deserialize)]
@@ -110,7 +113,28 @@ impl ConfigFile {
     pub fn of(config: Config, text: &str) -> Self {
         let Options { venue, feed, host } = toml::from_str(text).expect("the text has been parsed");
         let timestamps = host.receive_timestamps;
-        Self { config, gateways: GatewayCount::of(text), options: venue, feed, timestamps }
+        let gateways = GatewayCount::of(text);
+        Self { config, gateways, options: venue, feed, timestamps, stated: StatedKeys::of(text) }
+    }
+
+    /// For a configuration whose text is not known.
+    pub fn without_text(config: Config) -> Self {
+        let gateways = crate::compat::gateway_count(&config.host);
+        let (options, feed, stated) = Default::default();
+        Self { config, gateways, options, feed, timestamps: None, stated }
+    }
+
+    /// See [`Config::read_again`].
+    ///
+    /// # Errors
+    /// The first error in the file.
+    pub fn read_again(config: &Config) -> Result<Self, ConfigError> {
+        let host = config.cluster.as_ref().map(|cluster| cluster.name.as_str());
+        let path = Path::new(&config.file);
+        match PartitionedFile::read(path)? {
+            Some(file) => file.parse_again(config, host),
+            None => Self::read(path, host),
+        }
     }
 
     /// See [`Config::read_for`].

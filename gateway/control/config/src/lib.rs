@@ -30,7 +30,9 @@ pub use hours::{Change, Timetables};
 pub use index::TableIndex;
 use jiff::tz::TimeZone;
 use net::TransportLimits;
+pub use price_max::default_price_max;
 use sbe_schemas::internal::NS_PER_MS;
+pub use stated_keys::StatedKeys;
 
 pub use admin::tables::{
     Account, Allocation, Asset, BandAction, Condition, FeeTier, Firm, Hours, Instrument,
@@ -56,8 +58,11 @@ mod index;
 pub mod partitions;
 mod permissions;
 pub mod planning;
+mod price_max;
 mod reference_data;
 mod required_keys;
+pub mod review;
+mod stated_keys;
 mod terms;
 pub(crate) mod warnings;
 
@@ -152,12 +157,7 @@ impl Config {
     /// # Errors
     /// As [`Self::read`]. The built-in demo venue has no file.
     pub fn read_again(&self) -> Result<Self, ConfigError> {
-        let host = self.cluster.as_ref().map(|cluster| cluster.name.as_str());
-        let path = Path::new(&self.file);
-        match partitions::PartitionedFile::read(path)? {
-            Some(file) => file.parse_again(self, host),
-            None => Self::read_for(path, host),
-        }
+        ConfigFile::read_again(self).map(|file| file.config)
     }
 
     /// The demo venue.
@@ -184,17 +184,15 @@ impl Config {
             if is_missing && let Some(all) = required_keys::missing_in(text, file) {
                 return all;
             }
-            vec![ConfigError {
-                file: file.into(),
-                line: None,
-                key: place_of(&error, text),
-                problem,
-                fix: format!(
+            let fix = checks::quoting_fix(&error, text).unwrap_or_else(|| {
+                format!(
                     "{}; `portcullis serve --print-config` shows common keys, and \
                      docs/configuration.md all",
                     if is_missing { "add it" } else { "correct or remove it" }
-                ),
-            }]
+                )
+            });
+            let key = place_of(&error, text);
+            vec![ConfigError { file: file.into(), line: None, key, problem, fix }]
         })?;
         config.file = file.into();
         compat::fill_plans_gateways(&mut config.host, text);
@@ -243,7 +241,7 @@ impl Config {
     }
 
     fn no_time(&self, key: &str, text: &str) -> ConfigError {
-        let fix = "write HH:MM, in UTC, like \"21:00\"";
+        let fix = "write HH:MM, like \"21:00\"";
         self.error(key, format!("{text:?} is not a time of day"), fix)
     }
 

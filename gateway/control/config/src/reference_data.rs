@@ -4,6 +4,7 @@
 //! it. Admin requests use the same functions. The tables are in the `admin` crate.
 
 use crate::index::TableIndex;
+use crate::price_max::{TABLE_TICKS_DEFAULT, default_price_max};
 use crate::{Config, ConfigError, Label, SessionProtocol, is_name, time_of_day_ns};
 use admin::tables::{
     Account, Allocation, BandAction, Firm, Instrument, ScheduleLine, SelfTrade, SelfTradeScope,
@@ -27,8 +28,6 @@ use std::fmt::{self, Display};
 
 /// Shortest interval of indicative prices. Calculating one walks the crossed part of a book.
 const INDICATIVE_MS_MIN: u32 = 100;
-/// Prices of an instrument that has a tick table and no `price_max`.
-const TABLE_TICKS_DEFAULT: i64 = 1 << 40;
 /// Characters of a display name.
 const DISPLAY_NAME_MAX: usize = 128;
 /// Larger firm numbers are reserved for sessions without a firm.
@@ -280,6 +279,11 @@ impl Config {
             return wrong("price_max", "below the tick", "use at least one tick");
         }
         let reference = d.reference_price.get();
+        if let Some(highest) = default_price_max(i).filter(|it| it.mantissa() < reference.into()) {
+            let problem =
+                format!("above {highest}, which is the default of price_max for this tick");
+            return wrong("reference_price", &problem, "set a higher price_max");
+        }
         let lowest = (1 - i64::from(d.ticks_below.get())) * tick;
         let is_in_range = reference >= lowest.min(0) && (price_max == 0 || reference <= price_max);
         if reference % tick != 0 || !is_in_range {
@@ -583,7 +587,8 @@ impl Config {
         match index.firms.contains_key(&number) {
             true => Ok(()),
             false => {
-                let fix = "add a [[firm]] with this number, or run `create firm` first";
+                let fix =
+                    "a file needs a [[firm]] with this number; a command needs `create firm` first";
                 Err(self.error(key.to_string(), format!("there is no firm {number}"), fix))
             }
         }

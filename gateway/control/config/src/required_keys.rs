@@ -29,6 +29,11 @@ const REQUIRED_KEYS: [(&str, &[&str]); 17] = [
     ("fee_tier", &["maker_ppm", "taker_ppm"]),
 ];
 
+/// The keys that a table with this name must have.
+pub(crate) fn required_in(table: &str) -> &'static [&'static str] {
+    REQUIRED_KEYS.iter().find(|(name, _)| *name == table).map_or(&[], |(_, keys)| keys)
+}
+
 /// One error for each missing key. `None`: only a nested table lacks one.
 pub(crate) fn missing_in(text: &str, file: &str) -> Option<Vec<ConfigError>> {
     let tables = DeTable::parse(text).ok()?;

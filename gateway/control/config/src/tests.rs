@@ -358,12 +358,18 @@ fn hours_are_checked_word_by_word() {
 }
 
 #[test]
+fn a_number_that_must_be_a_string_is_shown_in_quotes() {
+    let error = Config::parse(&DEMO.replace(r#"lot = "1""#, "lot = 1"), "x.toml").unwrap_err();
+    assert_eq!(error.fix, r#"write it in quotes: lot = "1""#);
+}
+
+#[test]
 fn unfunded_accounts_and_missing_rates_are_warned_of() {
     let warnings =
         |more: &str| Config::parse(&format!("{DEMO}{more}"), "x.toml").unwrap().warnings();
     assert_eq!(warnings(""), [""; 0]);
     assert!(warnings("[[account]]\nfirm = 1\nname = 'FREE'")[0].contains("account 1/FREE"));
-    let tiers = "[[instrument]]\nsymbol = 'X'\nbase = 'BTC'\nquote = 'IDR'\ntick = '1'\nlot = '1'\nquantity_max = '1'\n\
+    let tiers = "[[instrument]]\nsymbol = 'X'\nbase = 'BTC'\nquote = 'IDR'\ntick = '1'\nlot = '1'\nquantity_max = '1'\nprice_max = '9'\n\
                  [[fee_tier]]\nvolume_min = '90000000000'\nmaker_ppm = 0\ntaker_ppm = 0\n[[asset]]\nname = 'USD'\nrate = '1'";
     assert!(warnings(tiers)[0].contains("without a rate: IDR"));
 }

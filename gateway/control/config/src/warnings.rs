@@ -1,13 +1,18 @@
-//! Settings that are valid, but probably not meant.
+//! Settings of a file that are valid, but probably not meant. `review/` has those that commands can
+//! cause too.
 
-use crate::{Account, Config, Instrument};
+use crate::review::listed;
+use crate::{Config, ConfigFile, Instrument};
 use admin::tables::Status;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
-/// Names in one warning.
-const NAMES_MAX: usize = 10;
+impl ConfigFile {
+    /// The review of this file, and the warnings about its rates and its feed.
+    pub fn warnings(&self, now_ns: u64, is_first_start: bool) -> Vec<String> {
+        let review = self.review(now_ns, is_first_start).into_iter().map(|finding| finding.text);
+        review.chain(self.config.rates_warning()).chain(self.config.fixed_epoch_warning()).collect()
+    }
 
-impl crate::ConfigFile {
     /// Advice for partition 1 of a venue with a web gateway, until its file has made the choice.
     pub fn isolation_warning(&self) -> Option<String> {
         let Config { venue, session, .. } = &self.config;
@@ -27,19 +32,19 @@ impl crate::ConfigFile {
 }
 
 impl Config {
-    /// What `portcullis check` warns of.
+    /// [`ConfigFile::warnings`] at this moment, without the text of the file.
     pub fn warnings(&self) -> Vec<String> {
+        let now_ns = jiff::Timestamp::now().as_nanosecond() as u64;
+        ConfigFile::without_text(self.clone()).warnings(now_ns, false)
+    }
+
+    fn rates_warning(&self) -> Option<String> {
         let quotes = self.instrument.iter().filter_map(|i| i.quote.as_deref());
         let rated = self.asset.iter().filter(|asset| asset.rate.is_some()).map(|a| a.name.as_str());
         let needs_rates = self.fee_tier.iter().any(|tier| tier.volume_min.is_some())
             || self.account.iter().any(|account| account.open_notional_max.is_some())
             || self.firm.iter().any(|firm| firm.open_notional_max.is_some());
-        let unrated = missing_rates(quotes.collect(), rated.collect()).filter(|_| needs_rates);
-        self.unfunded_beside_funded()
-            .into_iter()
-            .chain(unrated)
-            .chain(self.fixed_epoch_warning())
-            .collect()
+        missing_rates(quotes.collect(), rated.collect()).filter(|_| needs_rates)
     }
 
     /// A warning if the feed's epoch cannot rise by itself.
@@ -63,29 +68,7 @@ impl Config {
             format!(
                 "expires_at has passed: {}. A venue rejects such an edit, and a first start ends the \
                  instrument for good; correct the time, or set status = \"closed\"",
-                listed(&symbols)
-            )
-        })
-    }
-
-    fn unfunded_beside_funded(&self) -> Option<String> {
-        let is_funded = |account: &&Account| account.funded.unwrap_or(!account.deposit.is_empty());
-        let (funded, unfunded): (Vec<_>, Vec<_>) = self.account.iter().partition(is_funded);
-        let defined: HashSet<_> = self.account.iter().map(|a| (a.firm, a.name.as_str())).collect();
-        let implicit = self.session.iter().filter(|s| {
-            let account = (s.firm, s.account.as_deref().unwrap_or_default());
-            !s.drop_copy && !s.acts_for_others && !defined.contains(&account)
-        });
-        let names: Vec<String> = unfunded
-            .iter()
-            .map(|account| format!("account {}/{}", account.firm, account.name))
-            .chain(implicit.map(|session| format!("session {}", session.comp_id)))
-            .collect();
-        (!funded.is_empty() && !names.is_empty()).then(|| {
-            format!(
-                "unfunded beside funded accounts: {}. They can sell what they do not have, and the \
-                 buyer can withdraw it; give each an account with funded = true",
-                listed(&names)
+                listed(symbols.iter())
             )
         })
     }
@@ -98,14 +81,7 @@ pub(crate) fn missing_rates(quotes: BTreeSet<&str>, rated: BTreeSet<&str>) -> Op
         format!(
             "quote assets without a rate: {}. Fee tiers and notional limits cannot value trades in \
              them; set `rate` of each asset",
-            listed(&unrated)
+            listed(unrated.iter())
         )
     })
-}
-
-fn listed(names: &[String]) -> String {
-    match names.split_at_checked(NAMES_MAX) {
-        Some((first, rest @ [_, ..])) => format!("{} and {} more", first.join(", "), rest.len()),
-        _ => names.join(", "),
-    }
 }

@@ -3,7 +3,7 @@
 use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;
 use config::planning::memory::Bytes;
-use config::{Config, ConfigError};
+use config::{ConfigError, ConfigFile};
 use engine::state::partitions::incarnation::Incarnation;
 use std::io;
 use std::sync::Arc;
@@ -33,7 +33,7 @@ pub trait Host: Send + Sync {
 
     fn available_memory(&self) -> Bytes;
     /// The configuration file as it is now.
-    fn read_config(&self) -> Result<Config, ConfigError>;
+    fn read_config(&self) -> Result<ConfigFile, ConfigError>;
     /// The process's list. It does not block.
     fn problems(&self) -> Vec<problems::Problem> {
         Vec::new()
@@ -42,6 +42,8 @@ pub trait Host: Send + Sync {
     fn consumer_problems(&self) -> Vec<ConsumerProblem> {
         Vec::new()
     }
+    /// Replaces the warnings about the setup in the process's list. It does not block.
+    fn show_review(&self, _findings: &[config::review::Finding]) {}
     /// Why this host could not listen if it became the leader.
     fn unusable_addresses(&self) -> Vec<String>;
     fn consumers(&self) -> io::Result<Vec<ConsumerStatus>>;

@@ -47,7 +47,14 @@ impl Core {
             }
             Query::Get(key) => {
                 self.read_store(move |store| match store.get(&key) {
-                    Some(fields) => Response::data(shown(key.kind, fields)),
+                    Some(mut fields) => {
+                        let instrument = store.instruments.get(&key.id);
+                        let instrument = instrument.filter(|_| key.kind == Kind::Instrument);
+                        if let Some(highest) = instrument.and_then(config::default_price_max) {
+                            fields.insert("price_max".into(), highest.to_string().into());
+                        }
+                        Response::data(shown(key.kind, fields))
+                    }
                     None => {
                         Response::of(AdminResult::NotFound).with_problems(vec![not_found(&key)])
                     }

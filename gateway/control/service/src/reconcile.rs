@@ -183,9 +183,9 @@ impl Core {
     /// The tables of one kind in the file as it is on disk now. Also learns its HMAC keys.
     pub(crate) async fn read_again(&self, kind: Kind) -> Handled<Tables> {
         let loaded = self.on_host(move |host| {
-            let (file, keys) = HostFile::load(&host.read_config()?)?;
-            let of_kind = file.entities.iter().filter(|(key, _)| key.kind == kind);
-            Ok((of_kind.map(|(_, table)| fields(table)).collect(), keys))
+            let read = host.read_config()?;
+            let (file, keys) = HostFile::load(&read.config)?;
+            Ok((file.with_stated(read.stated).tables_to_reload(kind), keys))
         });
         let invalid = |error: config::ConfigError| Response::rejected(AdminResult::Invalid, error);
         let (tables, keys) = loaded.await.map_err(invalid)?;

@@ -213,7 +213,10 @@ impl Core {
             let request = Request { operation: relay.operation.clone(), ..parsed.request.clone() };
             return self.relay(relay.partition, request, author).await;
         }
-        let body = self.execute_for(routed, author, role).await?;
+        let mut body = self.execute_for(routed, author, role).await?;
+        if let Some(command) = parsed.command() {
+            self.fund_after(command, parsed.request.dry_run, &mut body).await;
+        }
         Ok(self.with_scope(parsed, body))
     }
 

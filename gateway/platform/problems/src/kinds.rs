@@ -99,6 +99,9 @@ kinds! {
     SetupIsLimited: Advice, Never after 0, [],
         meaning "A setting or the host limits speed or a feature.",
         remedy "Change what the text names and restart, unless it is intended.";
+    SetupIsDoubtful: Advice, Never after 0, [],
+        meaning "The setup is valid, but probably does something else than was meant.",
+        remedy "Apply the fix in the text, unless the setup is intended.";
 
     // The venue: trading.
     NobodyCanTrade: Page, FromOutside after 15, [],
@@ -312,6 +315,10 @@ kinds! {
     RequestLogLosesLines: Warning, EachProcess after 0, [],
         meaning "The request log has lost lines in the last five minutes.",
         remedy "Check the space and the speed of its disk.";
+    OperatorKeyIsPublic: Warning, EachProcess after 0, [],
+        meaning "Other hosts can reach the web gateway, and a key with operator rights is a sample.",
+        remedy "Remove the key from the `--accounts` file, or give it a secret of its own and no \
+            `demo`. No restart is needed.";
     ApiKeyIsUnusable: Warning, EachProcess after 300, [],
         meaning "An API key cannot be decrypted, or its session does not exist.",
         remedy "Check `--secrets-key` and send SIGHUP, or correct the key.";

@@ -3,7 +3,10 @@
 use crate::server::config::{Config, ConfigError};
 use crate::server::monitoring::log::set_level;
 use acceptors::message_log::file_in;
+use config::ConfigFile;
 use config::planning::memory::Bytes;
+use config::review::{Finding, Topic};
+use problems::ProblemKind;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -61,8 +64,8 @@ impl service::Host for ThisHost {
         Bytes::available()
     }
 
-    fn read_config(&self) -> Result<Config, ConfigError> {
-        self.config.read_again()
+    fn read_config(&self) -> Result<ConfigFile, ConfigError> {
+        ConfigFile::read_again(&self.config)
     }
 
     fn problems(&self) -> Vec<problems::Problem> {
@@ -71,6 +74,13 @@ impl service::Host for ThisHost {
 
     fn consumer_problems(&self) -> Vec<ConsumerProblem> {
         self.reports.problems()
+    }
+
+    fn show_review(&self, findings: &[Finding]) {
+        for topic in Topic::ALL {
+            let finding = findings.iter().find(|finding| finding.topic == topic);
+            ProblemKind::SetupIsDoubtful.set(topic.name(), finding.map(|it| &it.text));
+        }
     }
 
     fn unusable_addresses(&self) -> Vec<String> {

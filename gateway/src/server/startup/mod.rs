@@ -65,6 +65,7 @@ pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result
         options: file.options,
         feed: file.feed,
         timestamps: file.timestamps,
+        stated: file.stated.clone(),
         simulated: Some(clock),
     };
     run(&file.config, start, &mut std::io::sink())
@@ -87,6 +88,8 @@ pub struct Start {
     pub feed: FeedOptions,
     /// `host.receive_timestamps`, if the file has the key.
     pub timestamps: Option<ReceiveTimestamps>,
+    /// The keys that the file's tables of reference data state.
+    pub stated: config::StatedKeys,
     /// The clock of a sandbox.
     pub simulated: Option<Clock>,
 }
@@ -100,6 +103,7 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
     let out = &mut out;
     let channel = config.venue.partitions.map_or(1, |_| 2 * config.venue.partition as u16 - 1);
     let (mut process, loaded) = Process::start(config, start.threads.clone(), options, channel)?;
+    let loaded = loaded.with_stated(start.stated.clone());
     let data = process.data.path();
     let stop = &process.flags.stop;
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {

@@ -9,6 +9,7 @@ mod cluster;
 mod commands;
 mod exports;
 mod files;
+mod funding;
 mod import;
 mod journal;
 mod lifecycle;
@@ -17,6 +18,7 @@ mod money;
 mod outdated_fields;
 mod renames;
 mod restrictions;
+mod review;
 mod session_accounts;
 
 use crate::kill::venue::small;

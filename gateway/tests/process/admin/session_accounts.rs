@@ -75,7 +75,7 @@ fn a_file_keeps_its_implicit_accounts_and_commands_cannot_share_them() {
             .set("session[CLIENT8].account", "MAIN")
     });
     restart(&mut venue);
-    assert!(venue.log().contains("CLIENT8 trades for an implicit account"), "{}", venue.log());
+    assert!(venue.log().contains("accounts: session CLIENT7, session CLIENT8."), "{}", venue.log());
     for comp_id in ["CLIENT7", "CLIENT8"] {
         assert!(bids(&mut venue.log_on(comp_id), "BTC-USD", "100"));
         done(&venue, &format!("set session {comp_id} user=5"));

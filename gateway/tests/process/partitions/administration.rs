@@ -173,3 +173,15 @@ fn the_copy_follows_a_failover_of_each_partition() {
     apply(&one.hosts[follower], "reference ACME 10", &[2]);
     enter(&mut one.log_on("NEW"), "a", "ACME", "150=0");
 }
+
+#[test]
+fn a_deposit_in_either_partition_funds_an_account_of_the_file_in_both() {
+    let accounts = "[[account]]\nfirm = 1\nname = 'A'\n[[account]]\nfirm = 1\nname = 'B'";
+    let (one, two, _cable) = super::start(&Setup::on(testkit::rig::URING).merge(accounts));
+    one.operate_ok("ledger deposit 5 USD to=1/A reference=a");
+    one.operate_ok("--partition 2 ledger deposit 5 USD to=1/B reference=b");
+    for (venue, account) in [(&one, "A"), (&two, "A"), (&one, "B"), (&two, "B")] {
+        let rows = venue.operate_ok(&format!("show accounts 1/{account}"))["rows"].take();
+        assert_eq!(rows[0]["funded"], true, "{account}");
+    }
+}

@@ -649,8 +649,8 @@ pub struct Account {
     pub shared: Option<bool>,
     /// Reject orders that the balance does not cover.
     ///
-    /// Default: true for a new account that has a `deposit` or that a command creates; an existing
-    /// one stays as it is.
+    /// Default: true for an account that a command creates; in a host's file, true from the first
+    /// deposit.
     pub funded: Option<bool>,
     /// First balance by asset: `{ USD = "1000" }`.
     ///

@@ -413,3 +413,16 @@ pub(super) fn place_of(error: &toml::de::Error, text: &str) -> String {
     let words = text.lines().nth(line - 1).unwrap_or("").trim();
     format!("line {line}: `{words}`")
 }
+
+/// The fix for a number or a time that must be a string, as decimals are.
+pub(super) fn quoting_fix(error: &toml::de::Error, text: &str) -> Option<String> {
+    let span = error.span().filter(|_| error.message().ends_with("expected a string"))?;
+    let value = text.get(span.clone())?.replace('_', "");
+    if !value.starts_with(|first: char| first.is_ascii_digit() || first == '-') {
+        return None;
+    }
+    let before = text[..span.start].trim_end().strip_suffix('=').map(str::trim_end);
+    let key = before.and_then(|it| it.rsplit([' ', '\t', '\n', '{', ',']).next());
+    let assignment = key.map_or(String::new(), |key| format!("{key} = "));
+    Some(format!("write it in quotes: {assignment}\"{value}\""))
+}

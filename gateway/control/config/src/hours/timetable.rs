@@ -28,7 +28,7 @@ pub(crate) struct LocalLine {
 
 impl LocalLine {
     /// The first time after `time` at which the line acts; `None`: it is over.
-    pub(super) fn after(&self, time: u64) -> Option<u64> {
+    pub(crate) fn after(&self, time: u64) -> Option<u64> {
         let today = date_of(time, &self.zone)?;
         let dates = (0..=DAYS_AHEAD).filter_map(|day| plus(today, day));
         let times = dates
@@ -96,6 +96,24 @@ impl Config {
             None => Vec::new(),
         };
         Ok(LocalLine { time, zone, days, dates, holidays })
+    }
+
+    /// The same; `None`: the line is invalid.
+    pub(crate) fn clock_of_line(&self, line: &ScheduleLine) -> Option<LocalLine> {
+        self.clock_of(line, 0).ok()
+    }
+
+    /// `venue.day_end` as a daily line.
+    pub(crate) fn day_end_clock(&self) -> Option<LocalLine> {
+        self.clock_of_line(&ScheduleLine {
+            time: self.venue.day_end.clone(),
+            time_zone: self.venue.time_zone.clone(),
+            days: None,
+            dates: Vec::new(),
+            phase: Phase::Closed,
+            instrument: None,
+            group: None,
+        })
     }
 
     /// The valid lines whose time has come by `now`, in the order in which they were last due.

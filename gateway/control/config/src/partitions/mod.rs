@@ -103,10 +103,10 @@ impl PartitionedFile {
         &self,
         config: &Config,
         host: Option<&str>,
-    ) -> Result<Config, ConfigError> {
-        let mut all = self.parse(host, None)?.into_iter().map(|file| file.config);
+    ) -> Result<ConfigFile, ConfigError> {
+        let mut all = self.parse(host, None)?.into_iter();
         let number = config.venue.partition;
-        all.find(|other| other.venue.partition == number).ok_or_else(|| {
+        all.find(|other| other.config.venue.partition == number).ok_or_else(|| {
             config.error("partition", format!("partition {number} is gone"), "restore its table")
         })
     }

@@ -259,6 +259,9 @@ impl Draft {
         let mut fields = patched(base, patch);
         fields.retain(|name, _| known.contains_key(name));
         let before = store.get(&key);
+        if self.origin != Origin::File && is_echoed_price_max(store, &key, patch) {
+            fields.remove("price_max");
+        }
         if self.origin != Origin::File && before.is_none() {
             // A null must not turn off the balance checks of a new account.
             for (name, value) in defaults(key.kind) {
@@ -310,6 +313,14 @@ impl Draft {
         self.rejection = Some(result);
         self.problems.push(problem);
     }
+}
+
+/// Whether a patch is an instrument as `get` has returned it, with the default of `price_max`.
+fn is_echoed_price_max(store: &Store, key: &Key, patch: &Fields) -> bool {
+    let is_whole = key.kind == Kind::Instrument && patch.contains_key("status");
+    let known = store.instruments.get(&key.id).filter(|_| is_whole && patch.contains_key("symbol"));
+    let default = known.and_then(crate::default_price_max);
+    default.is_some_and(|it| patch.get("price_max").is_some_and(|sent| *sent == it.to_string()))
 }
 
 /// Where a new entity of a command differs from one of a host's file.

@@ -2,13 +2,13 @@
 //!
 //! The log stores the last applied file as a *baseline*. Only the fields in which a file differs
 //! from it are set, so changes made by admin commands survive; `lists.rs` does the same for the
-//! entries of a list. Next: the service decides when.
+//! entries of a list. A new table for an existing entity sets only the keys that it states. Next: the service decides when.
 
 use super::draft::{Draft, Origin};
 use super::former_names::FileSymbols;
 use super::lists::{self, Merged};
 use super::store::{Document, Store, document, fields, firm_of};
-use crate::{Config, ConfigError};
+use crate::{Config, ConfigError, StatedKeys};
 use acceptors::auth::Secret;
 use admin::entity::{CREDENTIALS, fields_of};
 use admin::response::difference;
@@ -29,6 +29,7 @@ pub struct HostFile {
     pub entities: Vec<(Key, Document)>,
     /// Independent of order, layout and the host's own tables.
     pub digest: String,
+    stated: StatedKeys,
 }
 
 impl HostFile {
@@ -86,29 +87,49 @@ impl HostFile {
             all.extend(fields_of(&options));
             *venue = document(&all);
         }
-        Self::new(self.entities)
+        Self::new(self.entities).with_stated(self.stated)
+    }
+
+    /// This file with the keys that its text states.
+    pub fn with_stated(self, stated: StatedKeys) -> Self {
+        Self { stated, ..self }
+    }
+
+    pub const fn stated(&self) -> &StatedKeys {
+        &self.stated
+    }
+
+    /// The tables of a kind, for [`Self::reloaded`]. Instruments have only their stated keys.
+    pub fn tables_to_reload(&self, kind: Kind) -> Vec<Fields> {
+        let table = |(key, document): &(Key, Document)| match kind {
+            Kind::Instrument => self.stated.select(key, &fields(document)),
+            _ => fields(document),
+        };
+        self.entities.iter().filter(|(key, _)| key.kind == kind).map(table).collect()
     }
 
     pub fn new(entities: Vec<(Key, Document)>) -> Self {
         let sorted: BTreeMap<_, _> =
             entities.iter().map(|(key, document)| (key, &document[..])).collect();
         let digest = hex(&sha256(&sorted.into_values().collect::<Vec<_>>().concat())[..8]);
-        Self { entities, digest }
+        Self { entities, digest, stated: StatedKeys::default() }
     }
 
     /// This file with the credentials of `fresh` sessions, or with the `fresh` instruments that it
     /// lacks: `reload-secrets` and `add-instruments`.
     pub fn reloaded(&self, kind: Kind, fresh: &[Fields]) -> Self {
         let mut entities = self.entities.clone();
+        let mut stated = self.stated.clone();
         let fresh = fresh.iter().map(|fields| (Key::of(kind, fields), fields));
         if kind == Kind::Instrument {
             let known: BTreeSet<&Key> = self.entities.iter().map(|(key, _)| key).collect();
-            entities.extend(
-                fresh
-                    .filter(|(key, _)| !known.contains(key))
-                    .map(|(key, fields)| (key, document(fields))),
-            );
-            return Self::new(entities);
+            for (key, fields) in fresh.filter(|(key, _)| !known.contains(key)) {
+                // A table that another host has sent is checked by the plan.
+                let table = kind.normalize(fields).unwrap_or_else(|_| fields.clone());
+                stated.insert(key.clone(), fields);
+                entities.push((key, document(&table)));
+            }
+            return Self::new(entities).with_stated(stated);
         }
         let fresh: BTreeMap<Key, &Fields> = fresh.collect();
         for (key, session) in entities.iter_mut().filter(|(key, _)| key.kind == kind) {
@@ -121,7 +142,7 @@ impl HostFile {
             }
             *session = document(&fields);
         }
-        Self::new(entities)
+        Self::new(entities).with_stated(stated)
     }
 
     /// The draft that applies this file's differences from the baseline.
@@ -133,14 +154,20 @@ impl HostFile {
         let has_old_symbols = !draft.file_symbols.renames.is_empty();
         let translated = has_old_symbols.then(|| draft.file_symbols.translate(&self.entities));
         let entities = translated.as_ref().unwrap_or(&self.entities);
-        for (key, wanted) in
-            entities.iter().filter(|(key, wanted)| store.baseline.get(key) != Some(wanted))
-        {
+        for (key, wanted) in entities {
+            if store.baseline.get(key) == Some(wanted) {
+                continue;
+            }
             let mut wanted = fields(wanted);
             if key.kind == Kind::Account {
                 postpone_funding(&mut wanted, engine, &mut draft.warnings);
             }
-            merge_entity(&mut draft, store, key, &wanted);
+            let patch = match store.baseline.get(key) {
+                Some(earlier) => difference(&fields(earlier), &wanted),
+                None if store.has(key) => self.stated.select(key, &wanted),
+                None => wanted.clone(),
+            };
+            merge_entity(&mut draft, store, key, &wanted, patch);
         }
         let listed: BTreeSet<&Key> = entities.iter().map(|(key, _)| key).collect();
         let has_instruments = listed.iter().any(|key| key.kind == Kind::Instrument);
@@ -153,16 +180,18 @@ impl HostFile {
         {
             let mut wanted = fields(removed);
             wanted.insert("status".into(), "closed".into());
-            merge_entity(&mut draft, store, key, &wanted);
+            let patch = difference(&fields(removed), &wanted);
+            merge_entity(&mut draft, store, key, &wanted, patch);
         }
         draft.edits[first_removal..].iter_mut().for_each(|edit| edit.keeps_orders = true);
+        draft.fund_first_deposits(store, engine);
         draft
     }
 }
 
-fn merge_entity(draft: &mut Draft, store: &Store, key: &Key, wanted: &Fields) {
+/// `wanted` is the table of the entity, and `patch` what the file has edited in it.
+fn merge_entity(draft: &mut Draft, store: &Store, key: &Key, wanted: &Fields, mut patch: Fields) {
     let earlier = store.baseline.get(key).map(|it| fields(it)).unwrap_or_default();
-    let mut patch = difference(&earlier, wanted);
     if !patch.is_empty() {
         let current = store.get(key).unwrap_or_default();
         for (name, edited) in &mut patch {
@@ -191,21 +220,16 @@ fn postpone_funding(wanted: &mut Fields, engine: &Engine, warnings: &mut Vec<Str
     let account = engine.risk().accounts().get(at);
     let key = Key::of(Kind::Account, wanted);
     let funded = account.funded;
-    match wanted.get_mut("funded") {
-        Some(value) if *value != funded && account.party.open_orders > 0 => {
-            *value = funded.into();
-            warnings.push(format!(
-                "{key} keeps funded = {funded}, because it has open orders. Run `portcullis \
-                 operate cancel {key}`, then `set {key} funded={}`",
-                !funded
-            ));
-        }
-        Some(_) => {}
-        None => {
-            if !funded && wanted["deposit"].as_object().is_some_and(|all| !all.is_empty()) {
-                warnings.push(format!("{key} has a deposit, but its balance is not checked. Set `funded` to true or false"));
-            }
-        }
+    if let Some(value) = wanted.get_mut("funded")
+        && *value != funded
+        && account.party.open_orders > 0
+    {
+        *value = funded.into();
+        warnings.push(format!(
+            "{key} keeps funded = {funded}, because it has open orders. Run `portcullis \
+             operate cancel {key}`, then `set {key} funded={}`",
+            !funded
+        ));
     }
 }
 

@@ -28,7 +28,7 @@ impl<'a> Scheduled<'a> {
     /// The current phase of an instrument, or of the market; `None`: nothing has set one.
     pub fn phase(&self, instrument: Option<&Instrument>) -> Option<Phase> {
         let applies = |line: &&&ScheduleLine| {
-            is_for_all(line) || instrument.is_some_and(|instrument| names(line, instrument))
+            instrument.map_or(is_for_all(line), |instrument| concerns(line, instrument))
         };
         let last = self.lines.iter().rfind(applies);
         let phase = match last.map(|line| line.phase.known()) {
@@ -47,6 +47,11 @@ impl<'a> Scheduled<'a> {
     pub fn has_own_lines(&self, instrument: &Instrument) -> bool {
         self.lines.iter().any(|line| names(line, instrument))
     }
+}
+
+/// Whether a line acts on an instrument.
+pub(crate) fn concerns(line: &ScheduleLine, instrument: &Instrument) -> bool {
+    is_for_all(line) || names(line, instrument)
 }
 
 const fn is_for_all(line: &ScheduleLine) -> bool {

@@ -2,6 +2,7 @@
 //!
 //! It follows an engine by version, so an update costs as much as what changed.
 
+use super::member_index::MemberIndex;
 use crate::{Config, Instrument, LimitsTable, Venue};
 use admin::entity::status_of;
 use admin::tables::{Fees, Schedule, Status};
@@ -163,6 +164,9 @@ pub struct Store {
     pub drop_copies: BTreeSet<(u32, String)>,
     /// Firms and sessions whose permissions name groups of instruments.
     pub group_holders: BTreeSet<Key>,
+    pub(crate) member_index: MemberIndex,
+    /// It has entities that no log has yet.
+    is_anticipated: bool,
 }
 
 impl Store {
@@ -176,6 +180,11 @@ impl Store {
             && self.names.instruments.len() >= engine.instruments().len()
             && self.names.sessions.len() >= engine.sessions().len()
             && self.names.assets.len() >= engine.risk().money().assets_len() as usize
+    }
+
+    /// Whether it has exactly the catalog of this engine.
+    pub fn is_of(&self, engine: &Engine) -> bool {
+        !self.is_anticipated && self.version == engine.admin().catalog.version()
     }
 
     /// Takes what is new in `engine`, and returns the entities that changed, except for customers.
@@ -193,7 +202,9 @@ impl Store {
             let key = entry.key();
             let value = entry.value();
             if is_of_customer(key) {
-                continue;
+                if let Some(id) = key.strip_prefix(b"account/") {
+                    self.member_index.set_account(id, value);
+                }
             } else if value.is_empty() {
                 self.remove(key);
             } else if let Some(key) = Key::from_catalog(key) {
@@ -247,11 +258,14 @@ impl Store {
 
     /// A copy as it will be after these entities have been written.
     pub fn with<'a>(&self, entities: impl Iterator<Item = (&'a Key, &'a Fields)>) -> Self {
-        let mut copy = self.clone();
+        let mut copy = Self { is_anticipated: true, ..self.clone() };
         for (version, (key, fields)) in (self.version + 1..).zip(entities) {
             let created = self.entry(key).map_or(version, Entry::created);
             let entry =
                 Entry::new(key.in_catalog().as_bytes(), &document(fields), created, version);
+            if key.kind == Kind::Account {
+                copy.member_index.set_account(key.id.as_bytes(), entry.value());
+            }
             let old = copy.entries.replace(entry);
             copy.index(key.clone(), old, fields);
             if key.kind == Kind::Instrument {
@@ -272,6 +286,10 @@ impl Store {
                 self.drop_copies.remove(&old);
             }
             self.members.insert(member(new));
+            let has_table = |id: &str| {
+                self.entries.contains(Key::new(Kind::Account, id).in_catalog().as_bytes())
+            };
+            self.member_index.set_session(new, has_table);
             if is_drop_copy(new) {
                 self.drop_copies.insert(member(new));
             }

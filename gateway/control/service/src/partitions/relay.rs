@@ -69,7 +69,10 @@ impl Core {
                 )));
             }
         };
-        let body = Body::Relayed(Relayed(self.run_job(partition, job).await?));
+        let mut body = Body::Relayed(Relayed(self.run_job(partition, job).await?));
+        if let Some(command) = parsed.command() {
+            self.fund_after(command, request.dry_run, &mut body).await;
+        }
         Ok(self.with_scope_of(partition, &parsed, body))
     }
 

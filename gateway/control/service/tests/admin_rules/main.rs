@@ -5,7 +5,9 @@
 //! export rebuilds the same venue. `SEED=N` replays one sequence and prints its steps.
 #![allow(clippy::unwrap_used, reason = "a test")]
 
+mod added_tables;
 mod checks;
+mod earlier_accounts;
 mod listing;
 mod model;
 mod steps;

@@ -223,7 +223,7 @@ impl Generator {
         all[self.below(all.len() as u64) as usize].clone()
     }
 
-    fn below(&mut self, end: u64) -> u64 {
+    pub(crate) fn below(&mut self, end: u64) -> u64 {
         let mut dice = engine::log::simulated::Dice(self.state);
         let number = dice.below(end);
         self.state = dice.0;

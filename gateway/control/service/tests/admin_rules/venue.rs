@@ -192,6 +192,28 @@ impl Venue {
         self.change(draft)
     }
 
+    /// Creates an entity by an import, or else by a command.
+    pub(crate) fn create(
+        &mut self,
+        kind: Kind,
+        fields: &Fields,
+        is_import: bool,
+    ) -> Result<AdminResult, String> {
+        let mut draft = Draft::default();
+        if is_import {
+            let tables = Fields::from_iter([(kind.table().into(), json!([fields]))]);
+            draft.import(&self.store, &self.engine, &tables);
+        } else {
+            draft.create(&self.store, kind, fields);
+        }
+        self.change(draft)
+    }
+
+    pub(crate) fn restart_with(&mut self, file: &HostFile) -> Result<AdminResult, String> {
+        self.execute(&Step::Restart)?;
+        self.change(file.merge(&self.store, &self.engine))
+    }
+
     /// Whether the rules of its log know this step.
     pub(crate) fn supports(&self, step: &Step) -> bool {
         self.engine.active_rules().controls_money()
@@ -277,7 +299,7 @@ impl Venue {
         finished.unwrap().result.known().unwrap()
     }
 
-    fn send<M: Message>(&mut self, command: &M) {
+    pub(crate) fn send<M: Message>(&mut self, command: &M) {
         self.send_slots(Change::default().push(command));
     }
 

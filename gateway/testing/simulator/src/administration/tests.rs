@@ -112,6 +112,8 @@ fn by_key(operation: Value) -> String {
 #[test]
 fn a_kill_switch_and_a_ledger_entry_wait_for_no_plan_and_no_shadow_engine() {
     let mut venue = Venue::with_key("administrator");
+    // The first deposit also makes the account a funded one, which needs a plan.
+    assert_eq!(venue.call(&by_key(deposit("first")))["result"], "Done");
     venue.node.is_busy = true;
     let change = venue.send(&local(json!({"command": {"create": ["firm", {"number": 9}]}})));
     let since = venue.now;

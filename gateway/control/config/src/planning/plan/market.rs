@@ -4,9 +4,9 @@ use super::super::draft::{Edit, Origin};
 use super::super::phases::phase_after;
 use super::super::store::{name_of, typed};
 use super::{Checked, Planner, mixed_versions};
-use crate::ConfigError;
 use crate::reference_data::boolean;
 use crate::warnings::missing_rates;
+use crate::{ConfigError, default_price_max};
 use admin::entity::status_of;
 use admin::properties::Property;
 use admin::stored_names::phase_name;
@@ -167,6 +167,11 @@ impl Planner<'_> {
             define.quote = self.declare_asset(quote)?;
         }
         self.check_order_lots(edit, &define)?;
+        if edit.changes(&["tick", "tick_table", "price_min", "price_max"])
+            && let Some(highest) = default_price_max(table)
+        {
+            self.effects.push(format!("takes prices up to {highest}, the default of price_max"));
+        }
         let has_tiers = self.settings.fee_tier.iter().any(|tier| tier.fee_group == table.fee_group);
         if let Some(group) = table.fee_group.as_ref()
             && !has_tiers

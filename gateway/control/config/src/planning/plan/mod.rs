@@ -25,6 +25,7 @@ pub use loosening::loosened;
 
 use super::draft::{Draft, Edit, Origin};
 use super::export::omit_unwritten;
+use super::funding::EARLIER_ACCOUNTS;
 use super::import::Place;
 use super::memory::Growth;
 use super::phases::Scheduled;
@@ -143,6 +144,7 @@ impl Plan {
             plan: Self { problems, rejection, warnings, ..Self::default() },
         };
         planner.note_first_orders_max();
+        planner.note_earlier_accounts(&edits);
         planner.build_index(&edits);
         planner.admit_balances(&balances);
         planner.plan_edits(&edits);
@@ -200,6 +202,10 @@ fn complete(
 ) -> Vec<loosening::Loosening> {
     if draft.file_digest.is_some() {
         draft.problems.append(&mut draft.file_symbols.problems);
+    }
+    // The merge of a file has done this, so that its result can be published before the plan.
+    if draft.origin.is_request() {
+        draft.fund_first_deposits(store, engine);
     }
     if draft.origin == Origin::Apply {
         omit_unwritten(&mut draft.edits, engine);
@@ -270,6 +276,16 @@ impl<'a> Planner<'a> {
                 _ => self.engine.limits().orders_max,
             };
             self.step.put(FIRST_ORDERS_MAX.as_bytes(), first.to_string().as_bytes());
+        }
+    }
+
+    /// Before the first accounts that a deposit may have to fund.
+    fn note_earlier_accounts(&mut self, edits: &[Edit]) {
+        let is_member = |edit: &Edit| matches!(edit.key.kind, Kind::Account | Kind::Session);
+        let is_noted = self.engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes()).is_some();
+        if self.origin == Origin::File && !is_noted && edits.iter().any(is_member) {
+            let count = self.engine.risk().accounts().count();
+            self.step.put(EARLIER_ACCOUNTS.as_bytes(), count.to_string().as_bytes());
         }
     }
 

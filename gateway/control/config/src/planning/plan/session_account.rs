@@ -47,12 +47,9 @@ impl Planner<'_> {
             return Err(self.settings.rejection_error(&unknown));
         }
         if trades {
-            let effect = "trades for an implicit account without balance checks";
-            self.effects.push(format!("{effect}; create an account, and set `firm` and `account`"));
-            // `portcullis check` does not know the accounts that commands have created.
-            if (0..risk.accounts().count()).any(|at| risk.accounts().get(at).funded) {
-                self.plan.warnings.push(format!("{} {effect}, beside funded accounts", edit.key));
-            }
+            let effect = "trades for an implicit account without balance checks; create an \
+                          account, and set `firm` and `account`";
+            self.effects.push(effect.into());
         }
         Ok(())
     }

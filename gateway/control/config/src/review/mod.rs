@@ -1,0 +1,173 @@
+//! Reviews a venue's setup as a whole, for what is valid but probably not meant.
+//!
+//! It reads the reference data and the host's listeners, however they came to be, and changes
+//! nothing. Each topic gives at most one warning, whose fix is a command for the first name in it.
+//! `check` reviews a file as its first start would leave it; the service reviews the log.
+//! Next: `members.rs`, `schedule.rs` and `instruments.rs`.
+
+mod instruments;
+mod members;
+mod schedule;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use members::has_sample_credential;
+
+use crate::planning::file::{HostFile, host_part};
+use crate::planning::store::Store;
+use crate::{Config, ConfigFile, Instrument, StatedKeys};
+use admin::tables::Status;
+use engine::{Engine, Limits};
+use std::fmt::Display;
+
+/// Names in one warning.
+const NAMES_MAX: usize = 10;
+
+/// What a warning is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Topic {
+    UncheckedAccounts,
+    SampleCredentials,
+    SharedUsers,
+    CallAtDayEnd,
+    LinesWithoutZone,
+    OpenAfterClose,
+    UnchargedFees,
+    UnboundedReservations,
+}
+
+impl Topic {
+    pub const ALL: [Self; 8] = [
+        Self::UncheckedAccounts,
+        Self::SampleCredentials,
+        Self::SharedUsers,
+        Self::CallAtDayEnd,
+        Self::LinesWithoutZone,
+        Self::OpenAfterClose,
+        Self::UnchargedFees,
+        Self::UnboundedReservations,
+    ];
+
+    /// The subject of its problem, and the first word of its warning.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::UncheckedAccounts => "funded",
+            Self::SampleCredentials => "credentials",
+            Self::SharedUsers => "user",
+            Self::CallAtDayEnd => "day_end",
+            Self::LinesWithoutZone => "time_zone",
+            Self::OpenAfterClose => "phase",
+            Self::UnchargedFees => "fee_tier",
+            Self::UnboundedReservations => "price_max",
+        }
+    }
+
+    /// The topic of a warning; `None`: it is not of a review.
+    pub fn of_warning(text: &str) -> Option<Self> {
+        let (name, _) = text.split_once(": ")?;
+        Self::ALL.into_iter().find(|topic| topic.name() == name)
+    }
+
+    /// The others concern what a further partition only copies.
+    const fn is_of_each_partition(self) -> bool {
+        matches!(self, Self::SampleCredentials | Self::OpenAfterClose)
+    }
+}
+
+/// One warning.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    pub topic: Topic,
+    /// The entities or lines that it concerns.
+    pub count: usize,
+    pub text: String,
+}
+
+/// What a review reads.
+pub struct Setup<'a> {
+    pub store: &'a Store,
+    /// It may lack the entities that `store` is about to get.
+    pub engine: &'a Engine,
+    /// The host's configuration.
+    pub host: &'a Config,
+    /// Of the host's file.
+    pub stated: &'a StatedKeys,
+    pub now: u64,
+    /// The instruments that `engine` lacks begin in the phase of their table.
+    pub is_first_start: bool,
+}
+
+/// The warnings about a setup, in the order of [`Topic::ALL`].
+pub fn review(setup: &Setup<'_>) -> Vec<Finding> {
+    let settings = &setup.store.settings(setup.host);
+    let find = |topic: Topic| {
+        let Doubt { count, problem, fix } = match topic {
+            Topic::UncheckedAccounts => members::unchecked_accounts(setup),
+            Topic::SampleCredentials => members::sample_credentials(setup),
+            Topic::SharedUsers => members::shared_users(setup),
+            Topic::CallAtDayEnd => schedule::call_at_day_end(setup, settings),
+            Topic::LinesWithoutZone => schedule::lines_without_zone(settings),
+            Topic::OpenAfterClose => schedule::open_after_close(setup, settings),
+            Topic::UnchargedFees => instruments::uncharged_fees(setup, settings),
+            Topic::UnboundedReservations => instruments::unbounded_reservations(setup),
+        }?;
+        Some(Finding { topic, count, text: format!("{}: {problem}. Fix: {fix}", topic.name()) })
+    };
+    let is_own = |topic: &Topic| topic.is_of_each_partition() || !setup.host.is_further_partition();
+    Topic::ALL.into_iter().filter(is_own).filter_map(find).collect()
+}
+
+impl ConfigFile {
+    /// Reviews the venue that this file makes. `is_first_start`: it has no log yet.
+    pub fn review(&self, now: u64, is_first_start: bool) -> Vec<Finding> {
+        let mut whole = self.config.clone();
+        whole.venue.partition = 1; // A further partition copies the tables of the first.
+        // Secrets may exist only where the venue runs.
+        let file = HostFile::load(&whole).map_or_else(|_| HostFile::of(&whole), |(file, _)| file);
+        let engine = &Engine::new(Limits::default());
+        let edits = file.merge(&Store::default(), engine).edits;
+        let store = &Store::default().with(edits.iter().map(|edit| (&edit.key, &edit.after)));
+        let host = &host_part(&self.config);
+        review(&Setup { store, engine, host, stated: &self.stated, now, is_first_start })
+    }
+}
+
+/// A finding without its topic.
+struct Doubt {
+    count: usize,
+    problem: String,
+    fix: String,
+}
+
+impl Setup<'_> {
+    /// The instruments that are not closed, by symbol.
+    fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> + Clone {
+        self.store.instruments.values().filter(|it| it.status != Some(Status::Closed))
+    }
+
+    fn states(&self, instrument: &Instrument, key: &str) -> bool {
+        self.stated.has(&admin::Key::new(admin::Kind::Instrument, &instrument.symbol), key)
+    }
+}
+
+/// The first names, and the number of the others.
+pub(crate) fn listed(names: impl ExactSizeIterator<Item = impl Display>) -> String {
+    let others = names.len().saturating_sub(NAMES_MAX);
+    let first = Vec::from_iter(names.take(NAMES_MAX).map(|name| name.to_string())).join(", ");
+    if others == 0 { first } else { format!("{first} and {others} more") }
+}
+
+/// What follows a command for the first of `count` names.
+const fn likewise(count: usize) -> &'static str {
+    if count > 1 { ", and likewise for the others" } else { "" }
+}
+
+/// A text as one argument of a shell's command.
+pub(crate) fn shell_word(text: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,".contains(c);
+    if text.chars().all(is_plain) {
+        text.into()
+    } else {
+        format!("'{}'", text.replace('\'', r"'\''"))
+    }
+}

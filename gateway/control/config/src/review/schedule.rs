@@ -1,0 +1,159 @@
+//! Reviews the schedule, against the end of the day, the venue's zone and the current phases.
+
+use super::{Doubt, Setup, likewise, listed, shell_word};
+use crate::planning::phases::concerns;
+use crate::{Config, Instrument, Phase, ScheduleLine};
+use admin::Fields;
+use admin::entity::fields_of;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use sbe_schemas::internal::{NS_PER_DAY, NS_PER_MS, NS_PER_S};
+use sbe_schemas::types;
+use serde_json::Value;
+
+/// A close has at most so many extensions (docs/rulebook.md §4.4).
+const EXTENSIONS: u64 = 2;
+/// An extension of an instrument without `volatility_auction_ms`.
+const EXTENSION_DEFAULT_MS: u32 = 30_000;
+/// Zones change their clocks in different weeks, so a line is tried once in each of a year.
+const WEEKS: u64 = 53;
+/// The engine closes many instruments in slices.
+const CLOSING_NS: u64 = 10 * NS_PER_S;
+/// Tables in the command of a fix. A longer list is better edited in the console or the file.
+const INLINE_TABLES_MAX: usize = 12;
+
+pub(super) fn call_at_day_end(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {
+    let lines = &settings.schedule;
+    let has_opening_call =
+        lines.iter().any(|line| matches!(line.phase, Phase::PreOpen | Phase::OpeningAuction));
+    // An operator or a price band can begin a call, which any close then ends.
+    let ends_call = |line: &&ScheduleLine| {
+        line.phase == Phase::Closed || line.phase == Phase::Continuous && has_opening_call
+    };
+    let enders = Vec::from_iter(lines.iter().filter(ends_call));
+    enders.first()?;
+    let day_end = settings.day_end_clock()?;
+    let extension_ns = |it: &Instrument| match it.volatility_auction_ms {
+        0 => u64::from(EXTENSION_DEFAULT_MS) * NS_PER_MS,
+        ms => u64::from(ms) * NS_PER_MS,
+    };
+    let room_of = |longest: Option<u64>| {
+        EXTENSIONS * longest.unwrap_or(u64::from(EXTENSION_DEFAULT_MS) * NS_PER_MS)
+    };
+    let room_max = room_of(setup.listed_instruments().map(extension_ns).max());
+
+    // Each line that is too late, with the earliest end of the day that it needs.
+    let mut late = Vec::new();
+    for line in enders {
+        let Some(clock) = settings.clock_of_line(line) else { continue };
+        let weeks = (0..WEEKS).map_while(|week| clock.after(setup.now + week * 7 * NS_PER_DAY));
+        let with_gap = weeks.filter_map(|time| Some((time, day_end.after(time - 1)? - time)));
+        let Some((time, gap)) = with_gap.min_by_key(|(_, gap)| *gap).filter(|it| it.1 < room_max)
+        else {
+            continue;
+        };
+        let own = setup.listed_instruments().filter(|it| concerns(line, it));
+        let room = room_of(own.map(extension_ns).max());
+        if gap < room {
+            late.push((line, time + room));
+        }
+    }
+    let needed = late.iter().map(|(_, needed)| needed).max_by_key(|it| *it % NS_PER_DAY)?;
+    let minute = Timestamp::from_nanosecond(needed.next_multiple_of(60 * NS_PER_S).into()).ok()?;
+    let zone = TimeZone::get(settings.venue.time_zone.as_deref().unwrap_or("UTC")).ok()?;
+    Some(Doubt {
+        count: late.len(),
+        problem: format!(
+            "day orders expire at {}, which leaves no time for the uncross and the extensions of \
+             a call that the schedule ends at {}",
+            settings.venue.day_end,
+            listed(late.iter().map(|(line, _)| &line.time))
+        ),
+        fix: format!(
+            "`portcullis operate set venue day_end={}`, or that time in [venue]",
+            minute.to_zoned(zone).strftime("%H:%M")
+        ),
+    })
+}
+
+pub(super) fn lines_without_zone(settings: &Config) -> Option<Doubt> {
+    let zone = settings.venue.time_zone.as_ref();
+    let zone =
+        zone.filter(|name| !["UTC", "Etc/UTC"].iter().any(|it| it.eq_ignore_ascii_case(name)))?;
+    let bare = Vec::from_iter(settings.schedule.iter().filter(|line| line.time_zone.is_none()));
+    bare.first()?;
+    let with_zone = |line: &ScheduleLine| {
+        let time_zone = line.time_zone.clone().or_else(|| Some(zone.clone()));
+        fields_of(&ScheduleLine { time_zone, ..line.clone() })
+    };
+    let by_hand = format!("give each line time_zone = \"{zone}\", or \"UTC\" if that is meant");
+    Some(Doubt {
+        count: bare.len(),
+        problem: format!(
+            "the venue's zone is {zone}, but the schedule's lines at {} have none, and act in UTC",
+            listed(bare.iter().map(|line| &line.time))
+        ),
+        fix: match inline_tables("lines", settings.schedule.iter().map(with_zone).collect()) {
+            Some(lines) => format!("{by_hand}: `portcullis operate set schedule {lines}`"),
+            None => by_hand,
+        },
+    })
+}
+
+pub(super) fn open_after_close(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {
+    settings.schedule.iter().find(|line| line.phase == Phase::Closed)?;
+    let Setup { store, engine, is_first_start, .. } = *setup;
+    let is_open = |it: &&Instrument| {
+        let number = store.names.instruments.get(&it.symbol);
+        match number.and_then(|number| engine.instruments().get(*number as usize - 1)) {
+            Some(known) => known.phase == types::Phase::Continuous,
+            None => {
+                let is_own = u32::from(it.partition.unwrap_or(1)) == setup.host.venue.partition
+                    || settings.venue.partitions.is_none();
+                is_first_start && is_own && it.phase == Phase::Continuous && it.status.is_none()
+            }
+        }
+    };
+    // The engine's phases are those of its own time.
+    let times = match is_first_start {
+        true => [setup.now; 2],
+        false => [engine.now().saturating_sub(CLOSING_NS), engine.now()],
+    };
+    let pasts = times.map(|time| settings.past_lines(time));
+    let has_closed = |it: &Instrument| {
+        pasts.iter().all(|past| {
+            past.iter().rfind(|line| concerns(line, it)).is_some_and(|it| it.phase == Phase::Closed)
+        })
+    };
+    let open = setup.listed_instruments().filter(is_open);
+    let is_doubtful = |it: &&Instrument| has_closed(it) && !setup.states(it, "phase");
+    let open = Vec::from_iter(open.filter(is_doubtful));
+    let first = open.first()?;
+    let is_all_closed = setup.listed_instruments().all(has_closed);
+    let (selected, others) = match is_all_closed {
+        true => ("'*'".into(), ""),
+        false => (shell_word(&first.symbol), likewise(open.len())),
+    };
+    Some(Doubt {
+        count: open.len(),
+        problem: format!(
+            "the schedule has closed, but until its next line trading is open in {}",
+            listed(open.iter().map(|it| &it.symbol))
+        ),
+        fix: format!(
+            "`portcullis operate phase {selected} closed`{others}; or state `phase` in the table \
+             before the first start"
+        ),
+    })
+}
+
+/// The argument of `set` for a list of tables; `None`: it is too long to be typed.
+pub(super) fn inline_tables(field: &str, tables: Vec<Fields>) -> Option<String> {
+    let inline = |table: &Fields| {
+        let is_written = |(_, value): &(&String, &Value)| *value != &Value::Array(Vec::new());
+        let pairs = table.iter().filter(is_written).map(|(key, value)| format!("{key}={value}"));
+        format!("{{{}}}", Vec::from_iter(pairs).join(", "))
+    };
+    let list = Vec::from_iter(tables.iter().map(inline)).join(", ");
+    (tables.len() <= INLINE_TABLES_MAX).then(|| shell_word(&format!("{field}=[{list}]")))
+}

@@ -1,0 +1,148 @@
+//! Each topic of the review: a setup that gets its warning, and the nearest ones that do not.
+
+use super::*;
+use crate::DEMO;
+use jiff::Timestamp;
+
+const HEAD: &str = "host = { data = 'data', durability = 'none' }\n\
+                    fix = { listen = '127.0.0.1:9001' }\n\
+                    [venue]\ncomp_id = 'V'\nday_end = '22:00'\n";
+
+const SHARE: &str = "[[instrument]]\nsymbol = 'SHARE'\ntick = '1'\nlot = '1'\nquantity_max = '9'\n";
+
+const PAIR: &str = "[[instrument]]\nsymbol = 'PAIR'\nbase = 'A'\nquote = 'B'\ntick = '0.25'\n\
+                    lot = '1'\nquantity_max = '9'\n";
+
+/// The warnings of a first start on a Saturday in January, at 03:00 UTC.
+fn warnings(text: &str) -> Vec<String> {
+    let now = "2027-01-09T03:00:00Z".parse::<Timestamp>().unwrap().as_nanosecond() as u64;
+    let file = ConfigFile::of(Config::parse(text, "test").unwrap(), text);
+    file.review(now, true).into_iter().map(|finding| finding.text).collect()
+}
+
+#[track_caller]
+fn assert_warns(text: &str, topic: Topic, parts: &[&str]) {
+    let [warning] = &warnings(text)[..] else { panic!("{:?}", warnings(text)) };
+    assert_eq!(Topic::of_warning(warning), Some(topic), "{warning}");
+    parts.iter().for_each(|part| assert!(warning.contains(part), "{warning}"));
+}
+
+#[track_caller]
+fn assert_silent(text: &str) {
+    assert_eq!(warnings(text), [""; 0]);
+}
+
+fn line(time: &str, phase: &str, more: &str) -> String {
+    format!("[[schedule]]\ntime = '{time}'\nphase = '{phase}'\n{more}\n")
+}
+
+fn session(comp_id: &str, more: &str) -> String {
+    format!("[[session]]\ncomp_id = '{comp_id}'\npassword_hash = 'file:absent'\n{more}\n")
+}
+
+#[test]
+fn the_demo_and_the_examples_have_no_warning() {
+    let minimal = include_str!("../../../../../docs/examples/minimal-venue.toml");
+    assert_silent(DEMO);
+    assert_silent(minimal);
+}
+
+#[test]
+fn accounts_without_checks_are_named_beside_funded_ones_unless_that_is_stated() {
+    let free = "[[account]]\nfirm = 1\nname = 'FREE'\n";
+    let fix = "`portcullis operate set account 1/FREE funded=true`";
+    assert_warns(&format!("{DEMO}{free}"), Topic::UncheckedAccounts, &["account 1/FREE", fix]);
+    assert_silent(&format!("{DEMO}{free}funded = false"));
+    assert_silent(&format!("{DEMO}{free}status = 'closed'"));
+    let implicit = format!("{DEMO}{}", session("LONE", ""));
+    assert_warns(&implicit, Topic::UncheckedAccounts, &["session LONE", "create firm 9`"]);
+    assert_silent(&format!("{HEAD}{PAIR}price_max = '9'\n[[firm]]\nnumber = 1\n{free}"));
+}
+
+#[test]
+fn the_demos_credentials_are_named_on_any_public_listener() {
+    for port in ["9001", "9002", "9003"] {
+        let text = DEMO.replace(&format!("127.0.0.1:{port}"), &format!("0.0.0.0:{port}"));
+        assert_warns(&text, Topic::SampleCredentials, &[port, "BINARY1", "CLIENT6 and 4 more"]);
+    }
+    assert_silent(&DEMO.replace("127.0.0.1:9001", "[::1]:9001"));
+    assert_silent(&format!("{}{}", HEAD.replace("127.0.0.1", "0.0.0.0"), session("CLIENT1", "")));
+}
+
+#[test]
+fn a_user_number_belongs_to_one_firm() {
+    let firms = format!("{HEAD}[[firm]]\nnumber = 1\n[[firm]]\nnumber = 2\n");
+    let of = |firm: u32| {
+        let [first, second] = [("A", 1), ("B", firm)]
+            .map(|(comp_id, firm)| session(comp_id, &format!("user = 1\nfirm = {firm}")));
+        format!("{firms}{first}{second}")
+    };
+    assert_warns(&of(2), Topic::SharedUsers, &["1 (A and B)", "set session B user=2`"]);
+    assert_silent(&of(1));
+}
+
+#[test]
+fn a_close_needs_room_for_two_extensions_before_the_end_of_the_day_in_every_season() {
+    let closed = format!("{HEAD}{SHARE}phase = 'closed'\n");
+    let at = |more: &str, time, zone| format!("{closed}{more}{}", line(time, "closed", zone));
+    assert_warns(&at("", "22:00", ""), Topic::CallAtDayEnd, &["day_end=22:01`"]);
+    assert_silent(&at("", "21:59", ""));
+    let slow = "volatility_auction_ms = 120000\n";
+    assert_warns(&at(slow, "21:57", ""), Topic::CallAtDayEnd, &["day_end=22:01`"]);
+    assert_silent(&at(slow, "21:56", ""));
+    // That is 22:00 UTC only in summer.
+    let summer = at("", "18:00", "time_zone = 'America/New_York'");
+    assert_warns(&summer, Topic::CallAtDayEnd, &["ends at 18:00"]);
+    assert_silent(&format!("{closed}{}", line("22:00", "continuous", "")));
+}
+
+#[test]
+fn a_line_without_a_zone_is_named_if_the_venue_has_one() {
+    let of = |zone: &str, more| {
+        format!("{HEAD}time_zone = '{zone}'\n{}", line("09:30", "continuous", more))
+    };
+    let fix = r#"'lines=[{phase="continuous", time="09:30", time_zone="Asia/Tokyo"}]'`"#;
+    assert_warns(&of("Asia/Tokyo", ""), Topic::LinesWithoutZone, &[fix]);
+    assert_silent(&of("Asia/Tokyo", "time_zone = 'UTC'"));
+    assert_silent(&of("UTC", ""));
+}
+
+#[test]
+fn a_first_start_after_the_close_is_named_unless_the_phase_is_stated() {
+    let week = "days = ['monday', 'friday']";
+    let lines = line("09:00", "continuous", week) + &line("17:00", "closed", week);
+    assert_warns(&format!("{HEAD}{lines}{SHARE}"), Topic::OpenAfterClose, &["phase '*' closed`"]);
+    assert_silent(&format!("{HEAD}{lines}{SHARE}phase = 'continuous'"));
+    let own = line("02:00", "continuous", "instrument = 'SHARE'");
+    assert_silent(&format!("{HEAD}{lines}{own}{SHARE}"));
+}
+
+#[test]
+fn a_fee_is_named_if_no_instrument_can_charge_it() {
+    let tier = |more: &str| format!("[[fee_tier]]\nmaker_ppm = 0\ntaker_ppm = 5\n{more}\n");
+    let pair = format!("{PAIR}protection_bps = 1\n");
+    assert_warns(&format!("{HEAD}{SHARE}{}", tier("")), Topic::UnchargedFees, &["'tiers=[]'`"]);
+    let tiers = tier("") + &tier("fee_group = 'g'");
+    assert_warns(&format!("{HEAD}{pair}{tiers}"), Topic::UnchargedFees, &["the group g"]);
+    let of_group = format!("{HEAD}{pair}fee_group = 'g'\n{tiers}");
+    assert_warns(&of_group, Topic::UnchargedFees, &["without a group"]);
+    assert_silent(&format!("{HEAD}{SHARE}{pair}{}", tier("")));
+    assert_silent(&format!("{HEAD}{}", tier("")));
+}
+
+#[test]
+fn one_short_warning_covers_all_instruments_without_a_bound() {
+    let many = String::from_iter((0..200).map(|n| PAIR.replace("PAIR", &format!("P{n}"))));
+    let text = format!("{HEAD}[limits]\ninstruments_max = 200\n{many}");
+    assert_warns(&text, Topic::UnboundedReservations, &["and 190 more", "is 4194304 B a unit"]);
+    assert!(warnings(&text)[0].len() < 500);
+    for key in ["protection_bps = 0", "static_band_bps = 900", "price_max = '900'"] {
+        assert_silent(&format!("{HEAD}{PAIR}{key}"));
+    }
+}
+
+#[test]
+fn a_name_in_a_fix_stays_one_word() {
+    assert_eq!(shell_word("1/MAIN"), "1/MAIN");
+    assert_eq!(shell_word("A;'$B"), r"'A;'\''$B'");
+}
