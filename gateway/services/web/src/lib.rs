@@ -335,6 +335,9 @@ pub fn serve(
     if !admin_listen.unwrap_or(address).ip().is_loopback() || !clients.trusted_proxies.is_empty() {
         page::offer_token_under_any_name();
     }
+    if !address.ip().to_canonical().is_loopback() || !clients.trusted_proxies.is_empty() {
+        accounts::samples::set_public();
+    }
     let apps = App::for_partitions(&sources, keys, past.as_ref(), clients)?;
     let app = Arc::clone(&apps[0].0);
     let runtime = tokio::runtime::Runtime::new()?;

@@ -3,6 +3,7 @@
 //! Whoever also needs the exchange's lock takes that one first. Next: `reload.rs`.
 
 use super::keys::{CompId, Key, Keys};
+use super::samples;
 use admin::Kind;
 use admin::secrets::SecretsKey;
 use engine::Engine;
@@ -60,12 +61,21 @@ impl Keyring {
         Arc::clone(&self.read().file)
     }
 
-    /// The file's demo keys that are still in effect.
+    /// The file's demo keys that are still in effect. A public gateway offers no operator's key.
     pub(crate) fn demo(&self) -> Value {
         let state = self.read();
         let applies =
             |key: &&Value| key["key"].as_str().is_some_and(|key| !state.catalog.contains_key(key));
-        state.file.demo.as_array().into_iter().flatten().filter(applies).cloned().collect()
+        let is_offered = |key: &&Value| key["isOperator"] != true || !samples::is_public();
+        let all = state.file.demo.as_array().into_iter().flatten();
+        all.filter(applies).filter(is_offered).cloned().collect()
+    }
+
+    pub(super) fn report_samples(&self) {
+        let state = self.read();
+        samples::report(
+            state.file.samples.iter().filter(|it| !state.catalog.contains_key(&it.name)),
+        );
     }
 
     /// Signals whenever a key may have become invalid.

@@ -2,6 +2,7 @@
 
 use super::keyring::KeyError;
 use super::reload::FileVersion;
+use super::samples::Sample;
 use admin::key_restrictions::KeyRestrictions;
 use admin::secrets::SecretsKey;
 use admin::tables::{ApiKey, Status};
@@ -195,6 +196,7 @@ pub struct Keys {
     pub(super) origin: (PathBuf, Option<FileVersion>),
     /// Keys with their secrets that the page offers to everyone.
     pub demo: Value,
+    pub(super) samples: Vec<Sample>,
 }
 
 impl Keys {
@@ -252,6 +254,7 @@ impl Keys {
         }
         let mut keys = HashMap::new();
         let mut demo = Vec::new();
+        let mut samples = Vec::new();
         for (at, table) in key.into_iter().enumerate() {
             let place = || format!("key[{at}]");
             let session = match (&table.session, table.operator) {
@@ -274,6 +277,10 @@ impl Keys {
                     json!({"key": table.key, "secret": secret, "isOperator": table.operator}),
                 );
             }
+            let is_of_manual = secret == Secret::Hmac(table.key.to_ascii_lowercase().into_bytes());
+            if table.addresses.is_empty() && (is_of_manual || table.demo && table.operator) {
+                samples.push(Sample { name: table.key.clone(), is_operator: table.operator });
+            }
             // TOML has times with and without quotes.
             let expires_at = table.expires_at.map(|time| match time {
                 toml::Value::String(text) => text,
@@ -293,6 +300,7 @@ impl Keys {
             transfer_token_place: transfer_token,
             origin: Default::default(),
             demo: demo.into(),
+            samples,
         })
     }
 

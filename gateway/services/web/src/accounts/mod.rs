@@ -17,6 +17,7 @@ pub(crate) mod outcomes;
 pub(crate) mod reload;
 mod reports;
 pub mod requests;
+pub(crate) mod samples;
 
 use crate::gap::Gap;
 use customers::Customers;

@@ -54,6 +54,9 @@ pub(crate) async fn watch(app: &App, secrets_key: Option<&str>, mut hangups: Sig
                 reload_file(app, trading, &path);
             }
             previous = version;
+            if app.number == 1 {
+                trading.keys.report_samples();
+            }
             // The other partitions copy their keys and sessions from the first.
             if app.is_current() && app.number == 1 {
                 trading.keys.report_unreadable();

@@ -135,3 +135,20 @@ fn an_operator_key_can_be_longer_than_an_author_in_the_log() {
         assert_eq!(body["ok"], true, "{body}");
     }
 }
+
+#[test]
+fn a_public_gateway_offers_no_operator_key_and_lists_the_samples_while_they_work() {
+    let venue = venue(MIO);
+    let problems = || venue.operate_ok("status")["current_problems"].to_string();
+    let local = web(&venue, "WEB1");
+    assert!(local.text("/demo-members").contains("OPERATOR"));
+    let public = Web::start_with(&venue, "WEB2", &["--trusted-proxies", "127.0.0.1"]);
+    let offered = public.text("/demo-members");
+    assert!(!offered.contains("OPERATOR") && offered.contains("CLIENT1"), "{offered}");
+    wait_until("both kinds of keys are listed", || {
+        ["OperatorKeyIsPublic", "demo keys CLIENT1, "].iter().all(|it| problems().contains(it))
+    });
+    assert!(!local.log().contains("demo keys"), "{}", local.log());
+    venue.operate_ok("create api-key OPERATOR status=closed");
+    wait_until("the problem has ended", || !problems().contains("OperatorKeyIsPublic"));
+}
