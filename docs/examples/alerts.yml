@@ -65,10 +65,14 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The web gateway {{ $labels.instance }} is down or not ready."
+      # An inhibition ends with its cause, while the windows of these two still contain the outage. So their `for`
+      # begins two minutes after it. Keep each `for` at least as long as the window.
       - alert: WebRequestsFail
         expr: >-
           sum by (instance) (rate(portcullis_web_requests_total{api!="other",status=~"5.."}[5m]))
           > 0.05 * sum by (instance) (rate(portcullis_web_requests_total{api!="other"}[5m]))
+          unless on () max_over_time(ALERTS{alertname="NobodyCanTrade",alertstate="firing"}[2m])
+          unless on (instance) max_over_time(ALERTS{alertname="WebIsDown",alertstate="firing"}[2m])
         for: 5m
         labels: { severity: page }
         annotations:
@@ -76,6 +80,8 @@ groups:
       - alert: WebIsSlow
         expr: >-
           histogram_quantile(0.99, rate(portcullis_web_request_seconds_bucket{api=~"rest|websocket"}[5m])) > 0.5
+          unless on () max_over_time(ALERTS{alertname="NobodyCanTrade",alertstate="firing"}[2m])
+          unless on (instance) max_over_time(ALERTS{alertname="WebIsDown",alertstate="firing"}[2m])
         for: 10m
         labels: { severity: warning }
         annotations:

@@ -128,6 +128,8 @@ tests:
   - name: server errors of the web gateway
     interval: 1m
     input_series:
+      - series: portcullis_ready{job="portcullis",instance="host"}
+        values: 1x20
       - series: portcullis_web_requests_total{instance="a",api="rest",status="200"}
         values: 0+90x20
       - series: portcullis_web_requests_total{instance="a",api="rest",status="503"}
@@ -143,6 +145,50 @@ tests:
           - exp_labels: { instance: a, severity: page }
             exp_annotations:
               summary: "More than 5 % of the requests to a get a server error."
+  - name: after an outage of the venue, only a web gateway that keeps failing alerts
+    interval: 1m
+    input_series:
+      - { series: 'portcullis_ready{job="portcullis",instance="a"}', values: 0x11 1x18 }
+      - { series: 'portcullis_web_requests_total{instance="recovered",api="rest",status="503"}', values: 0+60x13 780x16 }
+      - { series: 'portcullis_web_requests_total{instance="recovered",api="rest",status="200"}', values: 0x12 0+60x17 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="recovered",api="rest",le="0.1"}', values: 0x12 0+60x17 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="recovered",api="rest",le="1"}', values: 0+60x30 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="recovered",api="rest",le="+Inf"}', values: 0+60x30 }
+      - { series: 'portcullis_web_requests_total{instance="lasting",api="rest",status="503"}', values: 0+60x30 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="lasting",api="rest",le="1"}', values: 0+60x30 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="lasting",api="rest",le="+Inf"}', values: 0+60x30 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="NobodyCanTrade",alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{ labels: '{alertname="NobodyCanTrade"}', value: 1 }]
+      - expr: count by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[17m]))
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="WebRequestsFail",instance="lasting"}', value: 1 }
+          - { labels: '{alertname="WebIsSlow",instance="lasting"}', value: 1 }
+  - name: after an outage of web gateways, only the one that keeps failing alerts
+    interval: 1m
+    input_series:
+      - { series: 'portcullis_ready{job="portcullis",instance="a"}', values: 1x30 }
+      - { series: 'portcullis_web_ready{instance="recovered"}', values: 0x11 1x18 }
+      - { series: 'portcullis_web_ready{instance="lasting"}', values: 0x11 1x18 }
+      - { series: 'portcullis_web_requests_total{instance="recovered",api="rest",status="503"}', values: 0+60x13 780x16 }
+      - { series: 'portcullis_web_requests_total{instance="recovered",api="rest",status="200"}', values: 0x12 0+60x17 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="recovered",api="rest",le="0.1"}', values: 0x12 0+60x17 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="recovered",api="rest",le="1"}', values: 0+60x30 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="recovered",api="rest",le="+Inf"}', values: 0+60x30 }
+      - { series: 'portcullis_web_requests_total{instance="lasting",api="rest",status="503"}', values: 0+60x30 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="lasting",api="rest",le="1"}', values: 0+60x30 }
+      - { series: 'portcullis_web_request_seconds_bucket{instance="lasting",api="rest",le="+Inf"}', values: 0+60x30 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="WebIsDown",alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{ labels: '{alertname="WebIsDown"}', value: 2 }]
+      - expr: count by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[17m]))
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="WebRequestsFail",instance="lasting"}', value: 1 }
+          - { labels: '{alertname="WebIsSlow",instance="lasting"}', value: 1 }
   - name: a healthy venue raises no alert
     interval: 1m
     input_series:
