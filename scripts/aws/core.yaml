@@ -189,7 +189,10 @@ Resources:
         - { "Fn::ImportValue": !Sub "${Venue}-core-b" }
         - { "Fn::ImportValue": !Sub "${Venue}-core-c" }
       LoadBalancerAttributes:
+        # Only the leader is healthy, so each zone's node must be able to reach it.
         - { Key: load_balancing.cross_zone.enabled, Value: "true" }
+        # Otherwise DNS picks any node, and a member in the leader's zone is mostly sent through another zone.
+        - { Key: dns_record.client_routing_policy, Value: availability_zone_affinity }
   # Only the leader is healthy. Clients that know all three hosts find it within a second; those that know this
   # address wait for two checks. Targets are addresses, which stay when a host is replaced.
   # Hosts accept a PROXY header only from the load balancer's own addresses, so it excludes preserve_client_ip.

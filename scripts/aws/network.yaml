@@ -263,6 +263,9 @@ Outputs:
   ZoneA: { Value: !GetAtt CoreA.AvailabilityZone, Export: { Name: !Sub "${Venue}-zone-a" } }
   ZoneB: { Value: !GetAtt CoreB.AvailabilityZone, Export: { Name: !Sub "${Venue}-zone-b" } }
   ZoneC: { Value: !GetAtt CoreC.AvailabilityZone, Export: { Name: !Sub "${Venue}-zone-c" } }
+  HostsZoneId:
+    Description: Zone a by its id, which is the same in all accounts. It has all hosts of the exchange, unless core has Zones=three
+    Value: !GetAtt CoreA.AvailabilityZoneId
   Services:
     Value: !Join [",", [!Ref ServicesA, !Ref ServicesB, !Ref ServicesC]]
     Export: { Name: !Sub "${Venue}-services" }

@@ -91,7 +91,7 @@ class Cloud:
         self.invocations, self.calls, self.count = {}, [], 0
         self.quotas, self.unoffered, self.other_instances = {"L-1216C47A": 256}, set(), []
         """Raised quotas. Zones and versions that AWS lacks. Instances that no stack has launched."""
-        self.locked_buckets, self.receivers, self.association = set(), 0, "associated"
+        self.locked_buckets, self.receivers, self.association = set(), 1, "associated"
         self.pipe_state = "RUNNING"
         self.plan = "PAID"
         """None for an account from before there were plans."""
@@ -242,6 +242,7 @@ class Cloud:
             ids[f"{key}.Arn"] = f"arn:aws:logs:{self.region}:{ACCOUNT}:log-group:{name}:*"
         elif kind == "AWS::EC2::Subnet":
             ids[f"{key}.AvailabilityZone"] = self.region + key[-1].lower()
+            ids[f"{key}.AvailabilityZoneId"] = f"az-{key[-1].lower()}"
         elif kind == "AWS::KMS::Key":
             ids[f"{key}.Arn"] = f"arn:aws:kms:{self.region}:{ACCOUNT}:key/{ids[key]}"
         elif kind == "AWS::EC2::VPCPeeringConnection":

@@ -30,7 +30,7 @@ def each(stacks: Stacks, kind: str) -> Iterator[tuple[str, dict[str, Any]]]:
 
 
 def zones(stacks: Stacks) -> Iterator[str]:
-    """A volume is in the zone of its host, and hosts of one placement group are in one zone."""
+    """A volume is in the zone of its host, a placement group is in one zone, and members stay in theirs."""
     core = stacks["core"]
     interfaces, volumes = core.resources("AWS::EC2::NetworkInterface"), core.resources("AWS::EC2::Volume")
     places = set()
@@ -41,6 +41,12 @@ def zones(stacks: Stacks) -> Iterator[str]:
             yield f"core.{name}: host and volume are in different zones"
     if len(places) != (1 if core.resources("AWS::EC2::PlacementGroup") else 3):
         yield f"core: the hosts are in {len(places)} zones"
+    balancer = core.resources("AWS::ElasticLoadBalancingV2::LoadBalancer")["Balancer"]
+    attributes = {one["Key"]: one["Value"] for one in balancer["LoadBalancerAttributes"]}
+    if attributes.get("dns_record.client_routing_policy") != "availability_zone_affinity":
+        yield "core.Balancer: a member in the leader's zone may connect through another zone"
+    if attributes.get("load_balancing.cross_zone.enabled") != "true":
+        yield "core.Balancer: a member in another zone cannot reach the leader"
     for name, subnet in each({"network": stacks["network"]}, "AWS::EC2::Subnet"):
         chosen = stacks["network"].known["ZoneIds"].split(",")["ABC".index(name[-1])]
         if subnet.get("AvailabilityZoneId", "") != chosen:

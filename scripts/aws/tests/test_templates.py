@@ -19,6 +19,8 @@ OTHER_OPTIONS |= {"HostsOf2": "2a,2b,2c"}
 CHOICES = [{}, EVERY_OPTION, OTHER_OPTIONS, {"Zones": "spread", "Reserved": "yes", "HostCount": "2"}]
 
 FAULTS = [
+    ("zones", "core", "Value: availability_zone_affinity", "Value: any_availability_zone"),
+    ("zones", "core", 'cross_zone.enabled, Value: "true"', 'cross_zone.enabled, Value: "false"'),
     ("zones", "core", '${Venue}-core-c" }]', '${Venue}-core-b" }]'),
     ("zones", "core", "${Venue}-zone-c", "${Venue}-zone-b"),
     ("zones", "network", "!Select [1, !Split", "!Select [0, !Split"),
