@@ -23,7 +23,7 @@ TYPES = {"amd64": "c7i.2xlarge", "arm64": "c7g.2xlarge"}
 RATE = r"([1-9]\d{0,6})"
 OPTIONS = {
     "Venues": ("1", "1|3", "Venue hosts, besides the client's. Three are a cluster"),
-    "Durability": ("process", "process|disk", "A commit waits for the page cache, or for the disk"),
+    "Durability": ("disk", "process|disk", "A commit waits for the page cache, or for the disk as in the sample file"),
     "Rates": ("", f"({RATE}(,{RATE})*)?", "Requests a second, as in 10000,50000. By default from 10000 to saturation"),
     "Rounds": ("3", r"[1-9]\d?", "Rounds at each rate"),
     "Seconds": ("5", r"[1-9]\d?", "Duration of each load"),

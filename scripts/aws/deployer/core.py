@@ -5,7 +5,7 @@ import json
 from agent.partitions import copy_key, founding_key, prefix
 from agent.system import Failure
 
-from . import earlier, link_epoch, parameters, partitions, release, stacks
+from . import earlier, link_epoch, parameters, partitions, release, stacks, venue_file
 from .cli import Aws, AwsFailure, say
 from .hosts import NAMES, OPERATE, Cluster, package, release_of
 from .parameters import Parameters
@@ -24,6 +24,8 @@ def deploy(aws: Aws, values: Parameters, before: Stack | None) -> Stack:
             raise Failure(f"a volume changes only with its host\n  fix: deploy replace {number}a, for example")
     foundings = {number: founding(aws, number, volumes[number]) for number, stack in found.items() if not stack}
     growth = Growth(aws, before) if before and count > partitions.count(before) else None
+    if warning := venue_file.durability_warning(release.configuration(aws)):
+        say(warning)
     release.upload_programs(aws)
     if count > 1 and "from-copy" in foundings.values():
         link_epoch.request(aws)

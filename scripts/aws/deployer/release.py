@@ -37,6 +37,8 @@ def publish(aws: Aws, file: Path) -> None:
     values = take_secrets(aws, venue)
     check(file, original, venue, values, package)
     check_partitions(aws, count(venue))
+    if warning := venue_file.durability_warning(venue):
+        say(warning)
 
     create_bucket(aws)
     aws.write_object("release.json", "{}")
@@ -71,6 +73,11 @@ def published(aws: Aws) -> dict[str, Any]:
     if manifest := json.loads(aws.read_object("release.json") or "{}"):
         return dict(manifest)
     raise Failure(f"{aws.bucket} has no complete release\n  fix: deploy files VENUE.toml, in {aws.region}")
+
+
+def configuration(aws: Aws) -> Table:
+    """The published venue.toml. Empty if there is none."""
+    return tomllib.loads(aws.read_object("venue.toml") or "")
 
 
 def copy(source: Aws, target: Aws) -> None:

@@ -58,6 +58,18 @@ def positions(text: str) -> dict[int, Position]:
     return found
 
 
+def durability_warning(venue: Table) -> str:
+    """Empty if every partition commits to its disk. A `[[partition]]` table can override the top level."""
+    hosts = [venue.get("host", {}) | table.get("host", {}) for table in [venue, *venue.get("partition", [])]]
+    if not (levels := sorted({host.get("durability", "disk") for host in hosts} - {"disk"})):
+        return ""
+    return (
+        f"warning: with durability {' and '.join(levels)}, two hosts that fail together can lose acknowledged orders,"
+        " and trading does not resume when they are replaced\n"
+        '  fix: set host.durability = "disk", or see "Durability" in docs/aws.md'
+    )
+
+
 def sessions_with_demo_credentials(venue: Table, demo: Table) -> list[str]:
     keys = ("password_hash", "hmac_key")
     public = [one[key] for one in demo.get("session", []) for key in keys if key in one]

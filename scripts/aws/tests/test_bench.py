@@ -70,6 +70,7 @@ class Bench(test_deploy.Case):
         output = deploy(self.cloud, f"bench Out={self.out}")
         self.assertTrue(output.startswith("2 × c7i.2xlarge: about $0.22 an hour, $0.44 for 2 hours"), output)
         self.assertIn("the tables", output)
+        self.assertIn("--durability=disk", self.cloud.machines.options)
         self.assertEqual(sorted(self.work.rglob("*.*")), [self.out / "index.html", self.out / "log.txt"])
         self.assertEqual([one.type for one in self.cloud.instances.values()], ["c7i.2xlarge"] * 2)
         template = self.cloud.machines.template
@@ -78,7 +79,7 @@ class Bench(test_deploy.Case):
         self.assert_nothing_is_left(self.cloud)
 
     def test_the_uploaded_harness_accepts_the_options_for_a_cluster(self):
-        command = f"bench Out={self.out} Venues=3 Rates=100,200 Durability=disk"
+        command = f"bench Out={self.out} Venues=3 Rates=100,200 Durability=process"
         deploy(self.cloud, command, PACKAGE=package(architecture="arm64"))
         self.assertEqual([one.type for one in self.cloud.instances.values()], ["c7g.2xlarge"] * 4)
         subprocess.run(["tar", "-xzC", self.work], input=self.cloud.buckets[BUCKET]["bench/harness.tar.gz"], check=True)
