@@ -4,17 +4,14 @@ It changes nothing but its test instruments, sessions and alarm. Each check runs
 """
 
 import json
-import re
 import secrets
-import tomllib
 from collections.abc import Callable
 from typing import Any
 
 from agent.configuration import FEED_PORT
-from agent.partitions import groups
 from agent.system import Failure
 
-from . import hosts, partitions, stacks, standby
+from . import hosts, partitions, release, stacks, standby, subscriber
 from .cli import Aws, AwsFailure, say
 from .hosts import NAMES, Cluster, Host
 
@@ -27,15 +24,14 @@ FEW_RECEIVERS_MAX = 10
 """With more, a transit gateway carries 15 000 packets a second for each flow instead of 75 000."""
 PIPES = ("TradesToQueue", "TradesToFiles")
 NEXT_LINE = "\n" + 22 * " "
-LISTEN = (
-    'address=$(getent ahostsv4 "$1" | head -n 1 | cut -d " " -f 1);'
-    ' portcullis listen --tcp --replay "$address:$2"{also} --messages 1 --seconds 10 --json 2>&1 | tail -n 1'
-)
-"""Prints its summary. `listen` takes no host name, and Systems Manager would truncate the whole output."""
 
 
 class Absent(Exception):
     """The stack that a check concerns is not deployed."""
+
+
+class Caveat(Exception):
+    """A check has not failed, but cannot show that its subject works."""
 
 
 class Verification:
@@ -58,6 +54,8 @@ class Verification:
                 result, text = "ok", check()
             except Absent as absent:
                 result, text = "absent", f"there is no {absent}"
+            except Caveat as caveat:
+                result, text = "warn", str(caveat)
             except Failure as failure:
                 result, text, passed = "FAILED", str(failure), False
             say(f"{result:<7}{check.__name__.replace('_', ' '):<15}{text}")
@@ -77,14 +75,19 @@ class Verification:
         """Runs a check for each partition from `first` on, also if it fails for one."""
         if len(self.cores) == 1:
             return check(1)
-        texts, failures = [], []
+        texts, failures, has_caveat = [], [], False
         for number in range(first, len(self.cores) + 1):
             try:
                 texts.append(f"partition {number}: {check(number)}")
+            except Caveat as caveat:
+                texts.append(f"partition {number}: {caveat}")
+                has_caveat = True
             except Failure as failure:
                 failures.append(f"partition {number}: {failure}")
         if failures:
             raise Failure(NEXT_LINE.join(failures))
+        if has_caveat:
+            raise Caveat(NEXT_LINE.join(texts))
         return NEXT_LINE.join(texts)
 
     def test_trade(self, number: int = 1) -> dict[str, Any]:
@@ -148,12 +151,21 @@ class Verification:
 
     def feed_of(self, number: int) -> str:
         address = self.cores[number].outputs["Address"]
-        # `listen` asks its Kth source for the channel of partition K. The service ignores the requests for others.
-        also = "".join(f' --also "{",".join(groups(one).values())},$address:$2"' for one in range(2, number + 1))
-        summary = self.client().run(["sh", "-c", LISTEN.format(also=also), "-", address, str(FEED_PORT)])
-        if not re.search(r'"messages":[1-9]', summary):
-            raise Failure(f"no message from {address}:{FEED_PORT}: {summary.strip()}")
-        return f"{address}:{FEED_PORT} sends messages over TCP"
+        source, client = f"{address}:{FEED_PORT}", self.client()
+        for seconds in subscriber.DURATIONS_S:
+            books = subscriber.build_books(client, address, seconds)
+            if books.contradictions:
+                raise Failure(f"{books.contradictions} messages or checksums from {source} contradict their books")
+            if books.are_live:
+                return f"{books.live} order books are live, over TCP from {source}"
+        if not books.has_feed:
+            raise Failure(f"no message from {source} in {seconds} s\n  {books.complaint}".rstrip())
+        problem = f"{source} sends the feed, but {books.live} of {books.count} order books are live after {seconds} s"
+        if books.has_snapshots:
+            raise Failure(f"{problem}\n  fix: lower feed.snapshot_ms, or raise feed.snapshot_kib_per_s")
+        if any(map(subscriber.predates_snapshots, (client, self.clusters[number].leading()))):
+            raise Caveat(f"{problem}\n  fix: upgrade: releases up to 0.5.0 have no snapshots over TCP")
+        raise Failure(f"{problem}: no snapshot has arrived\n  {books.complaint}".rstrip())
 
     def multicast(self) -> str:
         """Only a subscriber can tell whether packets arrive: the hosts' security group admits none."""
@@ -169,7 +181,10 @@ class Verification:
             raise Failure("the subscribers' security group does not name the hosts as its sources\n  fix: deploy feed")
         members = self.aws.json("ec2", "search-transit-gateway-multicast-groups", *domain)["MulticastGroups"]
         receivers = len({one["NetworkInterfaceId"] for one in members if one["GroupMember"]})
-        venue = tomllib.loads(self.aws.read_object("venue.toml") or "")
+        if not receivers:
+            fix = "a subscriber joins only with `sysctl net.ipv4.conf.INTERFACE.force_igmp_version=2`"
+            raise Caveat(f"the hosts' subnets are in the domain, but it has no receiver\n  fix: {fix}")
+        venue = release.configuration(self.aws)
         feeds = [venue.get("feed", {}) | table.get("feed", {}) for table in [venue, *venue.get("partition", [])]]
         is_paced = all(feed.get("pacing_us") for feed in feeds)
         if receivers > FEW_RECEIVERS_MAX and not is_paced:

@@ -36,7 +36,8 @@ class Model:
         """Names of hosts. Those in `failing` fail their next first boot or upgrade."""
         self.foundings, self.upgrades, self.troubles = [], [], {}
         self.follower_position, self.has_row, self.archives = 500, True, True
-        self.feed_messages, self.failing_replays, self.passes_proxied_checks = 1, 0, True
+        self.failing_replays, self.passes_proxied_checks = 0, True
+        self.feed_summary, self.books_live_after_s = {"messages": 1, "packetsSnapshot": 1}, 2
         self.kafka_positions, self.shares_topics = {"kafka": 510, "kafka-p2": 510}, True
 
     def attributes(self, stack, key, physical):
@@ -128,9 +129,10 @@ class Model:
                 response = self.recorded(self.has_row)
             case [_, "proxied"]:
                 response = self.passes_proxied_checks
-            case ["sh", "-c", _, "-", _, "9104"]:
+            case ["sh", "-c", _, "-", _, "9104", seconds]:
                 assert instance.name != self.leader
-                return 0, f'{{"messages":{self.feed_messages},"type":"summary"}}', ""
+                live = 3 if int(seconds) >= self.books_live_after_s else 2
+                response = {"books": 3, "live": live, "summary": self.feed_summary}
             case ["env", _, "portcullis-records", "verify", place, "--from", "500"]:
                 assert place.split("/")[2] == self.cloud.owner(instance.id).ids["Archive"]
                 self.failing_replays -= 1

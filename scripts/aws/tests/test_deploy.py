@@ -276,6 +276,18 @@ class Files(Case):
         found = [venue_file.relocate(f"line {line}: bad", checked, original) for line in (2, 3, 4, 5)]
         self.assertEqual(found, ["line 3: bad", "line 5: bad", "line 6: bad", "bad"])
 
+    def test_less_durability_than_disk_causes_a_warning(self) -> None:
+        disk = VENUE + '[host]\ndurability = "disk"\n'
+        for venue, is_warned in [
+            (disk, False),
+            (disk.replace("disk", "process"), True),
+            (disk + '[[partition]]\nnumber = 2\nhost.durability = "process"\n', True),
+        ]:
+            self.assertEqual("with durability" in deploy(after(*READY), "files venue.toml", venue=venue), is_warned)
+        self.assertNotIn("durability", deploy(after(*READY), "core"))
+        deploy(cloud := after(*READY), "files venue.toml", venue=disk.replace("disk", "process"))
+        self.assertIn("warning: with durability process", deploy(cloud, "core"))
+
     def test_the_demos_credentials_cause_a_warning(self):
         venue = VENUE + '[[session]]\ncomp_id = "BINARY1"\nhmac_key = "text:demo"\n'
         self.assertIn("which are public: BINARY1\n", deploy(Cloud(Model()), "files venue.toml", venue=venue))
@@ -790,6 +802,28 @@ class Verify(Case):
         passed = [check for check, result in self.results(after(*CORE)).items() if result != "absent"]
         self.assertEqual(passed, ["shells", "quorum", "trade", "feed"])
 
+    def test_the_feed_passes_only_with_live_books(self) -> None:
+        for version, summary, live_after_s, expected in [
+            ("0.6.0", {"packetsSnapshot": 9}, 60, "ok"),
+            ("0.6.0", {"packetsSnapshot": 9}, 1000, "FAILED"),
+            ("0.6.0", {"packetsSnapshot": 9, "checksumsFailed": 1}, 0, "FAILED"),
+            ("0.10.0", {"messages": 9}, 1000, "FAILED"),
+            ("0.5.0", {"messages": 9}, 0, "ok"),
+            ("0.5.0", {"messages": 9}, 1000, "warn"),
+            ("0.5.0", {}, 1000, "FAILED"),
+        ]:
+            with self.subTest(version=version, summary=summary):
+                cloud = after(*CORE)
+                cloud.machines.feed_summary, cloud.machines.books_live_after_s = summary, live_after_s
+                for manifest in cloud.machines.releases.values():
+                    manifest["version"] = version
+                self.assertEqual(self.results(cloud)["feed"], expected)
+
+    def test_multicast_without_a_receiver_is_a_warning(self) -> None:
+        cloud = after(*CORE, "feed")
+        cloud.receivers = 0
+        self.assertEqual(self.results(cloud)["multicast"], "warn")
+
     def test_each_check_finds_its_fault(self):
         def copy(cloud):
             return cloud.buckets[stack(cloud, "second-region", SECOND).ids["Archive"]]
@@ -797,7 +831,7 @@ class Verify(Case):
         for expected, harm in [
             ([], lambda cloud: None),
             (["shells", "quorum"], lambda cloud: cloud.terminate(host(cloud, "c"))),
-            (["feed"], lambda cloud: setattr(cloud.machines, "feed_messages", 0)),
+            (["feed"], lambda cloud: setattr(cloud.machines, "books_live_after_s", 1000)),
             (["multicast"], lambda cloud: setattr(cloud, "association", "disassociated")),
             (["multicast"], lambda cloud: stack(cloud, "feed").parameters.update(Sources=",,")),
             ([], lambda cloud: setattr(cloud, "receivers", 10)),

@@ -241,6 +241,7 @@ class Operate(test_deploy.Case):
     def test_verify_finds_each_fault_of_partition_2(self):
         for expected, harm in [
             (["shells", "quorum"], lambda cloud: cloud.terminate(host(cloud, "c", "core-2"))),
+            (["feed"], lambda cloud: setattr(cloud.machines, "books_live_after_s", 1000)),
             (["links"], lambda cloud: cloud.machines.unlinked.add(2)),
             (["multicast"], lambda cloud: stack(cloud, "feed").parameters.update(HostsOf2=",,")),
             (["database"], lambda cloud: cloud.machines.unrecorded.add(2)),
