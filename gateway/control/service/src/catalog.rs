@@ -239,8 +239,9 @@ impl Catalog {
 
     /// Catches up with an engine. One that is behind changes nothing.
     pub(crate) fn follow(&mut self, engine: &Engine) {
+        let has_paused = engine.seq() == self.followed_seq;
         self.follow_without_review(engine);
-        self.review_if_due(engine);
+        self.review_if_due(engine, has_paused);
     }
 
     fn follow_without_review(&mut self, engine: &Engine) {

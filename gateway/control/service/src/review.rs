@@ -6,7 +6,7 @@ use crate::catalog::Catalog;
 use crate::{Core, Handled};
 use config::planning::funding::{Obstacle, unchecked_ids};
 use config::planning::store::Store;
-use config::review::{Finding, Setup, review};
+use config::review::{Finding, Setup, Topic, review};
 use engine::Engine;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,6 +24,7 @@ pub(crate) struct Review {
     /// Of the catalog; `None`: the next job reviews it in any case.
     version: Option<u64>,
     log_time: u64,
+    seq: u64,
     /// It anticipates a file that is in the log from this sequence on.
     anticipated_seq: u64,
 }
@@ -39,14 +40,18 @@ impl Review {
 }
 
 impl Catalog {
-    /// The store must be current.
-    pub(crate) fn review_if_due(&mut self, engine: &Engine) {
-        let Review { version, log_time, anticipated_seq, .. } = self.review;
+    /// The store must be current. `has_paused`: the engine has not moved since the last job.
+    pub(crate) fn review_if_due(&mut self, engine: &Engine, has_paused: bool) {
+        let Review { version, log_time, seq, anticipated_seq, .. } = self.review;
+        // The log's time stands still in a venue that a halt has made idle.
+        let has_open_phases =
+            self.review.findings.iter().any(|it| it.topic == Topic::OpenAfterClose);
+        let may_have_ended = has_open_phases && has_paused && engine.seq() != seq;
         let is_due =
             version != Some(self.store.version()) || engine.now() >= log_time + INTERVAL_NS;
         // An engine that is behind the store has other phases and accounts.
         let is_ready = self.store.file_digest.is_some() && self.store.is_of(engine);
-        if is_due && is_ready && engine.seq() >= anticipated_seq {
+        if (is_due || may_have_ended) && is_ready && engine.seq() >= anticipated_seq {
             self.review = self.review_of(&self.store, engine, engine.now());
             self.review.version = Some(self.store.version());
         }
@@ -81,6 +86,7 @@ impl Catalog {
             findings: findings.into(),
             unchecked_accounts: Arc::new(unchecked_ids(store, engine).map(with_warning).collect()),
             log_time: engine.now(),
+            seq: engine.seq(),
             ..Review::default()
         }
     }
@@ -92,7 +98,7 @@ impl Core {
     pub(crate) async fn review_again(&self, earlier: &Review) -> Handled<Vec<String>> {
         let review = |catalog: &mut Catalog, engine: &Engine| {
             catalog.review.version = None;
-            catalog.review_if_due(engine);
+            catalog.review_if_due(engine, false);
         };
         self.on_engine(review).await?;
         Ok(self.view().review.warnings_since(earlier))

@@ -34,6 +34,10 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
             [] => println!("the configuration file has no new instrument"),
             symbols => println!("listed: {}", symbols.join(", ")),
         }
+        // A new table for an existing instrument sets the keys that it states.
+        let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?.unwrap_or_default();
+        let is_edit = |it: &Change| it.key.kind == Kind::Instrument && it.before.is_some();
+        print_changes(&Vec::from_iter(changes.into_iter().filter(is_edit)), "");
     } else {
         print_result(operation, response)?;
     }

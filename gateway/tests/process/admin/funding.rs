@@ -37,6 +37,9 @@ fn money_from_any_source_funds_an_account() {
         done(&venue, command);
         assert!(is_funded(&venue, account), "{command}");
     }
+    // The implicit account can still be created, once.
+    done(&venue, "create account 9/OWN");
+    rejected(&venue, "create account 9/OWN", "exists already");
     rejected(&venue, "ledger deposit 5 USD to=1/NEVER reference=a", "ReferenceReused");
 
     done(&venue, "set asset USD approval_above=100");

@@ -38,7 +38,7 @@ impl LocalLine {
     }
 
     /// The last time up to `time` at which the line has acted.
-    fn until(&self, time: u64) -> Option<u64> {
+    pub(crate) fn until(&self, time: u64) -> Option<u64> {
         let today = date_of(time, &self.zone)?;
         let dates = (0..=DAYS_AHEAD).filter_map(|day| plus(today, -day));
         let mut times = dates

@@ -3,6 +3,7 @@
 //! Checks names and types of fields. Next: `plan/` checks their meaning.
 
 use super::former_names::FileSymbols;
+use super::funding::is_funded_implicit;
 use super::import::Place;
 use super::rename::Rename;
 use super::store::{Document, Store};
@@ -144,12 +145,12 @@ pub struct Draft {
 impl Draft {
     pub fn create(&mut self, store: &Store, kind: Kind, fields: &Fields) {
         let key = Key::of(kind, fields);
-        if store.has(&key) {
+        if store.has(&key) && !is_funded_implicit(store, &key) {
             let fix = "change it with `set`, or reopen it with `activate`";
             return self
                 .reject(AdminResult::AlreadyExists, Problem::new(key, "exists already", fix));
         }
-        self.patch(store, key, Fields::new(), fields);
+        self.patch(store, key, defaults(kind), fields);
     }
 
     pub fn set(&mut self, store: &Store, key: &Key, fields: &Fields) {

@@ -162,10 +162,16 @@ impl HostFile {
             if key.kind == Kind::Account {
                 postpone_funding(&mut wanted, engine, &mut draft.warnings);
             }
-            let patch = match store.baseline.get(key) {
-                Some(earlier) => difference(&fields(earlier), &wanted),
-                None if store.has(key) => self.stated.select(key, &wanted),
-                None => wanted.clone(),
+            let earlier = store.baseline.get(key).map(|it| fields(it));
+            let patch = if earlier.is_some() || store.has(key) {
+                // The baseline of a table that came after its entity has no default that it has not
+                // stated, so stating one later is an edit.
+                let stated = self.stated.select(key, &wanted);
+                let was_set = |name: &str| earlier.as_ref().is_some_and(|it| it.contains_key(name));
+                wanted.retain(|name, _| stated.contains_key(name) || was_set(name));
+                earlier.map_or(stated, |earlier| difference(&earlier, &wanted))
+            } else {
+                wanted.clone()
             };
             merge_entity(&mut draft, store, key, &wanted, patch);
         }

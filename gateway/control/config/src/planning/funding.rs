@@ -7,11 +7,12 @@
 use super::draft::{Draft, Origin};
 use super::member_index::NamedAccount;
 use super::plan::firm_and_name;
-use super::store::Store;
+use super::store::{Document, Store, fields, firm_of};
+use admin::entity::fields_of;
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::rules::admin::ledger::takes_opening_balances;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// Catalog key of the number of accounts that are older than this rule. Absent: all are.
@@ -80,7 +81,7 @@ impl Obstacle {
         } else if earlier.is_none_or(|count| at < count) {
             Some(Self::IsEarlier)
         } else {
-            (engine.risk().accounts().get(at).party.open_orders > 0).then_some(Self::HasOrders)
+            has_open_orders(engine, id).then_some(Self::HasOrders)
         }
     }
 
@@ -117,12 +118,7 @@ impl Draft {
     /// Adds the edit that gives an account balance checks. It may be an implicit one.
     pub fn fund(&mut self, store: &Store, id: &str) {
         let key = Key::new(Kind::Account, id);
-        let Some((firm, name)) = id.split_once('/') else { return };
-        let implicit = || {
-            let firm = ("firm".into(), firm.parse::<u32>().unwrap_or_default().into());
-            Fields::from_iter([firm, ("name".into(), name.into()), ("shared".into(), true.into())])
-        };
-        let current = store.get(&key).unwrap_or_else(implicit);
+        let Some(current) = store.get(&key).or_else(|| table_of_implicit(id)) else { return };
         self.patch(store, key, current, &Fields::from_iter([("funded".into(), true.into())]));
     }
 
@@ -156,8 +152,35 @@ impl Draft {
     }
 }
 
+/// The table that a deposit gives an implicit account.
+fn table_of_implicit(id: &str) -> Option<Fields> {
+    let (firm, name) = id.split_once('/')?;
+    let firm: u32 = firm.parse().ok()?;
+    let table = json!({"firm": firm, "name": name, "shared": true, "funded": true});
+    Kind::Account.normalize(&fields_of(&table)).ok()
+}
+
+/// Whether this is the implicit account of a file's session, which only a deposit has given a table.
+/// `create` may still replace that.
+pub(super) fn is_funded_implicit(store: &Store, key: &Key) -> bool {
+    let names_it = |(of, session): (&Key, &Document)| {
+        let id = |session: Fields| {
+            Some(format!("{}/{}", firm_of(&session), session.get("account")?.as_str()?))
+        };
+        of.kind == Kind::Session && id(fields(session)).as_ref() == Some(&key.id)
+    };
+    key.kind == Kind::Account
+        && !store.baseline.contains_key(key)
+        && store.get(key) == table_of_implicit(&key.id)
+        && store.baseline.iter().any(names_it)
+}
+
 pub(crate) fn has_deposit(account: &Fields) -> bool {
     account.get("deposit").and_then(Value::as_object).is_some_and(|assets| !assets.is_empty())
+}
+
+pub(crate) fn has_open_orders(engine: &Engine, id: &str) -> bool {
+    find(engine, id).is_some_and(|at| engine.risk().accounts().get(at).party.open_orders > 0)
 }
 
 fn find(engine: &Engine, id: &str) -> Option<u32> {

@@ -3,11 +3,11 @@
 
 use super::store::{fields, typed};
 use crate::Session;
-use crate::review::has_sample_credential;
+use crate::review::Sample;
 use admin::entity::status_of;
 use admin::tables::Status;
 use admin::{Fields, Kind};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The account that a session names.
 #[derive(Clone, Debug)]
@@ -39,8 +39,7 @@ pub(crate) struct MemberIndex {
     /// The sessions whose account had no table when they were stored.
     pub(crate) implicit_accounts: BTreeMap<String, NamedAccount>,
     pub(crate) users: BTreeMap<String, User>,
-    /// The sessions with a credential of the demo.
-    pub(crate) samples: BTreeSet<String>,
+    pub(crate) samples: BTreeMap<String, Sample>,
 }
 
 impl MemberIndex {
@@ -84,8 +83,8 @@ impl MemberIndex {
         if session.user != 0 {
             self.users.insert(id.clone(), User { number: session.user, firm: session.firm });
         }
-        if has_sample_credential(&session) {
-            self.samples.insert(id.clone());
+        if let Some(sample) = Sample::of(&session) {
+            self.samples.insert(id.clone(), sample);
         }
     }
 }

@@ -64,7 +64,7 @@ pub(super) fn unbounded_reservations(setup: &Setup<'_>) -> Option<Doubt> {
         ),
         fix: format!(
             "`portcullis operate set instrument {} protection_bps=500`{}; or state protection_bps, \
-             static_band_bps or price_max in the table or the import",
+             price_max, or static_band_bps with reference_price, in the table or the import",
             shell_word(&first.symbol),
             likewise(unbounded.len())
         ),

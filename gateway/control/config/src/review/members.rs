@@ -3,26 +3,8 @@
 use super::{Doubt, Setup, likewise, listed, shell_word};
 use crate::planning::funding::{self, Unchecked, fund_command};
 use crate::planning::member_index::NamedAccount;
-use crate::{Config, Session};
-use admin::secrets::fingerprint;
 use admin::{Key, Kind};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::LazyLock;
-
-/// The sessions of the demo venue, whose credentials the manual publishes.
-static SAMPLES: LazyLock<Vec<Session>> = LazyLock::new(|| Config::demo().session);
-
-pub(crate) fn has_sample_credential(session: &Session) -> bool {
-    let is_same = |sample: &Session| match (&sample.password_hash, &sample.hmac_key) {
-        (Some(hash), _) => session.password_hash.as_ref() == Some(hash),
-        (_, Some(place)) => session.hmac_key.as_ref().is_some_and(|own| {
-            let key = place.trim_start_matches("text:").as_bytes();
-            own == place || *own == fingerprint(&session.comp_id, key)
-        }),
-        _ => false,
-    };
-    SAMPLES.iter().any(is_same)
-}
 
 pub(super) fn unchecked_accounts(setup: &Setup<'_>) -> Option<Doubt> {
     let unchecked = funding::unchecked_accounts(setup.store, setup.engine);
@@ -38,7 +20,7 @@ pub(super) fn unchecked_accounts(setup: &Setup<'_>) -> Option<Doubt> {
         Unchecked::Implicit(comp_id, account) if account.firm == 0 || account.name.is_empty() => {
             commands_for_own_account(setup, comp_id, account)
         }
-        named => format!("`{}`", fund_command(&named.id(), setup.store)),
+        named => commands_to_fund(setup, &named.id()),
     };
     Some(Doubt {
         count: unchecked.len(),
@@ -52,6 +34,14 @@ pub(super) fn unchecked_accounts(setup: &Setup<'_>) -> Option<Doubt> {
             likewise(unchecked.len())
         ),
     })
+}
+
+fn commands_to_fund(setup: &Setup<'_>, id: &str) -> String {
+    let fund = fund_command(id, setup.store);
+    match funding::has_open_orders(setup.engine, id) {
+        true => format!("`portcullis operate cancel account {}`, `{fund}`", shell_word(id)),
+        false => format!("`{fund}`"),
+    }
 }
 
 fn has_funded_account(setup: &Setup<'_>) -> bool {
@@ -83,29 +73,6 @@ fn commands_for_own_account(setup: &Setup<'_>, comp_id: &str, account: &NamedAcc
     commands.push(format!("create account {firm}/{name}"));
     commands.push(format!("set session {} firm={firm} account={name}", shell_word(comp_id)));
     Vec::from_iter(commands.iter().map(|it| format!("`portcullis operate {it}`"))).join(", ")
-}
-
-pub(super) fn sample_credentials(setup: &Setup<'_>) -> Option<Doubt> {
-    let samples = &setup.store.member_index.samples;
-    let first = shell_word(samples.first()?);
-    // The replay service has no logon.
-    let mut addresses = setup.host.client_addresses().into_iter();
-    let (key, address) = addresses.find(|(key, address)| {
-        *key != "feed.replay" && !address.ip().to_canonical().is_loopback()
-    })?;
-    Some(Doubt {
-        count: samples.len(),
-        problem: format!(
-            "{key} is {address}, where anyone can log on with the demo's published password or \
-             key as {}",
-            listed(samples.iter())
-        ),
-        fix: format!(
-            "`portcullis operate close session {first}`{}; or remove their tables, or give them \
-             their own credentials",
-            likewise(samples.len())
-        ),
-    })
 }
 
 pub(super) fn shared_users(setup: &Setup<'_>) -> Option<Doubt> {

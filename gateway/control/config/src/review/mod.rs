@@ -3,15 +3,16 @@
 //! It reads the reference data and the host's listeners, however they came to be, and changes
 //! nothing. Each topic gives at most one warning, whose fix is a command for the first name in it.
 //! `check` reviews a file as its first start would leave it; the service reviews the log.
-//! Next: `members.rs`, `schedule.rs` and `instruments.rs`.
+//! Next: `members.rs`, `samples.rs`, `schedule.rs` and `instruments.rs`.
 
 mod instruments;
 mod members;
+mod samples;
 mod schedule;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use members::has_sample_credential;
+pub(crate) use samples::Sample;
 
 use crate::planning::file::{HostFile, host_part};
 use crate::planning::store::Store;
@@ -103,7 +104,7 @@ pub fn review(setup: &Setup<'_>) -> Vec<Finding> {
     let find = |topic: Topic| {
         let Doubt { count, problem, fix } = match topic {
             Topic::UncheckedAccounts => members::unchecked_accounts(setup),
-            Topic::SampleCredentials => members::sample_credentials(setup),
+            Topic::SampleCredentials => samples::sample_credentials(setup),
             Topic::SharedUsers => members::shared_users(setup),
             Topic::CallAtDayEnd => schedule::call_at_day_end(setup, settings),
             Topic::LinesWithoutZone => schedule::lines_without_zone(settings),

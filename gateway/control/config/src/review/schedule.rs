@@ -46,8 +46,15 @@ pub(super) fn call_at_day_end(setup: &Setup<'_>, settings: &Config) -> Option<Do
     let mut late = Vec::new();
     for line in enders {
         let Some(clock) = settings.clock_of_line(line) else { continue };
+        // A day that ends within the call leaves no time at all.
+        let next = clock.after(setup.now);
+        let is_in_call = |time: &u64| {
+            let call_began = start_of_call(settings, line, *time);
+            call_began.and_then(|began| day_end.after(began)).is_some_and(|end| end < *time)
+        };
         let weeks = (0..WEEKS).map_while(|week| clock.after(setup.now + week * 7 * NS_PER_DAY));
         let with_gap = weeks.filter_map(|time| Some((time, day_end.after(time - 1)? - time)));
+        let with_gap = with_gap.chain(next.filter(is_in_call).map(|time| (time, 0)));
         let Some((time, gap)) = with_gap.min_by_key(|(_, gap)| *gap).filter(|it| it.1 < room_max)
         else {
             continue;
@@ -60,20 +67,36 @@ pub(super) fn call_at_day_end(setup: &Setup<'_>, settings: &Config) -> Option<Do
     }
     let needed = late.iter().map(|(_, needed)| needed).max_by_key(|it| *it % NS_PER_DAY)?;
     let minute = Timestamp::from_nanosecond(needed.next_multiple_of(60 * NS_PER_S).into()).ok()?;
-    let zone = TimeZone::get(settings.venue.time_zone.as_deref().unwrap_or("UTC")).ok()?;
+    let zone_name = settings.venue.time_zone.as_deref().unwrap_or("UTC");
+    let zone = TimeZone::get(zone_name).ok()?;
+    let time_of =
+        |it: &ScheduleLine| format!("{} {}", it.time, it.time_zone.as_deref().unwrap_or("UTC"));
     Some(Doubt {
         count: late.len(),
         problem: format!(
-            "day orders expire at {}, which leaves no time for the uncross and the extensions of \
+            "day orders expire at {} {zone_name}, which leaves no time for the uncross and the extensions of \
              a call that the schedule ends at {}",
             settings.venue.day_end,
-            listed(late.iter().map(|(line, _)| &line.time))
+            listed(late.iter().map(|(line, _)| time_of(line)))
         ),
         fix: format!(
             "`portcullis operate set venue day_end={}`, or that time in [venue]",
             minute.to_zoned(zone).strftime("%H:%M")
         ),
     })
+}
+
+/// When the auction has begun that a line ends at `time`; `None`: the line before it begins none.
+fn start_of_call(settings: &Config, ender: &ScheduleLine, time: u64) -> Option<u64> {
+    let is_auction =
+        |line: &&ScheduleLine| matches!(line.phase, Phase::OpeningAuction | Phase::ClosingAuction);
+    let has_same_target =
+        |it: &&ScheduleLine| it.instrument == ender.instrument && it.group == ender.group;
+    let lines = settings.schedule.iter().filter(has_same_target);
+    lines.clone().find(is_auction)?;
+    let last_time = |line| Some((settings.clock_of_line(line)?.until(time - 1)?, line));
+    let (began, previous) = lines.filter_map(last_time).max_by_key(|(time, _)| *time)?;
+    is_auction(&previous).then_some(began)
 }
 
 pub(super) fn lines_without_zone(settings: &Config) -> Option<Doubt> {

@@ -66,7 +66,12 @@ fn the_demos_credentials_are_named_on_any_public_listener() {
         assert_warns(&text, Topic::SampleCredentials, &[port, "BINARY1", "CLIENT6 and 4 more"]);
     }
     assert_silent(&DEMO.replace("127.0.0.1:9001", "[::1]:9001"));
-    assert_silent(&format!("{}{}", HEAD.replace("127.0.0.1", "0.0.0.0"), session("CLIENT1", "")));
+    let with_password = |password| {
+        let hash = acceptors::auth::hash(password).unwrap();
+        HEAD.replace("127.0.0.1", "0.0.0.0") + &session("CLIENT1", "").replace("file:absent", &hash)
+    };
+    assert_warns(&with_password("client1"), Topic::SampleCredentials, &["as CLIENT1."]);
+    assert_silent(&with_password("another"));
 }
 
 #[test]
@@ -90,9 +95,12 @@ fn a_close_needs_room_for_two_extensions_before_the_end_of_the_day_in_every_seas
     let slow = "volatility_auction_ms = 120000\n";
     assert_warns(&at(slow, "21:57", ""), Topic::CallAtDayEnd, &["day_end=22:01`"]);
     assert_silent(&at(slow, "21:56", ""));
+    let call = line("21:55", "closing-auction", "");
+    assert_warns(&at(&call, "22:05", ""), Topic::CallAtDayEnd, &["day_end=22:06`"]);
+    assert_silent(&at("", "22:05", ""));
     // That is 22:00 UTC only in summer.
     let summer = at("", "18:00", "time_zone = 'America/New_York'");
-    assert_warns(&summer, Topic::CallAtDayEnd, &["ends at 18:00"]);
+    assert_warns(&summer, Topic::CallAtDayEnd, &["22:00 UTC", "ends at 18:00 America/New_York"]);
     assert_silent(&format!("{closed}{}", line("22:00", "continuous", "")));
 }
 

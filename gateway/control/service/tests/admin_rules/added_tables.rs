@@ -142,6 +142,12 @@ fn add_tables(random: &mut Generator) {
             assert_eq!(venue.store.get(key).as_ref(), Some(wanted), "{key}");
         }
     }
+
+    // So does one that it states later.
+    let text = text.replace("[[instrument]]", "[[instrument]]\nstatic_band_bps = 0");
+    assert_eq!(venue.restart_with(&file_of(&text)), Ok(AdminResult::Done), "{}", venue.problems);
+    let instrument = &venue.store.instruments["X"];
+    assert_eq!([instrument.static_band_bps, instrument.dynamic_band_bps], [0, 500]);
 }
 
 pub(crate) fn file_of(text: &str) -> HostFile {

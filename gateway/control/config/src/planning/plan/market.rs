@@ -168,6 +168,7 @@ impl Planner<'_> {
         }
         self.check_order_lots(edit, &define)?;
         if edit.changes(&["tick", "tick_table", "price_min", "price_max"])
+            && !self.is_trial
             && let Some(highest) = default_price_max(table)
         {
             self.effects.push(format!("takes prices up to {highest}, the default of price_max"));
