@@ -2,7 +2,7 @@
 //!
 //! | file in `journal/` | exists |
 //! | --- | --- |
-//! | `unsynced.boot` | while a single host acknowledges commands that its device does not have |
+//! | `unsynced.boot` | while a single host or a copy has commands that its device does not have |
 //! | `is.copy` | from when `follow` writes the log until it is served |
 //! | `ids.skip` | from a loss until the device has the command that skips the lost ids |
 //!

@@ -90,9 +90,40 @@ pub fn start_expecting<D: Disk>(
     of_feed: history::Settings,
     expected: Option<ExpectedEnd>,
 ) -> Result<Start<D>, StartError> {
+    let end = EndRules { expected, synced_before_power_loss: None, on_accepted: &|| Ok(()) };
+    start_by_rules(disk, data, limits, settings, of_feed, end)
+}
+
+/// How a start treats the end of its log.
+#[doc(hidden)]
+#[derive(Clone, Copy)]
+pub struct EndRules<'a> {
+    /// `None`: another host has what may be missing.
+    pub expected: Option<ExpectedEnd>,
+    /// Set after a power loss. A hole beyond this sequence and the newest snapshot ends the log, even
+    /// if `expected` does not permit one.
+    pub synced_before_power_loss: Option<u64>,
+    /// Runs once the log is accepted, and before the feed history is opened.
+    pub on_accepted: &'a dyn Fn() -> io::Result<()>,
+}
+
+/// [`start`] with rules for the end of the log.
+///
+/// # Errors
+/// See [`start`].
+#[doc(hidden)]
+pub fn start_by_rules<D: Disk>(
+    disk: &D,
+    data: &Path,
+    limits: Limits,
+    settings: Settings,
+    of_feed: history::Settings,
+    end: EndRules<'_>,
+) -> Result<Start<D>, StartError> {
     let mut message_stores = MessageStores::on(disk.clone(), data);
     let snapshots = Snapshots::on(disk.clone(), data);
-    let open = |check: &dyn Fn(&Engine) -> Result<(), Unusable>| {
+    let open_expecting = |check: &dyn Fn(&Engine) -> Result<(), Unusable>,
+                          expected: Option<ExpectedEnd>| {
         let newest = snapshots.newest(settings.partition, limits, check, warn_of_skipped);
         let (begin, begun_batch, shadow) = match newest.map_err(StartError::Snapshots)? {
             Some(Usable { tail, batch, bytes, engine, .. }) => {
@@ -108,6 +139,15 @@ pub fn start_expecting<D: Disk>(
         });
         let journal = Journal::open_expecting(disk.clone(), data, settings, begin, expected);
         Ok((journal.map_err(StartError::Journal)?, begun_batch, shadow))
+    };
+    let open = |check: &dyn Fn(&Engine) -> Result<(), Unusable>| {
+        let synced_seq = end.synced_before_power_loss;
+        match open_expecting(check, end.expected) {
+            Err(StartError::Journal(OpenError::Rot { .. })) if synced_seq.is_some() => {
+                open_expecting(check, Some(ExpectedEnd { synced_seq, is_boot_unclean: true }))
+            }
+            opened => opened,
+        }
     };
 
     // A start before the missing reports writes them again.
@@ -128,6 +168,8 @@ pub fn start_expecting<D: Disk>(
         }
         opened => opened?,
     };
+    let in_data = |error| StartError::Journal(OpenError::Io { path: data.into(), error });
+    (end.on_accepted)().map_err(in_data)?;
     let begun_seq = shadow.seq();
     let source = journal.reader(None);
     let history = go_on(disk, data, of_feed, shadow.feed_seq())?;

@@ -32,8 +32,8 @@ use sys::fs::file::DataDir;
 
 The venue must have [log_stream] configured. Docs: docs/backup.md.")]
 pub struct FollowArgs {
-    /// Log stream addresses, separated by commas. The first that responds is used, unless it is
-    /// cut off from its cluster.
+    /// Log stream addresses, separated by commas. The first that responds is used, unless its
+    /// log stays behind another host's. `--once` begins at the furthest.
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     from: Vec<String>,
     /// Log stream key: `env:NAME`, `file:PATH`, or `text:KEY` for tests.
@@ -45,7 +45,7 @@ pub struct FollowArgs {
     /// Durability level of the copy.
     #[arg(long, default_value = "process")]
     durability: Durability,
-    /// Exit once the copy has caught up, and fail if the venue cannot be reached.
+    /// Exit once the copy has caught up, and fail if it does not get there.
     #[arg(long)]
     once: bool,
     /// Name under which the venue reports this standby when it stops copying [default: the last one

@@ -10,7 +10,7 @@ use anyhow::Context;
 use cluster::venue_log::VenueLog;
 use std::io;
 use std::path::Path;
-use storage::feed_epoch::{raise_epoch, repair_epoch};
+use storage::feed_epoch::{move_epoch, next_epoch, repair_epoch};
 use storage::identity::Identity;
 use storage::journal::end_check::ExpectedEnd;
 use storage::journal::synced::SyncedPosition;
@@ -31,12 +31,24 @@ pub(super) struct LogEnd {
     pub(super) shortened_timeline: Option<u32>,
     /// `None`: other hosts have the log too.
     pub(super) expected: Option<ExpectedEnd>,
+    /// See `EndRules`.
+    pub(super) synced_before_power_loss: Option<u64>,
+    /// The feed epoch from this start on, if it must rise.
+    pub(super) next_epoch: Option<u32>,
+    /// The log may have gone back behind `log.synced`.
+    waives_synced: bool,
     sync: Option<LogSync>,
 }
 
 impl LogEnd {
-    /// Called before the feed epoch is read.
-    pub(super) fn examine(config: &Config, data: &Path, start: &Start) -> anyhow::Result<Self> {
+    /// Called before the feed epoch is read. The log may still be refused, so the consequences wait
+    /// for [`Self::declare_loss`].
+    pub(super) fn examine(
+        config: &Config,
+        data: &Path,
+        start: &Start,
+        member: Option<&super::cluster::Host>,
+    ) -> anyhow::Result<Self> {
         let marks = LossMarks::on(RealDisk, data);
         // A member of a cluster gets what it lacks from the others, and shares their feed epoch.
         let is_sole_copy = config.cluster.is_none()
@@ -48,31 +60,58 @@ impl LogEnd {
         } else if start.is_restored {
             tracing::warn!("--restored has no effect on a host that is in a cluster, or joins one");
         }
-        if cause.is_some() {
-            marks.require_skip().context(MARKS_FAILED)?;
-        }
         if is_sole_copy && config.feed.epoch == 0 {
             repair_epoch(&RealDisk, data, utc_now_ns()).context("cannot check the feed epoch")?;
         }
         // A restored partition starts halted, and publishes before its link epoch declares the restore.
         let may_await_epoch = is_sole_copy && start.is_halted && config.venue.partitions.is_some();
-        if (cause.is_some() || may_await_epoch) && config.feed.epoch == 0 {
-            raise_epoch(&RealDisk, data, utc_now_ns()).context("cannot raise the feed epoch")?;
-        }
+        let raises_epoch = (cause.is_some() || may_await_epoch) && config.feed.epoch == 0;
+        let next_epoch = raises_epoch.then(|| next_epoch(&RealDisk, data, utc_now_ns()));
+        let next_epoch = next_epoch.transpose().context("cannot raise the feed epoch")?;
         let mut shortened_timeline = None;
-        if marks.is_skip_required().context(MARKS_FAILED)? {
+        if cause.is_some() || marks.is_skip_required().context(MARKS_FAILED)? {
             shortened_timeline = Some(Identity::read(&RealDisk, data)?.map_or(1, |it| it.timeline));
         }
         let is_copy = marks.is_copy().context(MARKS_FAILED)?;
-        if start.is_restored || is_copy || may_await_epoch && cause.is_none() {
-            SyncedPosition::remove(&RealDisk, data).context(MARKS_FAILED)?;
-        }
-        let expected = ExpectedEnd {
-            synced_seq: SyncedPosition::read(&RealDisk, data)?.map(|synced| synced.seq),
-            is_boot_unclean: marks.is_boot_unclean(&boot()).context(MARKS_FAILED)?,
+        let waives_synced = start.is_restored || is_copy || may_await_epoch && cause.is_none();
+        let synced_seq = SyncedPosition::read(&RealDisk, data)?.map(|synced| synced.seq);
+        let is_boot_unclean = marks.is_boot_unclean(&boot()).context(MARKS_FAILED)?;
+        let expected = match waives_synced {
+            // A declared loss explains a missing last segment, as a power loss does.
+            true => ExpectedEnd { synced_seq: None, is_boot_unclean: cause.is_some() },
+            false => ExpectedEnd { synced_seq, is_boot_unclean },
         };
-        let expected = is_sole_copy.then_some(expected);
-        Ok(Self { marks, cause, shortened_timeline, expected, sync: None })
+        // Neither a copy nor a member records a position.
+        let synced_before_power_loss = match member {
+            Some(member) if !is_sole_copy => member.has_lost_power().then_some(0),
+            _ if !is_boot_unclean || !waives_synced => None,
+            _ if is_copy => Some(0),
+            _ => synced_seq,
+        };
+        Ok(Self {
+            marks,
+            cause,
+            shortened_timeline,
+            expected: is_sole_copy.then_some(expected),
+            synced_before_power_loss,
+            next_epoch,
+            waives_synced,
+            sync: None,
+        })
+    }
+
+    /// Records what [`Self::examine`] has found. The journal has been accepted.
+    pub(super) fn declare_loss(&self, data: &Path) -> io::Result<()> {
+        if self.cause.is_some() {
+            self.marks.require_skip()?;
+        }
+        if let Some(epoch) = self.next_epoch {
+            move_epoch(&RealDisk, data, epoch)?;
+        }
+        if self.waives_synced {
+            SyncedPosition::remove(&RealDisk, data)?;
+        }
+        Ok(())
     }
 
     /// The journal ends at `last_seq`, and nothing has been appended yet.

@@ -23,6 +23,7 @@ mod link_dialer;
 mod log_stream;
 mod log_sync;
 mod lost_end;
+mod missing_journal;
 pub mod open_feed;
 mod placement;
 mod process;
@@ -115,15 +116,16 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
             "--halted takes effect only if this host is the first to lead, so give it to all hosts. {HALT_INSTEAD}"
         );
     }
-    let mut log_end = LogEnd::examine(config, data, &start)?;
+    let mut log_end = LogEnd::examine(config, data, &start, cluster.as_ref())?;
     if let Some(warning) = config.fixed_epoch_warning()
         && simulated.is_none()
     {
         ProblemKind::SetupIsLimited.raise("feed.epoch", warning);
     }
-    let config = &process.complete(&loaded.config)?;
-    let mut standby =
-        Standby::open(&mut process, config, loaded, cluster, &start, log_end.expected)?;
+    let mut config = process.complete(&loaded.config)?;
+    config.feed.epoch = log_end.next_epoch.unwrap_or(config.feed.epoch);
+    let config = &config;
+    let mut standby = Standby::open(&mut process, config, loaded, cluster, &start, &log_end)?;
     if simulated.is_none() {
         log_end.begin_run(
             config,

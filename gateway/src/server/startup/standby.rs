@@ -4,6 +4,7 @@
 use super::first_memory::request_first_memory;
 use super::gateways::open_transport;
 use super::log_stream::{open_log_stream, watch_read_keys};
+use super::lost_end::LogEnd;
 use super::placement::{self, Layout, pin};
 use super::process::Process;
 use super::replay::{Follower, replay};
@@ -40,14 +41,13 @@ use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
 use storage::derived::snapshot_interval::SnapshotInterval;
-use storage::journal::end_check::ExpectedEnd;
 use storage::journal::{self, JournalReader, JournalReaders, Recovered};
 use storage::log_stream::LogStreamServer;
 use storage::log_stream::consumers::Consumers;
 use storage::log_stream::messages::LINK;
 use storage::log_stream::reports::Reports;
 use storage::membership::Shared;
-use storage::recovery::{Start, start_expecting};
+use storage::recovery::{EndRules, Start, start_by_rules};
 use sys::fs::budget::WriteBudget;
 use sys::fs::file::DataDir;
 use sys::populate::{self, allocations_of};
@@ -107,7 +107,7 @@ impl Standby {
         loaded: Loaded,
         cluster: Option<cluster::Host>,
         start: &super::Start,
-        expected_end: Option<ExpectedEnd>,
+        log_end: &LogEnd,
     ) -> anyhow::Result<Self> {
         let limits = config.engine_limits(hash_seed());
         if start.simulated.is_none() {
@@ -135,7 +135,7 @@ impl Standby {
             cluster,
             Arc::clone(&consumers),
             &host,
-            expected_end,
+            log_end,
         )?;
         let (entrance, cluster) = cluster.map(|links| (links.entrance, links.shared)).unzip();
         let (server, stream) = open_log_stream(config, readers.clone(), limits, entrance)?.unzip();
@@ -371,7 +371,7 @@ fn recover(
     cluster: Option<cluster::Host>,
     consumers: Arc<Consumers>,
     host: &Host,
-    expected_end: Option<ExpectedEnd>,
+    log_end: &LogEnd,
 ) -> anyhow::Result<Recovery> {
     let mut settings = journal::Settings::new(config.venue.partition, config.host.durability);
     if cluster.as_ref().is_none_or(cluster::Host::is_founder) {
@@ -383,7 +383,12 @@ fn recover(
         kept_bytes: config.feed.history_mib.saturating_mul(1 << 20),
         ..history::Settings::new(config.venue.partition, config.feed.epoch)
     };
-    let begun = start_expecting(&RealDisk, data.path(), limits, settings, of_feed, expected_end)?;
+    let end = EndRules {
+        expected: log_end.expected,
+        synced_before_power_loss: log_end.synced_before_power_loss,
+        on_accepted: &|| log_end.declare_loss(data.path()),
+    };
+    let begun = start_by_rules(&RealDisk, data.path(), limits, settings, of_feed, end)?;
     let Start { mut journal, source, shadow, begun_seq, begun_batch, .. } = begun;
     let Start { outboxes: message_stores, snapshots, history, .. } = begun;
     let budget = WriteBudget::new(u64::from(config.host.background_mib_per_s) << 20);

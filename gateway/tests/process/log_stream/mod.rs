@@ -6,6 +6,7 @@ pub mod copy;
 pub mod identity;
 mod isolation;
 mod keys;
+mod sparse_files;
 mod unattended;
 
 use copy::{Copy, KEY, end_of_log, hashes, same_batches, venue, venue_at};

@@ -43,7 +43,7 @@ fn trade(venue: &Venue, name: &str) -> Seen {
     Seen { trade_id: bought.number("527"), first_exec_id, last_exec_id, feed_epoch: epoch(venue) }
 }
 
-fn shell(venue: &Venue, script: &str) {
+pub(super) fn shell(venue: &Venue, script: &str) {
     let status = Command::new("sh").args(["-ec", script]).current_dir(venue.directory()).status();
     assert!(status.unwrap().success());
 }
@@ -59,7 +59,7 @@ fn lose_trade(venue: &mut Venue) -> Seen {
     lost
 }
 
-fn reboot(venue: &Venue) {
+pub(super) fn reboot(venue: &Venue) {
     shell(venue, "cd data/journal; if [ -e unsynced.boot ]; then echo earlier >unsynced.boot; fi");
 }
 

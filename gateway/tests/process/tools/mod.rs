@@ -5,6 +5,7 @@
 
 mod background_writes;
 mod begins_later;
+mod holes;
 mod lost_end;
 mod recover;
 mod small;

@@ -187,8 +187,8 @@ pub(super) fn cut_at_hole<D: Disk>(
         disk.sync_dir(&aside.directory)?;
     }
     tracing::warn!(
-        "the power loss has left a hole in the log: commands {} to {last_seq} are lost. What \
-         remains of them is in {}",
+        "the power loss has left a hole in the log: commands {} to {last_seq} are lost, unless \
+         another host has them. What remains of them is in {}",
         tail.next_seq,
         aside.directory.display()
     );

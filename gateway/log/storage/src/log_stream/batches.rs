@@ -1,7 +1,7 @@
 //! The committed batches of a venue, one after the other, however often the connection is lost.
 
 use crate::derived::snapshots;
-use crate::log_stream::isolation::{IsolationWatch, subscribe_to_current_host};
+use crate::log_stream::currency::{HostWatch, Verdict, subscribe_to_current_host};
 use crate::log_stream::messages::{Committed, Message, Rejection, StartAt};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use engine::Engine;
@@ -41,10 +41,9 @@ pub enum Next<'a> {
 
 /// The batches; see the top of this file.
 pub struct Batches {
-    source: Source,
     start: StartAt,
     subscription: Option<Subscription>,
-    isolation: IsolationWatch,
+    watch: HostWatch,
     /// Position after the last batch.
     tail: Option<Tail>,
     committed: Option<Committed>,
@@ -57,10 +56,9 @@ impl Batches {
     /// Begins at `start`. Nothing is connected before [`Self::next`] is called.
     pub fn new(source: Source, start: StartAt) -> Self {
         Self {
-            source,
             start,
             subscription: None,
-            isolation: IsolationWatch::default(),
+            watch: HostWatch::new(source),
             tail: None,
             committed: None,
             retry: Retry::new(),
@@ -69,12 +67,13 @@ impl Batches {
     }
 
     /// Committed commands that have not come yet, as far as is known; `None`: there is no
-    /// connection.
+    /// connection, or its host is known to lack commands.
     pub fn lag(&self) -> Option<u64> {
         let tail = self.tail?;
         let committed = self.committed?;
         self.subscription.as_ref()?;
-        Some((committed.seq + 1).saturating_sub(tail.next_seq))
+        let lag = (committed.seq + 1).saturating_sub(tail.next_seq);
+        (self.watch.verdict() != Verdict::Behind).then_some(lag)
     }
 
     /// The id of the venue's log; `None`: there is no connection, or the venue does not send it.
@@ -92,10 +91,13 @@ impl Batches {
         wait: Duration,
         take: impl FnOnce(Next<'_>),
     ) -> Result<Update, StreamError> {
-        if self.isolation.other_hosts().is_some()
+        if self.watch.must_leave()
             && let Some(subscription) = self.subscription.take()
         {
-            tracing::warn!("{}: this host is cut off from its cluster", subscription.host());
+            tracing::warn!(
+                "{}: this host lags, or is cut off from its cluster",
+                subscription.host()
+            );
         }
         let result = match &self.subscription {
             Some(_) => self.receive(wait, take),
@@ -115,11 +117,10 @@ impl Batches {
         }
         let start = self.tail.map_or(self.start, |tail| StartAt::Position(tail.into()));
         let open = |source: &Source| Subscription::open(source, start, false);
-        let mut subscription = match (self.isolation.other_hosts(), self.tail) {
-            (Some(others), _) => subscribe_to_current_host(others, open)?,
-            (None, None) => subscribe_to_current_host(&self.source, open)?,
+        let mut subscription = match self.tail {
+            None => subscribe_to_current_host(&self.watch.source(), open)?,
             // During a failover, the check would wait for the silent leader.
-            (None, Some(_)) => open(&self.source)?,
+            Some(_) => open(&self.watch.source())?,
         };
         let mut update = Update::Nothing;
         if self.tail.is_none() {
@@ -128,7 +129,7 @@ impl Batches {
             update = Update::Restored;
             take(Next::Begin(Box::new(engine)));
         }
-        self.isolation = IsolationWatch::start(&self.source, subscription.host());
+        self.watch.on_connected(&subscription);
         self.subscription = Some(subscription);
         self.retry = Retry::new();
         self.denied_since = None;
@@ -171,6 +172,7 @@ impl Batches {
             }
             Some(Message::Committed(committed)) => {
                 self.committed = Some(committed);
+                self.watch.on_report(committed.seq, tail.next_seq - 1);
                 Ok(Update::Nothing)
             }
             _ => Ok(Update::Nothing),
@@ -180,7 +182,6 @@ impl Batches {
     /// Decides whether to go on.
     fn on_error(&mut self, error: StreamError) -> Result<Update, StreamError> {
         self.subscription = None;
-        self.isolation = IsolationWatch::default();
         let is_denied = self.tail.is_none() && error.suggests_wrong_key();
         self.denied_since = is_denied.then(|| self.denied_since.unwrap_or_else(Instant::now));
         match &error {

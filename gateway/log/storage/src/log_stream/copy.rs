@@ -13,10 +13,11 @@ use crate::derived::snapshot_interval::SnapshotInterval;
 use crate::derived::snapshots::Snapshots;
 use crate::feed_epoch::feed_epoch;
 use crate::journal::{self, Durability, JournalReader, JournalReaders};
-use crate::log_stream::messages::{File, Message, StartAt};
+use crate::log_stream::messages::{Committed, File, Message, StartAt};
 use crate::log_stream::mirror::Mirror;
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
-use crate::recovery::{limits_of_log, start};
+use crate::lost_end::LossMarks;
+use crate::recovery::{EndRules, limits_of_log, start_by_rules};
 use anyhow::{Context, bail};
 use engine::Limits;
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail};
@@ -75,7 +76,15 @@ impl LogCopy {
         let epoch = feed_epoch(&RealDisk, data, 0, clock::utc_now_ns())?;
         let settings = journal::Settings::new(partition, durability).for_log_in(&RealDisk, data)?;
         let of_feed = feed_history::Settings::new(partition, epoch);
-        let begun = start(&RealDisk, data, limits, settings, of_feed)?;
+        // The venue has what a power loss has cost a copy.
+        let marks = LossMarks::on(RealDisk, data);
+        let has_lost_power = marks.is_copy()? && marks.is_boot_unclean(&sys::host::boot())?;
+        let end = EndRules {
+            expected: None,
+            synced_before_power_loss: has_lost_power.then_some(0),
+            on_accepted: &|| Ok(()),
+        };
+        let begun = start_by_rules(&RealDisk, data, limits, settings, of_feed, end)?;
         let released = Arc::new(AtomicU64::new(0));
         let stores = DerivedStores {
             history: begun.history,
@@ -188,6 +197,12 @@ impl LogCopy {
     /// Committed commands that are not in the copy; `None`: not known yet.
     pub fn lag(&self) -> Option<u64> {
         self.mirror.committed().map(|committed| committed.seq.saturating_sub(self.seq()))
+    }
+
+    /// How far the venue was when it last said so.
+    #[doc(hidden)]
+    pub fn last_report(&self) -> Option<Committed> {
+        self.mirror.committed()
     }
 
     /// Waits for the next batch and writes it.
@@ -369,10 +384,11 @@ pub(super) fn receive_file(data: &Path, subscription: &mut Subscription) -> anyh
         let Some(Message::Piece(piece)) = subscription.next(Duration::from_secs(10))? else {
             bail!("{}: {} is incomplete", subscription.host(), head.path);
         };
-        // Message stores have long gaps of zeros, which take no room if they are not written.
+        // An earlier release sends the holes of message stores. They take no room if they are skipped.
         let used = piece.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
         file.write_at(&piece[..used], at)?;
         at += piece.len() as u64;
+        at = at.saturating_add(subscription.skip_zeros());
     }
     file.sync()?;
     if is_snapshot && let Err(why) = Snapshots::on(RealDisk, data).read(&begun) {

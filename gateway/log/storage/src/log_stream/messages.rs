@@ -46,6 +46,24 @@ pub(super) enum Kind {
     Consumers = 11,
     /// The health of a consumer, and the response (`reports/`).
     Report = 14,
+    /// In place of pieces of zeros, for a follower that has asked for that.
+    Hole = 15,
+}
+
+/// A [`Request`] as it is sent, with the keys that that closed type cannot gain.
+#[derive(Serialize, Deserialize)]
+pub(super) struct SentRequest {
+    #[serde(flatten)]
+    pub(super) request: Request,
+    /// The follower knows [`Kind::Hole`].
+    #[serde(default)]
+    pub(super) holes: bool,
+}
+
+/// The number of zeros for which a message stands; `None`: it is no hole.
+pub(super) fn hole_in(message: &[u8]) -> Option<u64> {
+    let length = message.strip_prefix(&[Kind::Hole as u8])?;
+    length.try_into().ok().map(u64::from_le_bytes)
 }
 
 /// What a follower requests.

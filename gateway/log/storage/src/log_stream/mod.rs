@@ -13,7 +13,7 @@
 //! | `reports/` | the problems of consumers, and whether standbys live |
 //! | `entrance.rs` | passes connections of cluster members to the replica |
 //! | `subscription.rs` | one connection to a venue, for the two below |
-//! | `isolation.rs` | notices that the followed host is cut off from its cluster |
+//! | `currency/` | notices that the followed host serves an old log |
 //! | `batches.rs` | the batches of a venue, through lost connections |
 //! | `follower.rs` | a library: an engine that follows, and passes on every event |
 //! | `mirror.rs` | a journal that is kept equal to the venue's |
@@ -23,10 +23,10 @@
 pub mod batches;
 pub mod consumers;
 pub mod copy;
+#[doc(hidden)]
+pub mod currency;
 pub mod entrance;
 pub mod follower;
-#[doc(hidden)]
-pub mod isolation;
 pub mod lobby;
 pub mod messages;
 pub mod mirror;
@@ -38,6 +38,9 @@ pub mod reports;
 pub mod server;
 pub mod subscription;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::isolation;
 #[doc(inline)]
 pub use engine::Engine;
 pub use follower::{Follower, Update};

@@ -9,7 +9,8 @@ use crate::journal::{JournalReader, JournalReaders};
 use crate::log_stream::consumers::{ConsumerRequest, Consumers, Receipt};
 use crate::log_stream::entrance::{Connection, Entrance};
 use crate::log_stream::messages::{
-    Begin, Committed, FEED, File, Kind, LINK, Rejection, Request, Sizes, StartAt, VERSION,
+    Begin, Committed, FEED, File, Kind, LINK, Rejection, Request, SentRequest, Sizes, StartAt,
+    VERSION,
 };
 use crate::log_stream::read_keys::{PeerRole, ReadKeys};
 use crate::log_stream::reports::{ReportRequest, Reports};
@@ -222,10 +223,11 @@ fn serve(
     let (proved, (sender, mut receiver)) = peer.prove_any([key].into_iter().chain(&readers))?;
     let role = if key.accepts(proved) { PeerRole::Member } else { PeerRole::Reader };
     let read_key = (role == PeerRole::Reader).then(|| (proved.clone(), read_keys.clone()));
-    let mut to_peer = ToFollower { sender, read_key };
+    let mut to_peer = ToFollower { sender, read_key, takes_holes: false };
     let first = receiver.receive(with_slack(REQUEST_TIMEOUT))?.and_then(First::parse);
     match first {
-        Some(First::Request(request)) => {
+        Some(First::Request(SentRequest { request, holes })) => {
+            to_peer.takes_holes = holes;
             let Some(sent) = followers.enter(address, *followers_max) else {
                 problems::on_reader_limit("log_stream.followers_max");
                 return to_peer.reject(&Rejection::Busy { most: *followers_max });
@@ -293,7 +295,7 @@ fn denied(why: &str) -> io::Error {
 
 /// The first message of a connection.
 enum First {
-    Request(Request),
+    Request(SentRequest),
     Hello(Hello),
     Link(Vec<u8>),
     Status,
@@ -523,8 +525,20 @@ impl Stored {
         to.put_json(Kind::File, &head)?;
         let mut buffer = Blocks::zeroed(PIECE_BYTES);
         let mut at = 0;
+        // Message stores have a hole where retention has deleted reports.
+        let mut data_end = if to.takes_holes && !file.is_direct() { 0 } else { bytes };
         while at < bytes {
-            let wanted = (bytes - at).min(PIECE_BYTES as u64) as usize;
+            if at == data_end {
+                let data = file.next_data(at)?.filter(|data| data.start < bytes);
+                let data = data.unwrap_or(bytes..bytes);
+                if data.start > at {
+                    to.sender.put(&[&[Kind::Hole as u8], &(data.start - at).to_le_bytes()])?;
+                }
+                at = data.start;
+                data_end = data.end.min(bytes);
+                continue;
+            }
+            let wanted = (data_end - at).min(PIECE_BYTES as u64) as usize;
             let length = wanted.next_multiple_of(if file.is_direct() { 4096 } else { 1 });
             if file.read_at(&mut buffer[..length], at)? < wanted {
                 return Err(io::ErrorKind::UnexpectedEof.into());
@@ -544,6 +558,7 @@ struct ToFollower {
     sender: Sender,
     /// The read-only key that it has proved, and those that are accepted now.
     read_key: Option<(SharedKey, ReadKeys)>,
+    takes_holes: bool,
 }
 
 impl ToFollower {

@@ -1,6 +1,8 @@
 //! One connection of a follower to a venue.
 
-use crate::log_stream::messages::{Begin, Kind, Message, Rejection, Request, StartAt, VERSION};
+use crate::log_stream::messages::{
+    Begin, Kind, Message, Rejection, Request, SentRequest, StartAt, VERSION, hole_in,
+};
 use crate::membership::status::Status;
 use std::io;
 use std::time::{Duration, Instant};
@@ -16,6 +18,9 @@ const BEGIN_TIMEOUT: Duration = Duration::from_secs(60);
 const CATCH_UP_MAX: Duration = Duration::from_secs(10);
 /// A venue that sends nothing for so long has gone: it reports its position four times a second.
 const SILENCE_MAX: Duration = Duration::from_secs(3);
+
+/// The pieces of a hole.
+static ZEROS: [u8; 4096] = [0; 4096];
 
 /// Which venue to follow.
 #[derive(Clone, Debug)]
@@ -166,6 +171,8 @@ pub struct Subscription {
     receiver: Receiver,
     begin: Begin,
     last_received: Instant,
+    /// The rest of a hole in the current file.
+    zeros_left: u64,
 }
 
 impl Subscription {
@@ -200,7 +207,8 @@ impl Subscription {
         let at_host = |error| StreamError::Io { host: host.to_owned(), error };
         let (mut sender, mut receiver) =
             connect(host, key, with_slack(CONNECT_TIMEOUT)).map_err(at_host)?;
-        let json = serde_json::to_vec(request).map_err(io::Error::from).map_err(at_host)?;
+        let sent = SentRequest { request: request.clone(), holes: true };
+        let json = serde_json::to_vec(&sent).map_err(io::Error::from).map_err(at_host)?;
         sender.put(&[&[Kind::Request as u8], &json]).map_err(at_host)?;
         sender.flush().map_err(at_host)?;
         let response = receiver.receive(BEGIN_TIMEOUT).map_err(at_host)?;
@@ -213,7 +221,7 @@ impl Subscription {
         };
         let host = host.to_owned();
         let received = Instant::now();
-        Ok(Self { host, _sender: sender, receiver, begin, last_received: received })
+        Ok(Self { host, _sender: sender, receiver, begin, last_received: received, zeros_left: 0 })
     }
 
     /// The host that serves it.
@@ -231,6 +239,9 @@ impl Subscription {
     /// # Errors
     /// See [`StreamError`]. The connection has ended then.
     pub fn next(&mut self, wait: Duration) -> Result<Option<Message<'_>>, StreamError> {
+        if self.zeros_left > 0 {
+            return Ok(Some(take_zeros(&mut self.zeros_left)));
+        }
         let host = &self.host;
         let receiver = &mut self.receiver;
         let at_host = |error| StreamError::Io { host: host.clone(), error };
@@ -243,6 +254,10 @@ impl Subscription {
             };
         };
         self.last_received = Instant::now();
+        if let Some(zeros) = hole_in(bytes) {
+            self.zeros_left = zeros;
+            return Ok(Some(take_zeros(&mut self.zeros_left)));
+        }
         match Message::parse(bytes) {
             Some(Message::Refused(rejection)) => {
                 Err(StreamError::Refused { host: host.clone(), refusal: rejection })
@@ -251,6 +266,17 @@ impl Subscription {
             message => Ok(message),
         }
     }
+
+    /// Passes over the pieces of zeros that are known to follow, and returns their length.
+    pub(super) fn skip_zeros(&mut self) -> u64 {
+        std::mem::take(&mut self.zeros_left)
+    }
+}
+
+fn take_zeros(left: &mut u64) -> Message<'static> {
+    let length = (*left).min(ZEROS.len() as u64);
+    *left -= length;
+    Message::Piece(&ZEROS[..length as usize])
 }
 
 #[cfg(test)]

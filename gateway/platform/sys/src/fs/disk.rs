@@ -178,6 +178,14 @@ pub trait DiskFile: Clone + Send + Sync + 'static {
         Ok(())
     }
 
+    /// The first range from `offset` on that is no hole; `None`: only zeros follow.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn next_data(&self, offset: u64) -> io::Result<Option<std::ops::Range<u64>>> {
+        Ok(Some(offset..self.bytes()?).filter(|rest| !rest.is_empty()))
+    }
+
     /// Whether writes bypass the kernel's cache.
     fn is_direct(&self) -> bool;
 

@@ -9,7 +9,7 @@
 use crate::fs::disk::{Access, Blocks, DISK_BLOCK, DISK_SECTOR, Disk, DiskFile, FileMapping};
 use crate::fs::mapping::{SharedMapping, is_mappable};
 use crate::fs::reading::read_at;
-use rustix::fs::{Advice, AtFlags, FallocateFlags, StatxFlags, fallocate};
+use rustix::fs::{Advice, AtFlags, FallocateFlags, SeekFrom, StatxFlags, fallocate, seek};
 use rustix::io::{Errno, ReadWriteFlags};
 use std::fs::{File, OpenOptions};
 use std::io;
@@ -250,6 +250,14 @@ impl DiskFile for RealFile {
             fallocate(&self.file, hole, range.start, range.end - range.start)?;
         }
         Ok(())
+    }
+
+    fn next_data(&self, offset: u64) -> io::Result<Option<Range<u64>>> {
+        let start = match seek(&self.file, SeekFrom::Data(offset)) {
+            Err(Errno::NXIO) => return Ok(None),
+            found => found?,
+        };
+        Ok(Some(start..seek(&self.file, SeekFrom::Hole(start))?))
     }
 
     fn is_direct(&self) -> bool {

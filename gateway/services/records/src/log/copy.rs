@@ -85,6 +85,7 @@ impl<'a> Copier<'a> {
         let mut subscription = self.subscribe()?;
         *lock(&log.identity) = Identity::read(&RealDisk, &log.data)?;
         log.venue.on_connected(subscription.host());
+        log.venue.watch.on_connected(&subscription);
         let mut trimmed = Instant::now();
         let mut received = self.mirror().committed();
         while !is_done(self.mirror()) {
@@ -92,13 +93,14 @@ impl<'a> Copier<'a> {
             let committed = self.mirror().committed();
             if let Some(committed) = committed.filter(|_| committed != received) {
                 log.venue.on_committed(committed);
+                log.venue.watch.on_report(committed.seq, self.mirror().tail().next_seq - 1);
             }
             received = committed;
             if trimmed.elapsed() > TRIM_INTERVAL {
                 trimmed = Instant::now();
                 self.trim()?;
-                if log.venue.has_better_host() {
-                    bail!("{} has lost its cluster", subscription.host());
+                if log.venue.watch.must_leave() {
+                    bail!("{} lags, or has lost its cluster", subscription.host());
                 }
             }
         }
@@ -113,7 +115,8 @@ impl<'a> Copier<'a> {
     fn subscribe(&mut self) -> anyhow::Result<Subscription> {
         let log = self.log;
         let venue = &self.log.venue;
-        let mut hosts: Vec<_> = venue.hosts().into_iter().map(|host| (None, host)).collect();
+        let mut hosts: Vec<_> =
+            venue.watch.source().hosts.into_iter().map(|host| (None, host)).collect();
         if self.mirror.is_none() {
             // The stores may need all that any host has.
             for (oldest_seq, host) in &mut hosts {

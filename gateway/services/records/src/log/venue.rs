@@ -9,12 +9,13 @@ use std::time::{Duration, Instant};
 use storage::identity::Identity;
 use storage::log_stream::Source;
 use storage::log_stream::consumers::{Acknowledgement, Receipt};
+use storage::log_stream::currency::{HostWatch, Verdict};
 use storage::log_stream::messages::Committed;
 use sys::threads::clock::utc_now_ns;
 use sys::timeouts::with_slack;
 
 pub(crate) const ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(1);
-/// Longer than a failover. The venue counts as unreachable, or a host as stale, after this time.
+/// Longer than a failover. The venue counts as unreachable after this time.
 const SILENCE_MAX: Duration = Duration::from_secs(3);
 /// Time for the first connection, which includes the transfer of a snapshot.
 const STARTUP_MAX: Duration = Duration::from_secs(30);
@@ -24,6 +25,7 @@ pub(crate) struct Venue {
     /// The name of this consumer.
     pub(crate) consumer: String,
     instance: u64,
+    pub(super) watch: HostWatch,
     started: Instant,
     state: Mutex<State>,
 }
@@ -43,7 +45,6 @@ struct State {
 struct Host {
     receipt: Receipt,
     received: Instant,
-    leaderless_since: Option<Instant>,
 }
 
 impl Venue {
@@ -52,8 +53,10 @@ impl Venue {
         let mut hasher = DefaultHasher::new();
         let host_name = std::fs::read("/proc/sys/kernel/hostname").unwrap_or_default();
         (host_name, std::path::absolute(&config.data)?).hash(&mut hasher);
+        let source = config.source()?;
         Ok(Self {
-            source: config.source()?,
+            watch: HostWatch::new(source.clone()),
+            source,
             consumer: config.name.clone(),
             instance: hasher.finish(),
             started: Instant::now(),
@@ -69,15 +72,10 @@ impl Venue {
         let receipt = acknowledgement.send(host, &self.source.key).ok()?;
         let mut state = lock(&self.state);
         let received = Instant::now();
-        let before = state.hosts.remove(host);
         let describe =
             |why| format!("{host} does not retain its log for this recorder (`name`): {why}");
         problems::ProblemKind::LogIsNotRetained.set(host, receipt.rejection.as_ref().map(describe));
-        let since = before.and_then(|before| before.leaderless_since).unwrap_or(received);
-        let leaderless_since = (!receipt.has_leader).then_some(since);
-        state
-            .hosts
-            .insert(host.into(), Host { receipt: receipt.clone(), received, leaderless_since });
+        state.hosts.insert(host.into(), Host { receipt: receipt.clone(), received });
         Some(receipt)
     }
 
@@ -116,21 +114,6 @@ impl Venue {
         }
     }
 
-    /// The hosts, with those that have lost their cluster at the end.
-    pub(super) fn hosts(&self) -> Vec<String> {
-        let state = lock(&self.state);
-        let mut hosts = self.source.hosts.clone();
-        hosts.sort_by_key(|host| state.is_stale(host));
-        hosts
-    }
-
-    /// Whether the followed host has lost its cluster, and another has not.
-    pub(super) fn has_better_host(&self) -> bool {
-        let state = lock(&self.state);
-        state.is_stale(&state.followed)
-            && state.hosts.values().any(|host| host.is_fresh() && host.receipt.has_leader)
-    }
-
     /// The venue's last command, as far as is known; `None`: it has not been heard.
     pub(crate) fn committed_seq(&self) -> Option<u64> {
         lock(&self.state).last_report.map(|(_, committed)| committed.seq)
@@ -155,19 +138,16 @@ impl Venue {
         match &state.problem {
             Some(problem) if silence > with_slack(SILENCE_MAX) => Some(problem.clone()),
             None if silence > STARTUP_MAX => Some("the venue does not respond".into()),
-            _ if state.is_stale(&state.followed) => {
-                Some(format!("the venue's host {} knows no leader", state.followed))
-            }
-            _ => None,
+            _ => match self.watch.verdict() {
+                Verdict::Current => None,
+                Verdict::Leaderless => {
+                    Some(format!("the venue's host {} knows no leader", state.followed))
+                }
+                Verdict::Behind => {
+                    Some(format!("the venue's host {} lacks committed commands", state.followed))
+                }
+            },
         }
-    }
-}
-
-impl State {
-    fn is_stale(&self, host: &str) -> bool {
-        let host = self.hosts.get(host).filter(|host| host.is_fresh());
-        host.and_then(|host| host.leaderless_since)
-            .is_some_and(|at| at.elapsed() > with_slack(SILENCE_MAX))
     }
 }
 

@@ -9,7 +9,7 @@ mod joining;
 mod probes;
 
 use crate::server::config::{Cluster as Table, Config};
-use anyhow::{Context, ensure};
+use anyhow::{Context, anyhow, ensure};
 use cluster::network::TcpNetwork;
 use cluster::old_batches::FromLogStream;
 use cluster::replica::FitnessLimits;
@@ -28,6 +28,7 @@ use storage::log_stream::copy::{is_unfinished, log_in};
 use storage::log_stream::entrance::Entrance;
 use storage::log_stream::subscription::{Source, status_of};
 use storage::membership::members::Hello;
+use storage::membership::status::Fault;
 use storage::membership::vote_file::HostState;
 use storage::membership::{Member, Part, Shared, Status, StoredVote};
 use storage::truncation::retired_members;
@@ -96,6 +97,7 @@ impl Host {
     ) -> anyhow::Result<Option<Self>> {
         let vote = StoredVote::open(&RealDisk, data)?;
         let path = data.display();
+        let missing_journal = super::missing_journal::describe(data)?;
         let (Some(table), Some(log_stream)) = (&config.cluster, &config.log_stream) else {
             ensure!(!is_first, "{}: --first-host needs a [cluster]", config.file);
             ensure!(
@@ -104,6 +106,7 @@ impl Host {
                  second venue\n  fix: add [cluster]. If the cluster is gone for good, run \
                  `portcullis cluster recover {path}`"
             );
+            missing_journal.map_or(Ok(()), |error| Err(anyhow!(error)))?;
             Identity::read_or_assign(&RealDisk, data, random_id())?;
             return Ok(None);
         };
@@ -120,6 +123,15 @@ impl Host {
         let mut host = Self { table: table.clone(), key, read_keys, durability, stall_ms, vote };
         let is_member = host.vote.is_some();
         let is_whole = !is_unfinished(data)?;
+        let missing_journal = missing_journal.filter(|_| is_whole);
+        match (&missing_journal, &mut host.vote) {
+            // It must not vote again as the member that has forgotten what it had confirmed.
+            (Some(_), Some(vote)) => _ = vote.state.fault.get_or_insert(Fault::RolledBack),
+            (Some(error), None) => ensure!(!is_first, "{error}"),
+            (None, _) => {}
+        }
+        // Its other files stay until it has found a host to copy.
+        let is_whole = is_whole && missing_journal.is_none();
         host.check_membership(data).with_context(|| path.to_string())?;
         if is_whole && !is_member && log_in(data)?.is_some() {
             host.check_founding(data, is_first).with_context(|| path.to_string())?;
@@ -148,6 +160,12 @@ impl Host {
             std::iter::from_fn(|| statuses.recv_timeout(with_slack(STATUS_TIMEOUT)).ok()).collect();
         all.sort_by(|a, b| a.0.cmp(&b.0));
         all
+    }
+
+    /// Whether the machine went down while only its kernel had a part of the log.
+    pub(super) fn has_lost_power(&self) -> bool {
+        let last_boot = self.vote.as_ref().map_or("", |vote| &vote.state.boot);
+        !last_boot.is_empty() && last_boot != boot()
     }
 
     pub(super) fn is_founder(&self) -> bool {

@@ -259,6 +259,8 @@ pub struct Begin<'a> {
     pub joins: Option<Status>,
     /// The newest rules that its program knows.
     pub rules: u16,
+    /// With durability `process`, since its last start.
+    pub has_lost_power: bool,
 }
 
 impl Life {
@@ -282,7 +284,12 @@ impl Life {
         let printed = |error: &dyn std::fmt::Display| format!("{error:#}");
         let settings = Settings { partition: 1, durability: of.durability, segment_bytes };
         let of_feed = storage::derived::feed_history::Settings::new(1, 1);
-        let begun = recovery::start(of.disk, &data(), limits(), settings, of_feed);
+        let end = recovery::EndRules {
+            expected: None,
+            synced_before_power_loss: of.has_lost_power.then_some(0),
+            on_accepted: &|| Ok(()),
+        };
+        let begun = recovery::start_by_rules(of.disk, &data(), limits(), settings, of_feed, end);
         let mut begun = begun.map_err(|error| printed(&error))?;
         let page_preparer = begun.journal.page_preparer();
         let segment_allocator = begun.journal.segment_allocator();

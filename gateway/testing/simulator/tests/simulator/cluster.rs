@@ -30,10 +30,19 @@ fn durability(seed: u64) -> Durability {
 #[test]
 fn a_quiet_cluster_elects_one_leader_and_commits() {
     let all = run(|seed| Plan { durability: durability(seed), ..Plan::QUIET }, cases(10));
+    assert_eq!(all.consumer_moves, 0);
     assert!(
         all.answered > cases(1000) && all.leaders <= 2 * setting("CLUSTER_RUNS", cases(10)),
         "{all:?}"
     );
+}
+
+#[test]
+fn a_consumer_leaves_a_host_that_is_cut_off_and_stays_through_pauses() {
+    let cuts = |seed| Plan { durability: durability(seed), cut: 150, steps: 4000, ..Plan::QUIET };
+    assert_ne!(run(cuts, 6).consumer_moves, 0);
+    let pauses = |seed| Plan { durability: durability(seed), pause: 100, ..Plan::QUIET };
+    assert_eq!(run(pauses, 4).consumer_moves, 0);
 }
 
 #[test]

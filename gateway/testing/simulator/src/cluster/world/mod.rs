@@ -8,6 +8,7 @@ pub use incidents::Incident;
 use self::admin::Administration;
 use crate::administration::operator::Operator;
 use crate::administration::{AdminFault, Summary};
+use crate::cluster::consumer::{Consumer, Served};
 use crate::cluster::host::{Begin, Journals, Life, copy, data};
 use crate::cluster::network::{Faults, Network};
 use crate::cluster::truth::Truth;
@@ -18,7 +19,7 @@ use engine::log::simulated::Dice;
 use raft::eraftpb::{Message, MessageType};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use storage::journal::Durability;
+use storage::journal::{Durability, JournalReaders};
 use storage::membership::StoredVote;
 use storage::membership::members::Hello;
 use sys::Disk;
@@ -27,6 +28,8 @@ use sys::fs::sim_disk::{Fault, Lie, SimDisk};
 const HOSTS: usize = 3;
 const START_NS: u64 = 1_700_000_000_000_000_000;
 const MS: u64 = 1_000_000;
+/// Steps between two of the consumer.
+const CONSUMER_STEPS: u64 = 25;
 /// The larger parts of an import need several batches, so that a failover can interrupt them.
 const PART_ACCOUNTS_MAX: u64 = 160;
 
@@ -145,6 +148,8 @@ pub struct Ended {
     pub without_power: u64,
     pub damaged: u64,
     pub upgraded: u64,
+    /// How often the consumer has left a host that ran.
+    pub consumer_moves: u64,
 }
 
 impl std::ops::AddAssign for Ended {
@@ -159,6 +164,7 @@ impl std::ops::AddAssign for Ended {
         self.without_power += other.without_power;
         self.damaged += other.damaged;
         self.upgraded += other.upgraded;
+        self.consumer_moves += other.consumer_moves;
     }
 }
 
@@ -174,6 +180,7 @@ struct Host {
     id: u64,
     /// The newest rules that its program knows.
     rules: u16,
+    has_lost_power: bool,
 }
 
 pub struct World {
@@ -193,6 +200,7 @@ pub struct World {
     answers: Vec<(u32, u64)>,
     ended: Ended,
     incident: incidents::Course,
+    consumer: Consumer,
 }
 
 impl World {
@@ -202,6 +210,7 @@ impl World {
             disk: SimDisk::new(seed << 2 | n as u64),
             life: None,
             resumes: 0,
+            has_lost_power: false,
             needs_copy: plan.begun_by_one && n > 0,
             id: n as u64 + 1,
             rules: if plan.upgrade { RULES_VERSION - 1 } else { RULES_VERSION },
@@ -226,6 +235,7 @@ impl World {
             answers: Vec::new(),
             ended: Ended::default(),
             incident: incidents::Course::default(),
+            consumer: Consumer::default(),
         }
     }
 
@@ -267,6 +277,7 @@ impl World {
         self.check()?;
         self.check_administration(admin)?;
         self.ended.answered = self.truth.answered;
+        self.ended.consumer_moves = self.consumer.moves;
         self.ended.leaders = self.truth.leaders();
         self.ended.caught_up = self.used.load(Ordering::Relaxed);
         Ok(self.ended)
@@ -363,6 +374,7 @@ impl World {
             assert!(begun.is_ok_and(|has_lost_power| has_lost_power));
         }
         self.hosts[n].disk.kill(); // Closes the file.
+        self.hosts[n].has_lost_power = true;
         self.ended.without_power += 1;
         Ok(())
     }
@@ -430,7 +442,21 @@ impl World {
                 }
             }
         }
-        Ok(())
+        self.step_consumer()
+    }
+
+    fn step_consumer(&mut self) -> Result<(), String> {
+        if !self.now.is_multiple_of(CONSUMER_STEPS) {
+            return Ok(());
+        }
+        let journals = self.journals.lock().unwrap();
+        let served = |(host, journal): (&Host, &Option<JournalReaders<SimDisk>>)| {
+            let life = host.life.as_ref().filter(|_| host.resumes <= self.now)?;
+            let seq = journal.as_ref()?.committed_seq() - 1;
+            Some(Served { seq, probe: (&life.shared.status()).into() })
+        };
+        let hosts = Vec::from_iter(self.hosts.iter().zip(&*journals).map(served));
+        self.consumer.step(self.now, &hosts)
     }
 
     /// One turn of a host. A panic is the end of its process.
@@ -458,11 +484,22 @@ impl World {
             let (disk, durability) = (&self.hosts[n].disk, self.plan.durability);
             let (journals, used) = (&self.journals, &self.used);
             let hosts = if self.plan.begun_by_one { 1 } else { HOSTS };
-            let rules = self.hosts[n].rules;
-            let begin =
-                Begin { host: n, id, hosts, disk, durability, journals, used, joins, rules };
+            let Host { rules, has_lost_power, .. } = self.hosts[n];
+            let begin = Begin {
+                host: n,
+                id,
+                hosts,
+                disk,
+                durability,
+                journals,
+                used,
+                joins,
+                rules,
+                has_lost_power,
+            };
             let begun = Life::administered(&begin, admin.operator.is_some());
             self.hosts[n].life = Some(begun.unwrap_or_else(|error| panic!("{error}")));
+            self.hosts[n].has_lost_power = false;
             self.start_service(n, admin);
         }
         // It is connected to all of the others.
