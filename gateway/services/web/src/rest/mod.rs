@@ -220,12 +220,15 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
         app.admission.slow_down(&payer).await;
     }
     crate::sandbox::wait(fault.after).await;
+    reply.age = concerned().filter_map(|it| it.health.staleness()).max();
     let result = fault.afterwards.map_or(result, Err).map_err(|error| {
+        // A stale state lacks the newest orders, and a client would send such an order again.
+        let may_exist = reply.age.is_some() && error.code == ApiError::no_such_order().code;
+        let error = if may_exist { ApiError::not_ready() } else { error };
         let is_of_partition =
             home.is_some() && app.has_siblings() && error == ApiError::not_ready();
         if is_of_partition { ApiError::partition_down(app.number) } else { error }
     });
-    reply.age = concerned().filter_map(|it| it.health.staleness()).max();
     reply.handled.code = result.as_ref().err().map(|error| error.code);
     Reply { result: result.map(|(body, _)| body), ..reply }
 }

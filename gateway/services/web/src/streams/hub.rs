@@ -113,7 +113,16 @@ impl Hub {
 
     /// Closes every connection that gets market data of this instrument.
     pub(super) fn disconnect_subscribers(&self, instrument: usize, reason: &'static str) {
-        for (_, topic) in self.topics().extract_if(|stream, _| stream.covers(instrument)) {
+        self.disconnect(|stream| stream.covers(instrument), reason);
+    }
+
+    /// Closes every connection with a stream that only this hub's partition feeds.
+    pub(super) fn disconnect_all_instruments(&self, reason: &'static str) {
+        self.disconnect(|stream| stream.instrument().is_some(), reason);
+    }
+
+    fn disconnect(&self, is_ended: impl Fn(Stream) -> bool, reason: &'static str) {
+        for (_, topic) in self.topics().extract_if(|stream, _| is_ended(*stream)) {
             for (client, _) in topic.audience.subscribers.iter() {
                 client.close(close_code::AGAIN, reason);
             }

@@ -29,7 +29,7 @@ use names::{Speed, Stream};
 use payloads::{AggregateEvent, BookEvent, Event, TradeEvent};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{Instant, MissedTickBehavior, interval};
 use topics::Tick;
 
 #[doc(hidden)]
@@ -109,8 +109,15 @@ pub fn publish_news(app: &App, exchange: &Exchange, news: &News) {
 pub async fn publish_regularly(app: Arc<App>) {
     let mut ticks = interval(FAST);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+    let mut closed_at = Instant::now();
     for count in 0_u64.. {
         ticks.tick().await;
+        // A client that reconnects keeps its streams of other partitions for as long again.
+        let is_lost = app.health.staleness().is_some_and(|age| age > socket::STALENESS_MAX);
+        if is_lost && closed_at.elapsed() > socket::STALENESS_MAX {
+            app.hub.disconnect_all_instruments(socket::UNREACHABLE);
+            closed_at = Instant::now();
+        }
         // Not on a worker thread: the subscribers' tasks run while the others are being served.
         tokio::task::block_in_place(|| on_tick(&app, count.is_multiple_of(10)));
     }
@@ -123,15 +130,15 @@ fn on_tick(app: &App, is_second: bool) {
     let exchange = app.exchange();
     app.waiting_users.admit(app, &exchange);
     // Trades may be missing in a stale state, so then only the log's time closes a candle.
-    let by_clock =
-        if app.health.staleness().is_none() { market_now_ms() - CLOSE_DELAY_MS } else { 0 };
+    let is_stale = app.health.staleness().is_some();
+    let by_clock = if is_stale { 0 } else { market_now_ms() - CLOSE_DELAY_MS };
     let tick = Tick { is_second, settled: by_clock.max(exchange.time()) };
     let mut due = Vec::new();
     let mut of_state = Vec::new();
     for (stream, topic) in app.hub.topics().iter_mut() {
         let events = topic.progress.on_tick(&exchange, *stream, tick);
         due.extend(events.into_iter().map(|event| (topic.audience.clone(), event)));
-        if is_second || matches!(stream, Stream::Levels(.., Speed::Fast)) {
+        if !is_stale && (is_second || matches!(stream, Stream::Levels(.., Speed::Fast))) {
             of_state.push((topic.audience.clone(), *stream));
         }
     }

@@ -97,6 +97,11 @@ impl Stream {
 
     /// Whether it carries market data of this instrument.
     pub(super) fn covers(self, instrument: usize) -> bool {
+        !matches!(self, Self::User(_)) && self.instrument().is_none_or(|at| at == instrument)
+    }
+
+    /// The one instrument that it is about.
+    pub(super) const fn instrument(self) -> Option<usize> {
         match self {
             Self::Trade(at)
             | Self::AggregateTrade(at)
@@ -104,11 +109,9 @@ impl Stream {
             | Self::Candle(at, _)
             | Self::AveragePrice(at)
             | Self::Levels(at, ..)
-            | Self::Depth(at, _) => at == instrument,
-            Self::Ticker(at) | Self::MiniTicker(at) | Self::Window(at, _) => {
-                at.is_none_or(|at| at == instrument)
-            }
-            Self::User(_) => false,
+            | Self::Depth(at, _) => Some(at),
+            Self::Ticker(at) | Self::MiniTicker(at) | Self::Window(at, _) => at,
+            Self::User(_) => None,
         }
     }
 }

@@ -19,7 +19,8 @@ const SILENCE_MAX: Duration = Duration::from_secs(60);
 /// A connection ends after a day, so that clients learn to connect again.
 const LIFE_MAX: Duration = Duration::from_secs(86_400);
 /// Longer than a failover. After it, clients must not take silence for a quiet market.
-const STALENESS_MAX: Duration = Duration::from_secs(30);
+pub(super) const STALENESS_MAX: Duration = Duration::from_secs(30);
+pub(super) const UNREACHABLE: &str = "the exchange cannot be reached";
 /// For the closing handshake.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Longest request.
@@ -122,7 +123,7 @@ async fn exchange_messages<P: Protocol>(
                 } else if begun.elapsed() > LIFE_MAX {
                     client.close(close_code::AWAY, "a connection lasts a day");
                 } else if app.reached().all(|it| it.health.staleness().is_some_and(|age| age > STALENESS_MAX)) {
-                    client.close(close_code::AGAIN, "the exchange cannot be reached");
+                    client.close(close_code::AGAIN, UNREACHABLE);
                 }
                 let ping = socket.send(Message::Ping(Default::default()));
                 let Ok(Ok(())) = timeout(SILENCE_MAX, ping).await else { return };

@@ -366,3 +366,27 @@ fn the_history_of_a_moved_instrument_is_in_one_piece() {
     let last = rows(&candles).last().unwrap();
     assert_eq!((&candles[0][1], &last[4], trades), (&json!(prices[0]), &json!(prices[2]), 3));
 }
+
+#[test]
+#[ignore = "full tier: waits 30 s"]
+fn a_lost_partition_shows_nothing_old_and_only_its_own_streams_are_closed() {
+    let (mut venues, mut web) = start();
+    web.command.envs([testkit::rig::real_timeouts()]);
+    web.restart_with(&[]);
+    let [mut kept, mut lost] =
+        ["btcusd", "ethusd"].map(|it| connect(&web, &format!("ws/{it}@depth5")));
+    let mut user = user_stream(&web, "CLIENT1");
+    let query =
+        |symbol| web.request("GET", "CLIENT1", "order", &format!("symbol={symbol}&orderId=7"));
+    wait_until("both are followed", || query("ETHUSD").1["code"] == -2013);
+    venues[1].kill_9();
+    wait_until("it is noticed", || query("ETHUSD").0 == 503);
+    assert_eq!(query("BTCUSD").1["code"], -2013);
+
+    // A book is sent once a second while it is current.
+    let books = std::iter::from_fn(|| next(&mut lost)).count();
+    assert!(books < 25, "{books}");
+    done(&web, &order("CLIENT1", "BTCUSD", "BUY", 3));
+    next_where(&mut kept, |book| book["bids"][0][0] == "3.00000000");
+    next_where(&mut user, |it| it["event"]["s"] == "BTCUSD");
+}
