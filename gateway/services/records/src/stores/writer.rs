@@ -23,6 +23,9 @@ use std::time::{Duration, Instant};
 
 /// Pause when the log has nothing new.
 const IDLE: Duration = Duration::from_millis(20);
+/// Shortest time between two commits of a database that has caught up. A commit costs it several
+/// milliseconds, however few rows it has.
+const COMMIT_INTERVAL: Duration = Duration::from_millis(100);
 const RETRY_MAX: Duration = Duration::from_secs(10);
 /// Interval at which a store is inspected, and queried for its position while nothing happens.
 const INSPECT_INTERVAL: Duration = Duration::from_secs(2);
@@ -52,6 +55,8 @@ pub struct StoreWriter<'a> {
     rejected: Option<(Position, Failure)>,
     /// Until both this command and this time, each batch is a write of its own.
     careful_until: (u64, Instant),
+    /// When a database may get its next commit, unless that is full.
+    commit_due: Instant,
     backoff: Backoff,
     logged: Instant,
 }
@@ -80,6 +85,7 @@ impl<'a> StoreWriter<'a> {
             unsent,
             rejected,
             careful_until: (0, logged),
+            commit_due: logged,
             backoff,
             logged,
         }
@@ -299,11 +305,15 @@ impl<'a> StoreWriter<'a> {
                 (true, _) => {
                     pace.until.is_some() || is_opening || is_careful || transaction.is_full()
                 }
-                (false, _) => since.elapsed() >= pace.every,
+                (false, _) => since.elapsed() >= pace.every && Instant::now() >= self.commit_due,
             };
             if is_over || !has_batch && self.is_stopping() {
                 if tail.next_seq <= earliest_end {
                     transaction.batches = 0;
+                }
+                // The first command after a pause is committed at once.
+                if transaction.batches > 0 && store.as_sql().is_some() {
+                    self.commit_due = Instant::now() + COMMIT_INTERVAL;
                 }
                 self.reading = Some(reading);
                 return Ok(transaction);

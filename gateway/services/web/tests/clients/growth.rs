@@ -206,3 +206,34 @@ fn compare_rows_read(layout: &str) {
     }
     println!("rows read: {counts:?}");
 }
+
+/// The large database is that of [`a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades`].
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn long_pages_scan_no_table_of_a_young_database_with_or_without_statistics() {
+    let Some(server) = crate::servers::postgres() else { return };
+    let url = format!("postgres://postgres@127.0.0.1:{}/postgres", server.port);
+    let mut recorded = Recorded::start(MIO, Some(&url));
+    let mut members = ["CLIENT1", "CLIENT2"].map(|name| recorded.venue.log_on(name));
+    trade(&mut members, 0..3 * TRADES);
+    recorded.age(|| {});
+    let options = [UNLIMITED, ["--records", &url]].concat();
+    recorded.catch_up_with(&Web::start_with(&recorded.venue, "WEB1", &options));
+    recorded.stop_recorder();
+    for prepare in ["UPDATE progress SET position = position + 1000000", "ANALYZE"] {
+        open_postgres(&url).unwrap().batch_execute(prepare).unwrap();
+        let read_by = |paths: &[&str]| {
+            let before = rows_read(&url);
+            let web = Web::start_with(&recorded.venue, "WEB1", &options);
+            for path in paths {
+                let page = web.request("GET", "CLIENT1", path, "symbol=BTCUSD&limit=200").1;
+                assert_eq!(page.as_array().map(Vec::len), Some(200), "{page}");
+            }
+            drop(web);
+            rows_read(&url) - before
+        };
+        // One scan of `orders` or `fills` alone would read more.
+        let read = read_by(&["allOrders", "myTrades"]) - read_by(&[]);
+        assert!(read < 6 * TRADES as i64, "{read} rows after {prepare}");
+    }
+}

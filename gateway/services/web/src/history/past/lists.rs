@@ -61,7 +61,8 @@ impl Reader {
 
     /// For those of these orders that are in a list: its first order.
     pub(crate) fn list_ids(&mut self, orders: &[OrderId]) -> anyhow::Result<HashMap<u64, OrderId>> {
-        let rest = format!("WHERE {}", self.of_orders(orders.iter().map(|id| id.0)));
+        let which = self.of_orders(orders.iter().map(|id| id.0));
+        let rest = format!("WHERE {which} AND list_order_id IS NOT NULL");
         let pair = |row: &Cells| {
             Some((row.optional("order_id")?, OrderId(row.optional("list_order_id")?)))
         };

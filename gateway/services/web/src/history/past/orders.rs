@@ -226,15 +226,14 @@ impl Reader {
     }
 
     /// SQL for the rows of these orders.
-    pub(super) fn of_orders(&self, ids: impl Iterator<Item = u64> + Clone) -> String {
-        let listed = format!("order_id IN {}", set_of(ids.clone()));
-        match (ids.clone().min(), ids.max()) {
-            // For a long list alone, PostgreSQL scans a table that is young or has no statistics.
-            (Some(first), Some(last)) if self.0.is_postgres() => {
-                format!("{listed} AND order_id BETWEEN {first} AND {last}")
-            }
-            _ => listed,
+    pub(super) fn of_orders(&self, ids: impl Iterator<Item = u64>) -> String {
+        if !self.0.is_postgres() {
+            return format!("order_id IN {}", set_of(ids));
         }
+        // For a long list, PostgreSQL scans a table that is young or has no statistics. The subquery
+        // hides the length from its planner.
+        let list = Vec::from_iter(ids.map(|id| id.to_string())).join(",");
+        format!("order_id = ANY((SELECT '{{{list}}}'::int8[])::int8[])")
     }
 
     fn add_executions(&mut self, orders: &mut [Order]) -> anyhow::Result<()> {
