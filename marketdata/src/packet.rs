@@ -5,6 +5,8 @@
 //! ```
 //! Sequences count messages, so a retransmission may pack them differently.
 
+use sbe_schemas::header::Message;
+use sbe_schemas::market_data::SnapshotEnd;
 use sbe_schemas::types::{MessageFrame, PacketFlags, PacketHeader};
 use zerocopy::{FromBytes, IntoBytes};
 
@@ -146,6 +148,11 @@ impl<'a> Packet<'a> {
     /// The messages (SBE header and body). The first one has the header's sequence.
     pub fn messages(&self) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         Messages { rest: self.messages }
+    }
+
+    /// Whether it has the end of the last book of a snapshot cycle.
+    pub fn ends_snapshot_cycle(&self) -> bool {
+        self.messages().flat_map(SnapshotEnd::decode).any(|(end, ..)| end.last_of_cycle == 1)
     }
 }
 

@@ -23,7 +23,8 @@ use sbe_schemas::types::{PacketFlags, PacketHeader, ReplayRefusal};
 /// The timeouts of a gap are a few of these.
 const GAP_TICK_NS: u64 = 1_000_000;
 
-/// Source of a packet. It is determined by the group, because packets of A and B are identical.
+/// Source of a packet. It is determined by the group, because packets of A and B are identical. A
+/// snapshot is recognised by its flag, whatever its source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Line {
     /// Incremental channel, line A.
@@ -135,13 +136,18 @@ impl Subscriber {
         listen: &mut impl Listener,
     ) {
         self.check_gap(now, listen);
+        let packet = Packet::parse(bytes);
+        let line = match &packet {
+            Ok(packet) if packet.header.flags.has(PacketFlags::SNAPSHOT) => Line::Snapshot,
+            _ => line,
+        };
         match line {
             Line::A => self.statistics.packets_a += 1,
             Line::B => self.statistics.packets_b += 1,
             Line::Snapshot => self.statistics.packets_snapshot += 1,
             Line::Udp | Line::Tcp => self.statistics.packets_replay += 1,
         }
-        let Ok(packet) = Packet::parse(bytes) else {
+        let Ok(packet) = packet else {
             self.statistics.unreadable += 1;
             return;
         };
@@ -214,6 +220,12 @@ impl Subscriber {
     /// The snapshot group is then wrong or blocked, or the venue's cycles are further apart.
     pub fn lacks_snapshots(&self) -> bool {
         self.snapshot_watch.is_lacking
+    }
+
+    /// Whether a book waits for a snapshot, or instruments may be unknown after a late start or a
+    /// gap. Otherwise the snapshot channel can be left. It takes a step for each instrument.
+    pub fn needs_snapshots(&self) -> bool {
+        self.books.cycle_ends_due > 0 || self.instruments().any(|(_, it)| it.needs_snapshot())
     }
 
     /// Nanoseconds until [`Self::on_tick`] is due; `None`: only a packet can change anything.
@@ -396,6 +408,9 @@ impl Subscriber {
             fresh
         };
         statistics.duplicates += u64::from(!fresh);
+        if books.cycle_ends_due > 0 && fresh && packet.ends_snapshot_cycle() {
+            books.cycle_ends_due -= 1;
+        }
     }
 }
 

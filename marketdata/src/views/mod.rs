@@ -45,6 +45,8 @@ pub struct Views {
     keeps_books: bool,
     /// The last message that the subscriber did not get has not ended its event.
     is_amid_event: bool,
+    /// The end of the last day of which messages are missing.
+    partial_day_end: u64,
 }
 
 /// The end of the trading day that a time belongs to, in nanoseconds UTC.
@@ -68,6 +70,7 @@ impl Views {
             limits,
             keeps_books: true,
             is_amid_event: false,
+            partial_day_end: 0,
         }
     }
 
@@ -84,6 +87,11 @@ impl Views {
     #[doc(hidden)]
     pub fn keep_books(&mut self) {
         self.keeps_books = true;
+    }
+
+    /// Messages before `time` are missing, so its day and earlier ones have no statistics.
+    pub fn withhold_statistics(&mut self, time: u64) {
+        self.partial_day_end = (self.days)(time);
     }
 
     /// Handles a packet of the full channel or of the snapshot channel.
@@ -206,13 +214,13 @@ impl Views {
     }
 
     /// Statistics of the day, under the same conditions as [`Self::top`]; `None`: there was no
-    /// trade.
+    /// trade, or a part of the day is missing.
     pub fn statistics(&self, number: u32, seen: u64) -> Option<md::Statistics> {
         let is_whole = self.is_between_events();
         let of = self
             .instruments
             .get(number)
-            .filter(|of| is_whole && of.statistics.daily().has_traded())?;
+            .filter(|of| is_whole && of.statistics.daily().day_end > self.partial_day_end)?;
         Some(of.statistics.daily().message(number, (seen.max(1), self.next.saturating_sub(1))))
     }
 

@@ -465,11 +465,28 @@ fn packets_of_another_channel_or_group_are_not_ours() {
     let mut other = one(&mut venue);
     other[0][2] ^= 1; // Channel.
     observer.receive(Line::A, &other);
-    observer.receive(Line::A, &venue.snapshot());
     observer.receive(Line::Snapshot, &one(&mut venue));
     observer.receive(Line::A, [&vec![1, 2, 3]]);
-    assert_eq!(observer.subscriber.statistics().unreadable, 4);
+    assert_eq!(observer.subscriber.statistics().unreadable, 3);
     assert_eq!(observer.subscriber.next_sequence(), Some(2));
+}
+
+#[test]
+fn snapshots_count_on_any_socket_and_are_needed_until_a_whole_cycle_has_passed() {
+    for line in [Line::A, Line::B, Line::Tcp, Line::Snapshot] {
+        let (mut venue, _) = venue();
+        one(&mut venue);
+        let mut observer = Observer::new(SubscriberLimits::default());
+        observer.receive(Line::A, &one(&mut venue));
+        for _ in 0..2 {
+            assert!(observer.subscriber.needs_snapshots());
+            observer.receive(line, &venue.snapshot());
+            venue.assert_followed_by(&observer.subscriber);
+        }
+        assert!(!observer.subscriber.needs_snapshots());
+        let statistics = observer.subscriber.statistics();
+        assert_eq!((statistics.packets_snapshot, statistics.unreadable), (2, 0));
+    }
 }
 
 #[test]

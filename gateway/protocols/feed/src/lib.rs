@@ -15,6 +15,7 @@
 pub mod book_requests;
 pub mod channels;
 mod cycle_queue;
+pub mod day_start;
 mod joiner;
 pub mod publisher;
 pub mod relay;

@@ -5,6 +5,7 @@
 
 use super::day_parts::{DayPart, DayParts};
 use codecs::trading_day::TradingDay;
+use feed::day_start::find_day_start;
 use marketdata::views::daily::Traded;
 use marketdata::views::statistics::TradingStatistics;
 use problems::ProblemKind;
@@ -89,7 +90,7 @@ impl Statistics {
         if now >= self.day_end {
             self.day_end = self.trading_day.end_after(now);
             self.days.clear();
-            self.next = Some(shortly_before(reader, began)?);
+            self.next = Some(find_day_start(reader, began)?);
         }
         let Some(next) = &mut self.next else { return Ok(0) };
         let read = reader.read(*next, PIECE, |stored| {
@@ -112,24 +113,4 @@ impl Statistics {
         *next += read;
         Ok(read)
     }
-}
-
-/// The last message before `time`, or the very first one.
-fn shortly_before(reader: &mut HistoryReader, time: u64) -> Result<u64, HistoryError> {
-    let mut found = reader.first_seq()?.unwrap_or(1);
-    let mut is_before = |seq| {
-        let mut is_before = false;
-        reader
-            .read(seq, Limit { messages: 1, ..PIECE }, |stored| is_before = stored.time < time)
-            .map(|_| is_before)
-    };
-    if found > 1 && !is_before(found)? {
-        return Err(HistoryError::Missing { from: 1, to: found - 1 });
-    }
-    for step in (0..40).rev().map(|bit| 1 << bit) {
-        if is_before(found + step)? {
-            found += step;
-        }
-    }
-    Ok(found)
 }

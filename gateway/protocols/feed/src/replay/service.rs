@@ -55,11 +55,13 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
         self.fanout.flush(self.udp.datagrams());
         // Live messages do not wait for the views' books. The next turn sends the changed views.
         let tcp_done = self.tcp.turn(&mut self.supply, &mut self.viewer.views, now, utc);
+        self.snapshots.set_open(self.wants_snapshots());
         // Each packet is sent to every unicast subscriber.
         let snapshot_packets = TURN_SNAPSHOT_PACKETS_MAX.div_ceil(1 + self.fanout.subscribers());
         for _ in 0..snapshot_packets + done / LIVE_PER_SNAPSHOT_PACKET {
             let Some(packet) = self.snapshots.next_packet() else { break };
             self.fanout.send(packet, self.udp.datagrams());
+            self.tcp.on_snapshot(packet);
             self.viewer.on_public_snapshot(packet, now);
             done += 1;
         }
@@ -72,5 +74,11 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
         self.fanout.expire(now);
         self.udp.turn(&mut self.supply, &mut self.fanout, now, utc);
         done + tcp_done
+    }
+
+    fn wants_snapshots(&self) -> bool {
+        self.fanout.subscribers() > 0
+            || self.tcp.has_snapshot_readers()
+            || self.viewer.reads_public_snapshots()
     }
 }

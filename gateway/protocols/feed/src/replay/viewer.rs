@@ -11,6 +11,7 @@
 //! Next: `book_requests.rs`, and `tcp/viewing.rs`, which sends the views.
 
 use crate::book_requests::{BookRequester, Received};
+use crate::day_start::{find_day_start, time_of};
 use crate::replay::source::Supply;
 use codecs::trading_day::TradingDay;
 use marketdata::packet::PacketBuffer;
@@ -19,7 +20,7 @@ use marketdata::{Line, State};
 use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::types::PacketFlags;
 use std::sync::Mutex;
-use storage::derived::feed_history::{HistoryError, HistoryReader, Limit};
+use storage::derived::feed_history::{HistoryError, HistoryReader};
 use sys::Disk;
 
 /// Books are kept this long after the last client has left.
@@ -78,8 +79,12 @@ impl<D: Disk> Viewer<D> {
         self.has_caught_up && !matches!(books, Some(Books::Dropped | Books::Restoring))
     }
 
+    pub(super) fn reads_public_snapshots(&self) -> bool {
+        self.on_demand.is_none()
+    }
+
     pub(super) fn on_public_snapshot(&mut self, packet: &[u8], now: u64) {
-        if self.on_demand.is_none() {
+        if self.reads_public_snapshots() {
             self.views.on_packet(Line::Snapshot, packet, now);
         }
     }
@@ -110,10 +115,14 @@ impl<D: Disk> Viewer<D> {
         };
         let views = &mut self.views;
         let take = |packet: &[u8]| views.on_packet(Line::Tcp, packet, now);
-        // Messages that are no longer kept are a gap. The next snapshots restore the books.
-        let to = supply
-            .give(&mut self.reader, (from, u64::MAX), bytes_max, take)
-            .unwrap_or_else(|_| supply.window.first().unwrap_or(from).max(from));
+        let to = match supply.give(&mut self.reader, (from, u64::MAX), bytes_max, take) {
+            Ok(to) => to,
+            // Messages that are no longer kept are a gap. The next snapshots restore the books.
+            Err(error) => {
+                self.withhold_statistics(&error, utc);
+                newest.max(from)
+            }
+        };
         self.next = Some(to);
         self.has_caught_up |= self.next >= supply.window.next();
         (to - from) as usize
@@ -122,29 +131,28 @@ impl<D: Disk> Viewer<D> {
     /// First message of today that is still kept; at most `newest`, which exists. `None`: the
     /// history has not caught up yet. A start writes it again from the last snapshot on.
     fn first_of_day(&mut self, newest: u64, utc: u64) -> Option<u64> {
-        let begun = self.trading_day.begun(utc);
-        if newest > 1 {
-            match self.time_of(newest - 1) {
-                Ok(None) => return None,
-                Ok(Some(_)) => {}
-                Err(_) => return Some(newest),
-            }
+        if newest == 1 {
+            return Some(1);
         }
-        let mut low = self.reader.first_seq().ok().flatten().unwrap_or(newest);
-        let mut high = newest;
-        while low < high {
-            let middle = low + (high - low) / 2;
-            let is_before = matches!(self.time_of(middle), Ok(Some(time)) if time < begun);
-            if is_before { low = middle + 1 } else { high = middle }
-        }
-        Some(low.min(newest))
+        let start = match time_of(&mut self.reader, newest - 1) {
+            Ok(None) => return None,
+            Ok(Some(_)) => find_day_start(&mut self.reader, self.trading_day.begun(utc)),
+            Err(error) => Err(error),
+        };
+        let first = start.unwrap_or_else(|error| {
+            self.withhold_statistics(&error, utc);
+            // The kept part of the day still has the last trades.
+            self.reader.first_seq().ok().flatten().unwrap_or(newest)
+        });
+        Some(first.min(newest))
     }
 
-    fn time_of(&mut self, seq: u64) -> Result<Option<u64>, HistoryError> {
-        let mut time = None;
-        let limit = Limit { messages: 1, bytes: Limit::BYTES_MIN };
-        self.reader.read(seq, limit, |stored| time = Some(stored.time))?;
-        Ok(time)
+    fn withhold_statistics(&mut self, error: &HistoryError, utc: u64) {
+        self.views.withhold_statistics(utc);
+        tracing::warn!(
+            "feed: the views have no statistics until the next trading day: {error}\n  fix: let \
+             feed.history_mib cover a day"
+        );
     }
 }
 

@@ -1,5 +1,5 @@
-//! Replay over TCP: any range of the kept messages, followed by the live feed without a gap; or
-//! conflated views of instruments (`viewing.rs`).
+//! Replay over TCP: any range of the kept messages, followed by the live feed without a gap; the
+//! snapshot channel (`snapshots.rs`); or conflated views of instruments (`viewing.rs`).
 //!
 //! ```text
 //! connect ──► Idle ──ReplayRequest──► Running ──all sent: ReplayEnd──► Idle
@@ -10,6 +10,7 @@
 //! faster than its rate limit. The transport's buffer bounds what waits for it. A connection has
 //! one request at a time: nothing is read from it until that one gets its response.
 
+mod snapshots;
 mod viewing;
 
 pub use viewing::CHANNEL_VIEWS;
@@ -25,6 +26,7 @@ use net::{BoxedTransport, Close, ConnId, NetEvent};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::ReplayRefusal;
+use snapshots::{Cycles, SnapshotReader};
 use std::net::{IpAddr, SocketAddr};
 use std::ops::Range;
 use std::path::PathBuf;
@@ -82,6 +84,8 @@ enum State<D: Disk> {
     Running(Box<Running<D>>),
     /// Sending views of instruments.
     Viewing(Box<Viewing>),
+    /// Sending the snapshot channel.
+    Snapshots(SnapshotReader),
 }
 
 struct Running<D: Disk> {
@@ -158,6 +162,7 @@ pub struct TcpReplay<D: Disk> {
     control: ControlPacket,
     piece: Vec<u8>,
     last_piece: LastPiece,
+    cycles: Cycles,
     /// The connection that is served first in this turn.
     first: usize,
     counts: Counts,
@@ -183,6 +188,7 @@ impl<D: Disk> TcpReplay<D> {
             control: ControlPacket::new(settings.epoch),
             piece: Vec::with_capacity(PIECE_ROOM),
             last_piece: LastPiece::default(),
+            cycles: Cycles::default(),
             first: 0,
             counts: Counts::default(),
         }
@@ -204,11 +210,13 @@ impl<D: Disk> TcpReplay<D> {
             done += self.listen(&mut peer, supply, now, utc);
             done += self.feed(&mut peer, supply, now, utc);
             done += self.show(&mut peer, supply, views, now, utc);
+            done += self.send_snapshots(&mut peer, now);
             if self.keeps(&mut peer, now, utc) {
                 self.peers[slot] = Some(peer);
             }
         }
         self.transport.flush();
+        self.drop_unread_cycles();
         done
     }
 
@@ -292,6 +300,12 @@ impl<D: Disk> TcpReplay<D> {
             return 1;
         };
         match request {
+            Request::Replay(request)
+                if self.is_for_snapshots(&request)
+                    && is_epoch(request.epoch.get(), self.settings.epoch) =>
+            {
+                self.begin_snapshots(peer, request.request_id.get(), now, utc);
+            }
             Request::Replay(request) => {
                 let window = supply.window.first().unwrap_or(next)..next;
                 self.begin(peer, &request, window, now, utc);
@@ -320,7 +334,9 @@ impl<D: Disk> TcpReplay<D> {
             from => from,
         };
         let to = request.to.get();
-        let rejection = if request.channel.get() != self.settings.channel {
+        let is_known_channel =
+            request.channel.get() == self.settings.channel || self.is_for_snapshots(request);
+        let rejection = if !is_known_channel {
             Some(ReplayRefusal::Channel)
         } else if !is_epoch(request.epoch.get(), self.settings.epoch) {
             Some(ReplayRefusal::Epoch)
@@ -336,18 +352,23 @@ impl<D: Disk> TcpReplay<D> {
             return self.reject(peer, request_id, reason, first..next, utc);
         }
         self.counts.requests += 1;
-        let rate = self.settings.bytes_per_s;
         peer.state = State::Running(Box::new(Running {
             request_id,
             next: from,
             to,
             reader,
-            bucket: Bucket::full(rate, rate.max(2 * PIECE_BYTES as u64), now),
+            bucket: self.new_bucket(now),
             heartbeat: 0,
         }));
         let begin =
             md::ReplayBegin { request_id: request_id.into(), from: from.into(), to: to.into() };
         self.send(peer, &begin, utc);
+    }
+
+    /// The rate limit of one connection.
+    fn new_bucket(&self, now: u64) -> Bucket {
+        let rate = self.settings.bytes_per_s;
+        Bucket::full(rate, rate.max(2 * PIECE_BYTES as u64), now)
     }
 
     fn reject(
@@ -427,7 +448,7 @@ impl<D: Disk> TcpReplay<D> {
         if taken < peer.due.bytes {
             let next = match &peer.state {
                 State::Running(run) => run.next,
-                State::Idle { .. } | State::Viewing(_) => 0,
+                State::Idle { .. } | State::Viewing(_) | State::Snapshots(_) => 0,
             };
             let left_ms = self.settings.slow_ns.saturating_sub(waited) / 1_000_000;
             let notice = md::SlowConsumer { next: next.into(), left_ms: (left_ms as u32).into() };

@@ -142,7 +142,6 @@ impl<D: Disk> TcpReplay<D> {
         };
         self.counts.requests += 1;
         let epoch = self.settings.epoch;
-        let rate = self.settings.bytes_per_s;
         peer.state = State::Viewing(Box::new(Viewing {
             view,
             instrument: request.instrument.get(),
@@ -152,7 +151,7 @@ impl<D: Disk> TcpReplay<D> {
             seen: BTreeMap::new(),
             packet: PacketBuffer::new(CHANNEL_VIEWS, epoch, PacketFlags::EMPTY),
             sequence: 1,
-            bucket: Bucket::full(rate, rate.max(2 * PIECE_BYTES as u64), now),
+            bucket: self.new_bucket(now),
             heartbeat: 0,
             sent_at: now,
         }));
