@@ -194,6 +194,19 @@ typedef struct pc_feed_options {
   const char *replay;
 } pc_feed_options;
 
+// A feed without multicast. Set `tcp`, or `lease` or `unicast`. Addresses are `HOST:PORT`, several
+// are separated by commas, and NULL leaves one out.
+typedef struct pc_feed_direct_options {
+  // Receives the feed over TCP from the replay service of any of these hosts.
+  const char *tcp;
+  // Receives the feed by unicast, with a lease from the replay service of any of these hosts.
+  const char *lease;
+  // The local address to which the venue or a relay sends. With `lease`, by default a free port.
+  const char *unicast;
+  // The replay service of each host. By default that of `tcp` or `lease`.
+  const char *replay;
+} pc_feed_direct_options;
+
 // Fields that its kind lacks are 0.
 typedef struct pc_feed_event {
   // What it is about.
@@ -496,6 +509,10 @@ struct pc_decimal_text pc_decimal_format(int64_t value);
 
 // Joins the groups. Unless it succeeds, `*feed` is NULL.
 enum pc_status pc_feed_open(const struct pc_feed_options *options, struct pc_feed **feed);
+
+// Opens a feed without multicast. It connects, renews its lease and follows a failover while it is
+// polled. Unless it succeeds, `*feed` is NULL.
+enum pc_status pc_feed_open_direct(const struct pc_feed_direct_options *options, struct pc_feed **feed);
 
 // Frees a feed; NULL is allowed.
 void pc_feed_close(struct pc_feed *feed);

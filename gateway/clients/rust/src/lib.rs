@@ -7,7 +7,7 @@
 //!
 //! - `orders/`: the session across connections, failovers and resets
 //! - `network/`: its names, sockets, TLS and clocks, behind a trait that the simulator implements
-//! - `feed/`: lines, replay, events and their readers
+//! - `feed/`: lines, leases, TCP, replay, events and their readers
 //! - `waiting.rs`: descriptors and deadlines; `notices.rs`: lines for a log
 
 #![forbid(unsafe_code)]
@@ -20,9 +20,10 @@ mod orders;
 mod waiting;
 
 pub use error::{Error, ErrorKind};
+pub use feed::Feed;
 pub use feed::events::MarketEvent;
+pub use feed::options::FeedOptions;
 pub use feed::readers::{Interest, ReaderId};
-pub use feed::{Feed, FeedOptions};
 pub use network::system::SystemNetwork;
 pub use network::tls::TlsOptions;
 pub use notices::Notice;
@@ -36,7 +37,9 @@ pub use {marketdata, sbe_schemas};
 /// For the other crates of this workspace. It is not a part of the public API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::feed::diagnosis::{Diagnosis, Obstacle};
     pub use crate::feed::sockets::{FeedSockets, Input};
+    pub use crate::feed::tcp_feed::TcpStart;
     pub use crate::network::{Endpoint, Network};
     pub use crate::orders::history::Encoded;
 }

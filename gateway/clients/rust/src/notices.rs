@@ -38,7 +38,7 @@ impl Notices {
         }
     }
 
-    fn push(&mut self, notice: Notice) {
+    pub(crate) fn push(&mut self, notice: Notice) {
         if self.queue.len() == NOTICES_MAX {
             self.queue.pop_front();
             self.dropped += 1;

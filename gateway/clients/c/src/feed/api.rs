@@ -21,6 +21,10 @@ pub struct pc_feed {
 }
 
 impl pc_feed {
+    fn boxed(feed: Feed) -> *mut Self {
+        Box::into_raw(Box::new(Self { feed, details: pc_feed_details::default() }))
+    }
+
     pub(super) fn deliver(&mut self, event: &MarketEvent) -> pc_feed_event {
         self.details = pc_feed_details::of(event);
         pc_feed_event::of(event, self.feed.event_time())
@@ -39,6 +43,20 @@ pub struct pc_feed_options {
     /// The IPv4 address of the interface that gets the feed; NULL: the kernel chooses.
     pub interface: *const c_char,
     /// The replay service of each host, separated by commas.
+    pub replay: *const c_char,
+}
+
+/// A feed without multicast. Set `tcp`, or `lease` or `unicast`. Addresses are `HOST:PORT`, several
+/// are separated by commas, and NULL leaves one out.
+#[repr(C)]
+pub struct pc_feed_direct_options {
+    /// Receives the feed over TCP from the replay service of any of these hosts.
+    pub tcp: *const c_char,
+    /// Receives the feed by unicast, with a lease from the replay service of any of these hosts.
+    pub lease: *const c_char,
+    /// The local address to which the venue or a relay sends. With `lease`, by default a free port.
+    pub unicast: *const c_char,
+    /// The replay service of each host. By default that of `tcp` or `lease`.
     pub replay: *const c_char,
 }
 
@@ -128,8 +146,33 @@ pub unsafe extern "C" fn pc_feed_open(
         converted.line_b = text(options.line_b, "line_b")?.map(Into::into);
         converted.snapshot = text(options.snapshot, "snapshot")?.map(Into::into);
         converted.replay = text(options.replay, "replay")?.map(Into::into);
-        let opened = pc_feed { feed: Feed::open(&converted)?, details: pc_feed_details::default() };
-        *feed = Box::into_raw(Box::new(opened));
+        *feed = pc_feed::boxed(Feed::open(&converted)?);
+        Ok(true)
+    })
+}
+
+/// Opens a feed without multicast. It connects, renews its lease and follows a failover while it is
+/// polled. Unless it succeeds, `*feed` is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn pc_feed_open_direct(
+    options: Option<&pc_feed_direct_options>,
+    feed: Option<&mut MaybeUninit<*mut pc_feed>>,
+) -> pc_status {
+    guarded(|| {
+        let feed = required(feed, "feed")?.write(std::ptr::null_mut());
+        let options = required(options, "options")?;
+        // WHY: C passes text as a pointer.
+        // SAFETY: see `pc_status`.
+        let text = |text, name| unsafe { text_of(text, name) };
+        let mut converted = FeedOptions::default();
+        converted.tcp = text(options.tcp, "tcp")?.map(Into::into);
+        converted.lease = text(options.lease, "lease")?.map(Into::into);
+        converted.unicast = text(options.unicast, "unicast")?.map(Into::into);
+        converted.replay = text(options.replay, "replay")?.map(Into::into);
+        if converted.tcp.is_none() && converted.lease.is_none() && converted.unicast.is_none() {
+            return Err(invalid("set tcp, lease or unicast"));
+        }
+        *feed = pc_feed::boxed(Feed::open(&converted)?);
         Ok(true)
     })
 }

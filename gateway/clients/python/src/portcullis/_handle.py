@@ -13,7 +13,7 @@ import time
 import weakref
 from collections.abc import Callable, Collection, Iterable
 from ctypes import Structure, c_void_p
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ._convert import from_text, to_milliseconds
 from ._fork import Ownership
@@ -66,6 +66,7 @@ FEED = Functions(
     next_notice=library.pc_feed_next_notice,
     logger=logging.getLogger("portcullis.feed"),
 )
+DIRECT_FEED = replace(FEED, open=library.pc_feed_open_direct)
 
 
 class Handle:

@@ -34,6 +34,15 @@ class pc_feed_options(Structure):
     ]
 
 
+class pc_feed_direct_options(Structure):
+    _fields_ = [
+        ("tcp", c_char_p),
+        ("lease", c_char_p),
+        ("unicast", c_char_p),
+        ("replay", c_char_p),
+    ]
+
+
 class pc_feed_event(Structure):
     _fields_ = [
         ("kind", c_int),
@@ -224,6 +233,7 @@ class pc_report(Structure):
 # The arguments of the functions that return a `pc_status`.
 ARGUMENTS: dict[str, list[Any]] = {
     "pc_feed_open": [POINTER(pc_feed_options), POINTER(c_void_p)],
+    "pc_feed_open_direct": [POINTER(pc_feed_direct_options), POINTER(c_void_p)],
     "pc_feed_work": [c_void_p, c_uint32],
     "pc_feed_is_whole": [c_void_p],
     "pc_feed_time": [c_void_p, POINTER(c_uint64)],

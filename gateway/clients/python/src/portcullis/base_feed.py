@@ -17,9 +17,9 @@ from typing import TypeVar
 from ._convert import to_bytes, to_hosts, to_member, to_milliseconds, to_text, to_unsigned
 from ._feed_copies import copy_bands, copy_book, copy_orders
 from ._feed_input import FeedInput, Interest, select_ready_readers
-from ._handle import FEED, Handle, SelectReady
+from ._handle import DIRECT_FEED, FEED, Handle, SelectReady
 from ._loop_waiter import LoopWaiter
-from ._native import library, pc_feed_options, pc_feed_statistics
+from ._native import library, pc_feed_direct_options, pc_feed_options, pc_feed_statistics
 from ._readers import EventReader
 from ._thread_waiter import ThreadWaiter
 from .instrument import Instrument, _read_instruments
@@ -50,23 +50,42 @@ class BaseFeed:
         interface: str | None = None,
         replay: str | Sequence[str] | None = None,
         stale_after: float | None = None,
+        tcp: str | Sequence[str] | None = None,
+        lease: str | Sequence[str] | None = None,
+        unicast: str | None = None,
     ) -> None:
-        """Joins the `HOST:PORT` groups on the interface with this IPv4 address. Without any, use `put_packet`.
+        """Joins the `HOST:PORT` groups on the interface with this IPv4 address. Without any source, use `put_packet`.
+
+        Without multicast, give the replay services of the venue's hosts as `tcp`, or as `lease` for unicast.
+        `unicast` is the local address to which the venue or a relay sends.
 
         No book is live after `stale_after` seconds of silence. The default is three heartbeats and at least 3 s,
         and never for an offline feed.
         """
-        options = pc_feed_options(
-            line_a=to_text(line_a, "line_a"),
-            line_b=to_text(line_b, "line_b"),
-            snapshot=to_text(snapshot, "snapshot"),
-            interface=to_text(interface, "interface"),
-            replay=to_hosts(replay, "replay"),
-        )
-        self._handle = Handle(FEED, options)
+        has_groups = any(group is not None for group in (line_a, line_b, snapshot))
+        is_direct = any(source is not None for source in (tcp, lease, unicast))
+        if is_direct and (has_groups or interface is not None):
+            raise ValueError("a feed has one source: groups on an interface, tcp, or lease and unicast")
+        if is_direct:
+            direct_options = pc_feed_direct_options(
+                tcp=to_hosts(tcp, "tcp"),
+                lease=to_hosts(lease, "lease"),
+                unicast=to_text(unicast, "unicast"),
+                replay=to_hosts(replay, "replay"),
+            )
+            self._handle = Handle(DIRECT_FEED, direct_options)
+        else:
+            options = pc_feed_options(
+                line_a=to_text(line_a, "line_a"),
+                line_b=to_text(line_b, "line_b"),
+                snapshot=to_text(snapshot, "snapshot"),
+                interface=to_text(interface, "interface"),
+                replay=to_hosts(replay, "replay"),
+            )
+            self._handle = Handle(FEED, options)
         if stale_after is not None:
             self._handle.call(library.pc_feed_set_stale_after, to_milliseconds(stale_after, "stale_after"))
-        self._input = FeedInput(self._handle, is_offline=line_a is None and line_b is None and snapshot is None)
+        self._input = FeedInput(self._handle, is_offline=not has_groups and not is_direct)
         self._shared_reader = EventReader(self._input)
         self._shared_consumer: Callable[[], object] = lambda: None
         # The thread or task of each iteration over the feed itself.

@@ -1,25 +1,33 @@
-//! The books and trades of one partition: `sockets.rs` and `replay.rs` ─► `marketdata::Subscriber`
+//! The books and trades of one partition: `options.rs` and `sockets.rs` ─► `marketdata::Subscriber`
 //! ─► `events.rs` ─► `readers.rs`. This file has what a program calls, and `receive.rs` the work.
 //!
 //! A book is state: every read applies all that has arrived. Only events wait for a slow reader.
 
+mod arrivals;
 mod backlog;
+mod connection;
+pub(crate) mod diagnosis;
 pub(crate) mod events;
+mod lease;
+pub(crate) mod options;
 mod queue;
 pub(crate) mod readers;
 mod receive;
 mod replay;
 pub(crate) mod sockets;
+pub(crate) mod tcp_feed;
+mod tcp_snapshots;
 
 use crate::notices::{Notice, Notices};
 use crate::waiting::{nanos, wait_for_descriptors};
 use crate::{Error, Waitable};
+use diagnosis::Diagnosis;
 use events::{Events, MarketEvent};
-use marketdata::{Book, GapRequestLimits, Line, State, Subscriber, SubscriberLimits};
+use marketdata::{Book, Line, State, Subscriber, SubscriberLimits};
+use options::FeedOptions;
 use readers::{Interest, ReaderId, Readers};
 use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sockets::FeedSockets;
-use std::net::{Ipv4Addr, ToSocketAddrs};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::time::{Duration, Instant};
 
@@ -29,34 +37,8 @@ const EVENTS_MAX: usize = 1 << 20;
 const RECEIVE_INTERVAL_NS: u64 = NS_PER_MS;
 /// The default wait for the first packet.
 const START_TIMEOUT_NS: u64 = 3 * NS_PER_S;
-
-/// Addresses are `HOST:PORT`. Without any line, call [`Feed::put_packet`].
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct FeedOptions {
-    /// The group of line A.
-    pub line_a: Option<String>,
-    /// The group of line B.
-    pub line_b: Option<String>,
-    /// The group of the snapshots, from which books begin and recover.
-    pub snapshot: Option<String>,
-    /// The address of the interface that gets the feed; `None`: the kernel chooses.
-    pub interface: Option<Ipv4Addr>,
-    /// The replay service of each host, separated by commas.
-    pub replay: Option<String>,
-}
-
-impl FeedOptions {
-    /// For these three groups.
-    pub fn new(line_a: &str, line_b: &str, snapshot: &str) -> Self {
-        Self {
-            line_a: Some(line_a.into()),
-            line_b: Some(line_b.into()),
-            snapshot: Some(snapshot.into()),
-            ..Self::default()
-        }
-    }
-}
+/// The number of a feed's only source in its sockets.
+const SOURCE: u16 = 1;
 
 /// The feed of one partition.
 pub struct Feed {
@@ -72,42 +54,26 @@ pub struct Feed {
     /// Without any packet the feed is silent from this time on. `None`: it is, or it has had one.
     start_deadline: Option<u64>,
     is_silent: bool,
-    /// A feed that has not joined the snapshot group expects none.
+    silence_advice: &'static str,
+    /// Packets that may have waited for this time prove no book current.
+    stale_after_ns: u64,
     expects_snapshots: bool,
     lacks_snapshots: bool,
+    /// When to check again whether snapshots are needed.
+    snapshot_check_due: u64,
+    diagnosis: Diagnosis,
     started: Instant,
 }
 
 impl Feed {
-    /// Joins the groups.
+    /// Joins the groups, or begins to connect. It waits only for the first address of a name.
     ///
     /// # Errors
     /// An address is wrong, or a group cannot be joined.
     pub fn open(options: &FeedOptions) -> Result<Self, Error> {
-        let mut sockets = FeedSockets::new()?;
-        let interface = options.interface.unwrap_or(Ipv4Addr::UNSPECIFIED);
-        for (line, name, group) in [
-            (Line::A, "line_a", &options.line_a),
-            (Line::B, "line_b", &options.line_b),
-            (Line::Snapshot, "snapshot", &options.snapshot),
-        ] {
-            let Some(group) = group else { continue };
-            let address = group.trim().to_socket_addrs().ok().and_then(Iterator::last);
-            let address = address.ok_or_else(|| {
-                Error::invalid(format_args!("{name}: {group:?} is not HOST:PORT"))
-            })?;
-            sockets
-                .add_line(line, address, interface, None)
-                .map_err(|error| Error::system(group, error))?;
-        }
-        let mut limits = SubscriberLimits::growing();
-        if let Some(hosts) = &options.replay {
-            if sockets.is_offline() {
-                return Err(Error::invalid("replay needs a line"));
-            }
-            sockets.add_replay(1, hosts)?;
-            limits.ask = GapRequestLimits::BOTH;
-        }
+        let mut sockets = options.open_sockets()?;
+        let ask = options.gap_request_limits();
+        let limits = SubscriberLimits { ask, ..SubscriberLimits::growing() };
         let mut subscriber = Subscriber::new(limits);
         let is_offline = sockets.is_offline();
         if !is_offline {
@@ -126,8 +92,12 @@ impl Feed {
             overflows: 0,
             start_deadline: (!is_offline).then_some(START_TIMEOUT_NS),
             is_silent: false,
-            expects_snapshots: options.snapshot.is_some(),
+            silence_advice: options.silence_advice(),
+            stale_after_ns: START_TIMEOUT_NS,
+            expects_snapshots: options.expects_snapshots(),
             lacks_snapshots: false,
+            snapshot_check_due: 0,
+            diagnosis: Diagnosis::default(),
             started: Instant::now(),
         })
     }
@@ -136,6 +106,7 @@ impl Feed {
     /// least 3 s, and never for a feed without sockets.
     pub fn set_stale_after(&mut self, silence: Duration) {
         self.subscriber.watch_for_silence(Some(nanos(silence)));
+        self.stale_after_ns = nanos(silence);
         self.start_deadline = self.start_deadline.and(Some(nanos(silence)));
     }
 
@@ -230,7 +201,7 @@ impl Feed {
         tick_in_ns.map_or(Duration::MAX, Duration::from_nanos).min(self.sockets.next_deadline())
     }
 
-    /// The next line for the program's log: a gap, a silence or a slow reader.
+    /// The next line for the program's log: a gap, a silence, a slow reader, or why no book is live.
     pub fn take_notice(&mut self) -> Option<Notice> {
         self.notices.take()
     }

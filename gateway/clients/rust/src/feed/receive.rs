@@ -1,11 +1,11 @@
 //! Applies the packets that have arrived, and hands their events to the readers.
 
-use super::Feed;
 use super::events::MarketEvent;
 use super::sockets::Input;
+use super::{Feed, SOURCE};
 use crate::Error;
 use crate::waiting::nanos;
-use marketdata::Way;
+use marketdata::{Line, Way};
 use sbe_schemas::internal::NS_PER_MS;
 
 /// After such a pause, the packets in the sockets may be old, and the newest may be dropped.
@@ -13,6 +13,8 @@ const BACKLOG_AFTER_NS: u64 = 20 * NS_PER_MS;
 /// A feed that never pauses must not keep the caller. So a call ends once it has taken this much
 /// longer than the pause before it, in which the packets have collected.
 const OVERTIME_NS: u64 = 5 * NS_PER_MS;
+/// The check takes a step for each instrument.
+const SNAPSHOT_CHECK_INTERVAL_NS: u64 = 100 * NS_PER_MS;
 
 impl Feed {
     pub(super) fn receive(&mut self) -> Result<(), Error> {
@@ -46,13 +48,35 @@ impl Feed {
             self.subscriber.on_overflow(listen);
             self.notices.warn("the socket buffer has overflowed; read the feed more often, or raise net.core.rmem_max");
         }
+        if pause_ns >= self.stale_after_ns && self.sockets.renew_tcp_feeds() {
+            self.overflows += 1;
+            self.subscriber.on_overflow(listen);
+        }
         self.subscriber.on_tick(now_ns, listen);
         self.start_deadline
             .take_if(|deadline| now_ns >= *deadline || self.subscriber.channel().is_some());
         self.publish_events(now_ns);
         self.request_missing();
+        self.request_snapshots(now_ns);
+        self.collect_notices(now_ns);
         self.received_at = now_ns;
         Ok(())
+    }
+
+    fn request_snapshots(&mut self, now_ns: u64) {
+        if now_ns >= self.snapshot_check_due && self.subscriber.channel().is_some() {
+            self.snapshot_check_due = now_ns + SNAPSHOT_CHECK_INTERVAL_NS;
+            self.sockets.want_snapshots(SOURCE, self.subscriber.needs_snapshots());
+        }
+    }
+
+    fn collect_notices(&mut self, now_ns: u64) {
+        while let Some(notice) = self.sockets.take_notice() {
+            self.notices.push(notice);
+        }
+        if let Some(obstacle) = self.diagnosis.check(&self.subscriber, now_ns) {
+            self.notices.warn(obstacle.to_string());
+        }
     }
 
     /// `false`: nothing has arrived.
@@ -62,6 +86,10 @@ impl Feed {
             Some(Input::Packet(line, packet) | Input::Response(_, line, packet)) => {
                 self.subscriber.on_packet(line, packet, now_ns, listen)
             }
+            Some(Input::Position(heartbeat)) => {
+                self.subscriber.on_packet(Line::Tcp, heartbeat, now_ns, listen)
+            }
+            Some(Input::Interrupted) => self.subscriber.on_overflow(listen),
             Some(Input::TcpFailed(..)) => self.subscriber.on_unavailable(Way::Tcp),
             None => return Ok(false),
         }
@@ -71,7 +99,7 @@ impl Feed {
     fn request_missing(&mut self) {
         if let Some(gap) = self.subscriber.take_gap_request()
             && let Some((channel, epoch)) = self.subscriber.channel()
-            && self.sockets.request(1, gap, channel, epoch).is_err()
+            && self.sockets.request(SOURCE, gap, channel, epoch).is_err()
         {
             self.subscriber.on_unavailable(gap.way);
         }
@@ -94,11 +122,8 @@ impl Feed {
                 }
                 MarketEvent::Silent => self
                     .notices
-                    .warn("the feed is silent since its start; check the groups and the interface"),
+                    .warn(format!("the feed is silent since its start; {}", self.silence_advice)),
                 MarketEvent::Resumed => self.notices.inform("the feed has resumed"),
-                MarketEvent::NoSnapshot => {
-                    self.notices.warn("books wait for a snapshot; check the snapshot group")
-                }
                 _ => {}
             }
         }

@@ -1,15 +1,15 @@
 //! Requests lost messages from the replay service of any host, by UDP or TCP
 //! (docs/wire/feed-replay.md).
 
+use super::connection::{Progress, ReplayConnection};
 use super::sockets::receive;
 use crate::network::names::Names;
-use crate::network::tcp::Tcp;
-use crate::waiting::{Poller, is_not_ready};
+use crate::waiting::Poller;
 use marketdata::packet::PACKET_BYTES_MAX;
-use marketdata::replay::{ResponseReader, is_reject, push_framed};
+use marketdata::replay::is_reject;
 use marketdata::{GapRequest, Line, Way};
 use std::collections::VecDeque;
-use std::io::{self, Read, Write};
+use std::io;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
@@ -30,10 +30,8 @@ pub(super) struct Replay {
 
 /// A request by TCP.
 struct Transfer {
-    stream: Tcp,
-    frame: Vec<u8>,
-    written: usize,
-    response: ResponseReader,
+    connection: ReplayConnection,
+    request: Vec<u8>,
     started: Instant,
     /// Hosts that have not got this request.
     untried: usize,
@@ -65,9 +63,7 @@ impl Replay {
             let _ = self.socket.connect(host).and_then(|()| self.socket.send(&packet));
             return Ok(());
         }
-        let mut frame = Vec::new();
-        push_framed(&packet, &mut frame);
-        self.begin_transfer(frame, usize::MAX)
+        self.begin_transfer(packet, usize::MAX)
     }
 
     /// A host that has not responded to the last request is passed over. Also returns their number.
@@ -79,23 +75,17 @@ impl Replay {
         Ok((hosts[position].address, hosts.len()))
     }
 
-    fn begin_transfer(&mut self, frame: Vec<u8>, untried: usize) -> io::Result<()> {
+    fn begin_transfer(&mut self, request: Vec<u8>, untried: usize) -> io::Result<()> {
         self.transfer = None;
         let (host, hosts) = self.choose_host(Way::Tcp)?;
         let untried = untried.min(hosts) - 1;
-        match Tcp::connect(host, &self.poller) {
-            Ok(stream) => {
-                self.transfer = Some(Transfer {
-                    stream,
-                    frame,
-                    written: 0,
-                    response: ResponseReader::default(),
-                    started: Instant::now(),
-                    untried,
-                });
-                self.read()
+        match ReplayConnection::open(host, &self.poller, &request) {
+            Ok(connection) => {
+                let started = Instant::now();
+                self.transfer = Some(Transfer { connection, request, started, untried });
+                Ok(())
             }
-            Err(_) if untried > 0 => self.begin_transfer(frame, untried),
+            Err(_) if untried > 0 => self.begin_transfer(request, untried),
             Err(error) => Err(error),
         }
     }
@@ -108,34 +98,22 @@ impl Replay {
             self.responses.push_back((Line::Udp, packet.to_vec()));
         }
         let Some(mut transfer) = self.transfer.take() else { return Ok(()) };
-        let result = transfer.advance(|packet| {
+        let result = transfer.connection.step(|packet| {
             self.has_responded |= !is_reject(packet);
             self.responses.push_back((Line::Tcp, packet.to_vec()));
         });
         let is_silent = !self.has_responded && transfer.started.elapsed() > NEXT_HOST_AFTER;
         match result {
-            Ok(true) => {}
-            Err(error) if !is_not_ready(&error) && transfer.untried == 0 => return Err(error),
-            Err(error) if !is_not_ready(&error) || is_silent && transfer.untried > 0 => {
-                self.has_responded = false;
-                return self.begin_transfer(transfer.frame, transfer.untried);
+            Ok(Progress::Ended) => Ok(()),
+            Ok(_) if !is_silent || transfer.untried == 0 => {
+                self.transfer = Some(transfer);
+                Ok(())
             }
-            _ => self.transfer = Some(transfer),
-        }
-        Ok(())
-    }
-}
-
-impl Transfer {
-    /// Returns whether the response has ended.
-    fn advance(&mut self, on_packet: impl FnMut(&[u8])) -> io::Result<bool> {
-        while self.written < self.frame.len() {
-            self.written += self.stream.write(&self.frame[self.written..])?;
-        }
-        let mut buffer = [0; 16 * PACKET_BYTES_MAX];
-        match self.stream.read(&mut buffer)? {
-            0 => Err(io::Error::other("the venue has closed the connection")),
-            length => self.response.on_bytes(&buffer[..length], on_packet),
+            Err(error) if transfer.untried == 0 => Err(error),
+            Ok(_) | Err(_) => {
+                self.has_responded = false;
+                self.begin_transfer(transfer.request, transfer.untried)
+            }
         }
     }
 }

@@ -1,32 +1,38 @@
-//! All sockets of one or several feeds behind one descriptor. It does not look into the packets.
-//!
-//! The kernel's buffers are often small, so packets are moved to a queue ahead of their turn.
+//! All sockets of one or several feeds behind one descriptor: lines by multicast or unicast, a lease
+//! (`lease.rs`), feeds over TCP (`tcp_feed.rs`) and replay services (`replay.rs`).
 
+use super::arrivals::{ARRIVALS_MAX, Arrival, Arrivals};
 use super::backlog::{Backlog, BacklogWatch};
+use super::connection::control_message;
+use super::lease::Lease;
 use super::replay::Replay;
+use super::tcp_feed::{TcpFeed, TcpStart};
 use crate::network::names::Names;
+use crate::notices::{Notice, Notices};
 use crate::waiting::{Poller, is_not_ready};
 use crate::{Error, Waitable};
 use marketdata::packet::PACKET_BYTES_MAX;
 use marketdata::{GapRequest, Line};
 use socket2::{Domain, Socket, Type};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::io::{self, Read};
-use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::os::fd::{AsFd, BorrowedFd};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Requested of the kernel, which limits it to `net.core.rmem_max`.
 const RECEIVE_BYTES: usize = 8 << 20;
-/// Further packets wait in the kernel.
-const QUEUE_PACKETS_MAX: usize = 4096;
 /// The sockets are read again after so many packets of the queue.
 const READ_EVERY: usize = 16;
 
 /// What has arrived. A *source* is the caller's number of a replay service.
 pub enum Input<'a> {
-    /// A packet of a line.
+    /// A packet of a line, or of a feed over TCP.
     Packet(Line, &'a [u8]),
+    /// Where a feed over TCP continues, as a heartbeat that was not received as such.
+    Position(&'a [u8]),
+    /// A feed over TCP has lost its connection.
+    Interrupted,
     /// A packet from this source.
     Response(u16, Line, &'a [u8]),
     /// This source cannot be reached by TCP.
@@ -45,9 +51,10 @@ pub struct FeedSockets {
     lines: Vec<LineSocket>,
     is_reading_backlog: bool,
     replays: BTreeMap<u16, Replay>,
-    /// The line and the length of each packet in `queued_bytes`.
-    queued: VecDeque<(Line, usize)>,
-    queued_bytes: VecDeque<u8>,
+    tcp_feeds: BTreeMap<u16, TcpFeed>,
+    lease: Option<Lease>,
+    arrivals: Arrivals,
+    notices: Notices,
     taken: usize,
     /// One byte more than a valid packet has.
     packet: [u8; PACKET_BYTES_MAX + 1],
@@ -61,8 +68,10 @@ impl FeedSockets {
             lines: Vec::new(),
             is_reading_backlog: false,
             replays: BTreeMap::new(),
-            queued: VecDeque::with_capacity(QUEUE_PACKETS_MAX),
-            queued_bytes: VecDeque::with_capacity(QUEUE_PACKETS_MAX * (PACKET_BYTES_MAX + 1)),
+            tcp_feeds: BTreeMap::new(),
+            lease: None,
+            arrivals: Arrivals::new(),
+            notices: Notices::default(),
             taken: 0,
             packet: [0; _],
         })
@@ -99,18 +108,68 @@ impl FeedSockets {
         Ok(())
     }
 
+    /// Receives on `address`, or on a free port, and keeps a lease for it with the replay service of
+    /// these hosts.
+    pub fn add_lease(&mut self, address: Option<SocketAddr>, hosts: &str) -> Result<(), Error> {
+        let mut names = Names::resolve(hosts, "lease")?;
+        let has_ipv4 = names.endpoints().iter().any(|host| host.address.is_ipv4());
+        let any: IpAddr =
+            if has_ipv4 { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+        let address = address.unwrap_or(SocketAddr::new(any, 0));
+        let failed = |error| Error::system(&address.to_string(), error);
+        self.add_line(Line::A, address, Ipv4Addr::UNSPECIFIED, None).map_err(failed)?;
+        let socket = self.lines[self.lines.len() - 1].socket.try_clone().map_err(failed)?;
+        let now = Instant::now();
+        self.lease.insert(Lease::new(socket, names, now)).turn(now);
+        Ok(())
+    }
+
+    /// Follows the feed over TCP from the replay service of any of these hosts. `partition`: `None`
+    /// for that of the hosts.
+    pub fn add_tcp_feed(
+        &mut self,
+        source: u16,
+        hosts: &str,
+        partition: Option<u16>,
+        start: TcpStart,
+    ) -> Result<(), Error> {
+        let names = Names::resolve(hosts, "tcp")?;
+        let now = Instant::now();
+        let mut feed = TcpFeed::new(names, &self.poller, partition, start, now);
+        feed.turn(&mut self.arrivals, &mut self.notices, now);
+        self.tcp_feeds.insert(source, feed);
+        Ok(())
+    }
+
+    /// Whether the feed of this source, if it comes over TCP, includes the snapshot channel.
+    pub fn want_snapshots(&mut self, source: u16, are_wanted: bool) {
+        if let Some(feed) = self.tcp_feeds.get_mut(&source) {
+            feed.wants_snapshots = are_wanted;
+        }
+    }
+
+    /// Whether all hosts refuse a feed over TCP: from the start, or for `patience` since it was lost.
+    pub fn is_tcp_feed_unavailable(&mut self, patience: Duration) -> bool {
+        self.tcp_feeds.values_mut().any(|feed| feed.is_unavailable(patience, Instant::now()))
+    }
+
+    /// Connects the feeds over TCP anew, which shows what they lack. `false`: there is none.
+    pub(super) fn renew_tcp_feeds(&mut self) -> bool {
+        let mut is_renewed = false;
+        for feed in self.tcp_feeds.values_mut() {
+            is_renewed |= feed.renew(&mut self.arrivals, Instant::now());
+        }
+        is_renewed
+    }
+
+    /// The next line for the program's log.
+    pub fn take_notice(&mut self) -> Option<Notice> {
+        self.notices.take()
+    }
+
     /// Adds the replay service of these hosts, separated by commas. It waits for the first address.
     pub fn add_replay(&mut self, source: u16, hosts: &str) -> Result<(), Error> {
-        let mut names = Names::parse(hosts, "replay")?;
-        while names.endpoints().is_empty() {
-            if names.have_all_failed() {
-                return Err(Error::invalid(format_args!(
-                    "replay: {}",
-                    names.unresolved().join("; ")
-                )));
-            }
-            std::thread::sleep(Duration::from_millis(1));
-        }
+        let names = Names::resolve(hosts, "replay")?;
         let replay =
             Replay::open(names, &self.poller).map_err(|error| Error::system("replay", error))?;
         self.replays.insert(source, replay);
@@ -119,13 +178,12 @@ impl FeedSockets {
 
     /// Whether it has no socket.
     pub fn is_offline(&self) -> bool {
-        self.lines.is_empty() && self.replays.is_empty()
+        self.lines.is_empty() && self.replays.is_empty() && self.tcp_feeds.is_empty()
     }
 
     /// Queues a packet as if it had arrived.
     pub fn put_packet(&mut self, line: Line, packet: &[u8]) {
-        self.queued.push_back((line, packet.len()));
-        self.queued_bytes.extend(packet);
+        self.arrivals.push(Arrival::Packet(line), packet);
     }
 
     /// Sends a request to a source. An error: it is not available in this way.
@@ -145,6 +203,7 @@ impl FeedSockets {
         if !self.has_input() || self.taken >= READ_EVERY {
             self.taken = 0;
             self.read_lines()?;
+            self.turn_subscriptions();
             for (source, replay) in &mut self.replays {
                 if replay.responses.is_empty()
                     && let Err(error) = replay.read()
@@ -159,9 +218,23 @@ impl FeedSockets {
                 return Ok(Some(Input::Response(*source, line, &self.packet[..length])));
             }
         }
-        let Some((line, length)) = self.queued.pop_front() else { return Ok(None) };
-        self.queued_bytes.read_exact(&mut self.packet[..length])?;
-        Ok(Some(Input::Packet(line, &self.packet[..length])))
+        Ok(self.arrivals.pop(&mut self.packet)?.map(|(arrival, packet)| match arrival {
+            Arrival::Packet(line) => Input::Packet(line, packet),
+            Arrival::Position => Input::Position(packet),
+            Arrival::Interrupted => Input::Interrupted,
+        }))
+    }
+
+    fn turn_subscriptions(&mut self) {
+        if let Some(lease) = &mut self.lease {
+            lease.turn(Instant::now());
+        }
+        for feed in self.tcp_feeds.values_mut() {
+            // One read may have hundreds of packets.
+            if self.arrivals.len() < ARRIVALS_MAX / 2 {
+                feed.turn(&mut self.arrivals, &mut self.notices, Instant::now());
+            }
+        }
     }
 
     /// Makes the kernel note the arrival times on lines A and B.
@@ -189,13 +262,13 @@ impl FeedSockets {
     }
 
     fn has_input(&self) -> bool {
-        !self.queued.is_empty() || self.replays.values().any(|replay| !replay.responses.is_empty())
+        self.arrivals.len() > 0 || self.replays.values().any(|replay| !replay.responses.is_empty())
     }
 
     /// Reads the lines in rotation, so that both copies of a packet stay close together.
     fn read_lines(&mut self) -> io::Result<()> {
-        while self.queued.len() + self.lines.len() <= QUEUE_PACKETS_MAX {
-            let before = self.queued.len();
+        while self.arrivals.len() + self.lines.len() <= ARRIVALS_MAX {
+            let mut is_drained = true;
             for LineSocket { line, socket, backlog } in &mut self.lines {
                 let packet = match backlog {
                     Some(watch) if self.is_reading_backlog => {
@@ -203,12 +276,17 @@ impl FeedSockets {
                     }
                     _ => receive(socket, &mut self.packet)?,
                 };
-                if let Some(packet) = packet {
-                    self.queued.push_back((*line, packet.len()));
-                    self.queued_bytes.extend(packet);
+                let Some(packet) = packet else { continue };
+                is_drained = false;
+                if let Some(lease) = &mut self.lease
+                    && let Some(response) = control_message(packet)
+                {
+                    lease.on_response(&response, Instant::now(), &mut self.notices);
+                } else {
+                    self.arrivals.push(Arrival::Packet(*line), packet);
                 }
             }
-            if self.queued.len() == before {
+            if is_drained {
                 break;
             }
         }
@@ -224,7 +302,12 @@ impl AsFd for FeedSockets {
 
 impl Waitable for FeedSockets {
     fn next_deadline(&self) -> Duration {
-        if self.has_input() { Duration::ZERO } else { Duration::MAX }
+        if self.has_input() {
+            return Duration::ZERO;
+        }
+        let tcp_due = self.tcp_feeds.values().map(TcpFeed::due);
+        let due = tcp_due.chain(self.lease.as_ref().map(|lease| lease.due)).min();
+        due.map_or(Duration::MAX, |due| due.saturating_duration_since(Instant::now()))
     }
 }
 

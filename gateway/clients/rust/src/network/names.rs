@@ -41,6 +41,19 @@ impl Names {
         hosts.split(',').map(str::trim).map(parse_host).collect::<Result<_, _>>().map(Self)
     }
 
+    /// As [`Self::parse`], and waits for the first address.
+    pub(crate) fn resolve(hosts: &str, option: &str) -> Result<Self, Error> {
+        let mut names = Self::parse(hosts, option)?;
+        while names.endpoints().is_empty() {
+            if names.0.iter().all(|host| host.failure.is_some()) {
+                let causes = names.unresolved().join("; ");
+                return Err(Error::invalid(format_args!("{option}: {causes}")));
+            }
+            std::thread::sleep(Duration::from_millis(1));
+        }
+        Ok(names)
+    }
+
     /// The host without its port.
     pub(crate) fn name(&self, host: usize) -> &str {
         let (name, _) = self.0[host].text.rsplit_once(':').expect("every host has a port");
@@ -58,10 +71,6 @@ impl Names {
             }
         }
         endpoints
-    }
-
-    pub(crate) fn have_all_failed(&self) -> bool {
-        self.0.iter().all(|host| host.failure.is_some())
     }
 
     pub(crate) fn unresolved(&self) -> Vec<String> {
@@ -82,6 +91,9 @@ impl Host {
     fn refresh(&mut self) {
         if let Some(lookup) = &self.lookup {
             match lookup.try_recv() {
+                Ok(Ok(addresses)) if addresses.is_empty() => {
+                    self.failure = Some("no address".into())
+                }
                 Ok(Ok(addresses)) => self.addresses = addresses,
                 Ok(Err(error)) => self.failure = Some(error.to_string()),
                 Err(_) => return,
