@@ -3,7 +3,7 @@
 use crate::unicast::Datagrams;
 use marketdata::packet::PACKET_BYTES_MAX;
 use net::multicast::af_xdp::XdpUnavailable;
-use net::multicast::udp::UnicastSocket;
+use net::multicast::udp::{SEND_BUFFER_BYTES, UnicastSocket};
 use net::multicast::unicast_batch::UnicastBatch;
 use net::multicast::xdp_unicast::XdpUnicast;
 use std::io;
@@ -48,6 +48,17 @@ impl UnicastPort {
         let source = SocketAddrV4::new(source, self.address.port());
         self.xdp = Some(XdpUnicast::open(interface, queue, source, PACKET_BYTES_MAX)?);
         Ok(())
+    }
+
+    /// The warning about a small send buffer. Packets for a host of the local network that is switched
+    /// off wait in it for ARP, up to 208 KiB for each such host.
+    pub fn describe_small_buffer(&self) -> Option<String> {
+        let bytes = self.socket.send_buffer_bytes().filter(|bytes| *bytes < SEND_BUFFER_BYTES)?;
+        Some(format!(
+            "unicast: the send buffer has only {} KiB, so subscribers that are switched off can cost \
+             the others packets\n  fix: sysctl net.core.wmem_max={SEND_BUFFER_BYTES}, and restart",
+            bytes >> 10
+        ))
     }
 
     /// Published packets that could not be sent, counted once per address, for the monitor.

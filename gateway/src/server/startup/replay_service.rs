@@ -91,6 +91,11 @@ pub(super) fn open_replay(
     let transport =
         net::stream::proxied::behind_proxies(transport, limits, config.trusted_proxies()?);
     let has_unicast = !feed.unicast.is_empty() || feed.unicast_leases_max > 0;
+    let leaves_host = feed.unicast.iter().any(|to| !to.ip().is_loopback())
+        || feed.unicast_leases_max > 0 && !address.ip().is_loopback();
+    if leaves_host && let Some(warning) = datagrams.describe_small_buffer() {
+        ProblemKind::SetupIsLimited.raise("unicast send buffer", warning);
+    }
     if has_unicast && feed.transport == FeedTransport::Xdp {
         // A queue takes one socket, and that of the lines belongs to another thread.
         let queue = feed.xdp_queue.saturating_add(1);
@@ -137,8 +142,7 @@ pub(super) fn open_replay(
     let (requester, books) = book_requests(SnapshotCycle::new(channel + 1, feed.epoch));
     let viewer = Viewer::new(views, reader, trading_day)
         .with_books_on_demand(requester, channel, feed.epoch);
-    let (snapshot_tap, mut snapshots) = tap(SNAPSHOT_TAP_PACKETS);
-    snapshots.set_open(has_unicast);
+    let (snapshot_tap, snapshots) = tap(SNAPSHOT_TAP_PACKETS);
     snapshot_lines.taps.push(snapshot_tap);
     let fanout = Fanout::new(feed.unicast.clone(), feed.unicast_leases_max.into());
     let service = FeedService { tap: packets, snapshots, supply, viewer, tcp, udp, fanout };

@@ -141,8 +141,8 @@ impl XdpSender {
     }
 
     /// Like `send`, to the destination of `headers` instead of the groups.
-    pub(super) fn send_with(&mut self, headers: &Headers, packet: &[u8]) {
-        self.enqueue(&headers.of(packet.len(), sum(packet)), packet);
+    pub(super) fn send_with(&mut self, headers: &Headers, identification: u16, packet: &[u8]) {
+        self.enqueue(&headers.of_fragmentable(packet.len(), sum(packet), identification), packet);
     }
 
     fn enqueue(&mut self, headers: &[u8], packet: &[u8]) {

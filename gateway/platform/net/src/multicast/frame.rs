@@ -12,6 +12,7 @@ const ETHERNET_BYTES: usize = 14;
 const IP_BYTES: usize = 20;
 const UDP_BYTES: usize = 8;
 const UDP: u8 = 17;
+const DONT_FRAGMENT: u16 = 0x4000;
 
 /// An Ethernet address.
 pub(crate) type Mac = [u8; 6];
@@ -48,7 +49,8 @@ impl Headers {
         ethernet[12..].copy_from_slice(&0x0800_u16.to_be_bytes());
         let (ip, udp) = rest.split_at_mut(IP_BYTES);
         ip[0] = 0x45; // Version 4, five words.
-        ip[6] = 0x40; // Don't fragment; so nothing needs an identification.
+        // So nothing needs an identification.
+        ip[6..8].copy_from_slice(&DONT_FRAGMENT.to_be_bytes());
         ip[8] = ttl;
         ip[9] = UDP;
         ip[12..16].copy_from_slice(&source.ip().octets());
@@ -79,6 +81,21 @@ impl Headers {
         bytes[udp + 4..udp + 6].copy_from_slice(&udp_length.to_be_bytes());
         bytes[udp + 6..].copy_from_slice(&udp_checksum.to_be_bytes());
         bytes
+    }
+
+    /// As [`Self::of`], for a datagram that routers may fragment.
+    pub(super) fn of_fragmentable(
+        &self,
+        payload_bytes: usize,
+        payload_sum: u64,
+        identification: u16,
+    ) -> [u8; HEADERS_BYTES] {
+        let mut headers = self.clone();
+        let ip = &mut headers.bytes[ETHERNET_BYTES..];
+        ip[4..6].copy_from_slice(&identification.to_be_bytes());
+        ip[6..8].fill(0);
+        headers.ip_sum = self.ip_sum - u64::from(DONT_FRAGMENT) + u64::from(identification);
+        headers.of(payload_bytes, payload_sum)
     }
 }
 
@@ -150,6 +167,8 @@ mod tests {
             let ip = &bytes[14..34];
             let udp = &bytes[34..];
             assert_eq!(naive(ip), 0, "a header with its checksum adds up to nothing");
+            let unicast = headers.of_fragmentable(payload.len(), sum(&payload), random as u16);
+            assert_eq!((naive(&unicast[14..34]), unicast[20], &unicast[34..]), (0, 0, udp));
             let pseudo = [&ip[12..20], &[0, 17], &udp[4..6], udp, &payload].concat();
             assert_eq!(naive(&pseudo), 0, "{length}");
             assert_ne!(&udp[6..8], [0, 0], "that would be none");

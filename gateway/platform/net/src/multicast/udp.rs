@@ -2,8 +2,9 @@
 //! socket for datagrams to and from single peers.
 //!
 //! Sending never blocks: if the kernel has no room, the packet is dropped and counted, as on the
-//! network, and receivers recover it. Packets have the "don't fragment" flag, so packets that are
-//! too large for the path fail visibly instead of arriving in fragments.
+//! network, and receivers recover it. Multicast packets have the "don't fragment" flag, so packets
+//! that are too large for the path fail visibly. Unicast crosses VPNs and clouds, so it allows
+//! fragments.
 
 use std::io::{self, IoSlice};
 use std::mem::MaybeUninit;
@@ -70,8 +71,7 @@ impl MulticastSender {
 
     /// What the kernel has granted of [`SEND_BUFFER_BYTES`].
     pub(super) fn send_buffer_bytes(&self) -> Option<usize> {
-        // Linux reports twice the size, for its overhead.
-        self.socket.send_buffer_size().ok().map(|bytes| bytes / 2)
+        granted_send_buffer_bytes(&self.socket)
     }
 
     /// Sends one packet. If the kernel has no room, the packet is dropped and counted.
@@ -285,10 +285,13 @@ impl UnicastSocket {
         let socket = std::net::UdpSocket::bind(address)?;
         socket.set_nonblocking(true)?;
         enlarge_send_buffer(&SockRef::from(&socket))?;
-        if address.is_ipv4() {
-            forbid_fragments(&socket)?;
-        }
+        allow_fragments(&socket)?;
         Ok(Self { socket, dropped: AtomicU64::new(0) })
+    }
+
+    /// What the kernel has granted of [`SEND_BUFFER_BYTES`].
+    pub fn send_buffer_bytes(&self) -> Option<usize> {
+        granted_send_buffer_bytes(&SockRef::from(&self.socket))
     }
 
     /// The address to which it is bound.
@@ -359,6 +362,16 @@ fn enlarge_send_buffer(socket: &Socket) -> io::Result<()> {
     }
     socket_option::set(socket, libc::SOL_SOCKET, libc::SO_SNDBUFFORCE, SEND_BUFFER_BYTES as i32)
         .or_else(|_| socket.set_send_buffer_size(SEND_BUFFER_BYTES))
+}
+
+fn granted_send_buffer_bytes(socket: &Socket) -> Option<usize> {
+    // Linux reports twice the size, for its overhead.
+    socket.send_buffer_size().ok().map(|bytes| bytes / 2)
+}
+
+/// Routers may fragment too. The default relies on their ICMP messages, which firewalls drop.
+fn allow_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {
+    socket_option::set(socket, libc::IPPROTO_IP, libc::IP_MTU_DISCOVER, libc::IP_PMTUDISC_DONT)
 }
 
 fn forbid_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {

@@ -27,6 +27,8 @@ pub struct XdpUnicast {
     source: SocketAddrV4,
     next_hops: NextHops,
     refreshed: Instant,
+    /// Of the last datagram, by which a receiver joins its fragments.
+    identification: u16,
     /// The destinations since the last refresh; `None`: the next hop is unknown.
     headers: HashMap<SocketAddrV4, Option<Headers>>,
 }
@@ -49,7 +51,7 @@ impl XdpUnicast {
             .map_err(|error| XdpUnavailable::Kernel { what: "routes", error: error.to_string() })?;
         let refreshed = Instant::now();
         let headers = HashMap::new();
-        Ok(Self { sender, interface, source, next_hops, refreshed, headers })
+        Ok(Self { sender, interface, source, next_hops, refreshed, identification: 0, headers })
     }
 
     /// Queues a packet for the next [`Self::flush`]. `false`: the socket must send it.
@@ -61,7 +63,8 @@ impl XdpUnicast {
         match self.headers.entry(to) {
             Entry::Occupied(known) => {
                 let Some(headers) = known.get() else { return false };
-                self.sender.send_with(headers, packet);
+                self.identification = self.identification.wrapping_add(1);
+                self.sender.send_with(headers, self.identification, packet);
                 true
             }
             Entry::Vacant(first) => {
