@@ -21,7 +21,7 @@ use dbn::encode::dbn::MetadataEncoder;
 use dbn::flags::{LAST, SNAPSHOT};
 use dbn::{MboMsg, Metadata, RecordHeader, SType, SymbolMappingMsg};
 use dbn::{UNDEF_PRICE, UNDEF_TIMESTAMP, rtype};
-use marketdata::{BookMessage, FeedEvent, RestingOrder, State, VenueSubscriber};
+use marketdata::{BookMessage, FeedEvent, RestingOrder, SnapshotUse, State, VenueSubscriber};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, Phase, PhaseCode, Side};
 use std::collections::BTreeMap;
@@ -122,7 +122,13 @@ impl Dbn {
                 };
                 self.trade(trade.instrument.get(), side, trade.price, trade.qty);
             }
-            FeedEvent::State { instrument, .. } => {
+            // A stale book is right up to its last message, and the next ones continue it.
+            FeedEvent::State { instrument, state: State::Recovering }
+            | FeedEvent::Snapshot {
+                instrument,
+                used: SnapshotUse::Adopted | SnapshotUse::Differs,
+                ..
+            } => {
                 if let Some(known) = self.instruments.get_mut(&instrument) {
                     known.rebuild = true;
                 }
@@ -170,12 +176,8 @@ impl Dbn {
     fn on_definition(&mut self, definition: &md::InstrumentDefinition) {
         let number = definition.instrument.get();
         let symbol = definition.symbol;
-        let known = Instrument {
-            symbol,
-            lot: definition.lot_size,
-            phase: definition.phase,
-            rebuild: false,
-        };
+        let known =
+            Instrument { symbol, lot: definition.lot_size, phase: definition.phase, rebuild: true };
         let before = self.instruments.insert(number, known);
         let is_new = before.as_ref().is_none_or(|before| before.symbol != symbol);
         if let (Some(known), Some(before)) = (self.instruments.get_mut(&number), before) {
@@ -251,7 +253,7 @@ impl Dbn {
         self.put(&Mbo { instrument, action, side, order_id: 0, price, qty, flags: 0 });
     }
 
-    /// Writes a clear record and all orders of a book. A book that is not live is only cleared.
+    /// Writes a clear record and all orders of a book. One that is recovering is only cleared.
     fn publish_book_change(&mut self, instrument: u32, subscriber: &VenueSubscriber) {
         self.close_event();
         self.received = utc_now_ns();
@@ -267,7 +269,7 @@ impl Dbn {
         };
         self.put(&clear);
         let report =
-            subscriber.instrument(instrument).filter(|report| report.state() == State::Live);
+            subscriber.instrument(instrument).filter(|report| report.state() != State::Recovering);
         for order in report.into_iter().flat_map(|report| report.book().walk()) {
             let RestingOrder { order_id, side, price, qty, .. } = *order;
             let side = letter(side);

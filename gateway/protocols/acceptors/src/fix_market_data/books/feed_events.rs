@@ -148,6 +148,8 @@ fn on_definition(
     let number = definition.instrument.get();
     match changed.edit(listed, number) {
         Some(listed) => {
+            // Clients keep their books by symbol.
+            listed.rebuild |= listed.definition.symbol != definition.symbol;
             listed.definition = *definition;
             // The instrument has moved, and its trade ids and sequences continue elsewhere.
             if std::mem::replace(&mut listed.source, partition) != partition {
