@@ -71,9 +71,14 @@ impl Listener {
 
     /// Interrupts it, as Ctrl-C does; returns all that it has printed. Its exit code must be 0.
     pub fn finish(self) -> Vec<Value> {
-        let pid = self.child.id().to_string();
-        assert!(Command::new("kill").args(["-INT", &pid]).status().unwrap().success());
+        self.signal("INT");
         self.lines()
+    }
+
+    /// Sends the signal with this name.
+    pub fn signal(&self, name: &str) {
+        let pid = self.child.id().to_string();
+        assert!(Command::new("kill").args([&format!("-{name}"), &pid]).status().unwrap().success());
     }
 
     /// Waits until it ends by itself; returns all that it has printed. Its exit code must be 0.

@@ -227,6 +227,22 @@ impl Venue {
         assert_eq!(self.wait_for_exit(), Some(0), "{}", self.log());
     }
 
+    /// Leaves a stopped venue as retention does: its feed history begins at its last snapshot.
+    pub fn delete_feed_history(&self) {
+        for file in std::fs::read_dir(self.data().join("feed")).unwrap() {
+            let path = file.unwrap().path();
+            if path.extension().is_some_and(|it| it == "hist" || it == "idx") {
+                std::fs::remove_file(path).unwrap();
+            }
+        }
+    }
+
+    /// Whether it has written a snapshot of its state.
+    pub fn has_snapshot(&self) -> bool {
+        let mut files = std::fs::read_dir(self.data().join("snapshots")).into_iter().flatten();
+        files.any(|file| file.unwrap().path().extension().is_some_and(|it| it == "snap"))
+    }
+
     /// Starts it with pipes for its output, which are closed once it is ready.
     pub fn launch_unheard(&mut self) {
         let mut command = self.command();

@@ -2,12 +2,14 @@
 //!
 //! nft drops packets between them by count. The subscriber requests what both lines have lost, and
 //! in the end its books equal those of the venue. `xdp.rs` tests lines that are sent by AF_XDP, and
-//! `cluster.rs` three hosts between which the network is cut.
+//! `cluster.rs` three hosts between which the network is cut. `subscribers.rs` has every kind of
+//! subscriber behind a router.
 //!
 //! Needs root, `ip` and `nft`.
 
 mod busy_poll;
 mod cluster;
+mod subscribers;
 mod xdp;
 mod xdp_orders;
 

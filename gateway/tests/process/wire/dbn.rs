@@ -43,6 +43,37 @@ fn sorted(orders: &Value) -> Vec<Value> {
 
 #[test]
 #[ignore = "full tier: Databento's library"]
+fn a_dbn_file_is_consistent_across_a_gap_that_is_repaired() {
+    let Some(python) = python(&["databento-dbn"]) else { return };
+    let venue = Setup::on(MIO).set("feed.unicast_leases_max", 1);
+    let mut venue = venue.set("feed.replay", testkit::free_address()).start();
+    let file = venue.directory().join("gap.dbn");
+    let mut client = venue.log_on("CLIENT1");
+    for name in ["gone", "stays"] {
+        client.order(name, "1", "1", "10");
+        client.expect("35=8 150=0");
+    }
+    let arguments = ["--lease", "--replay", venue.replay(), "--orders", "--print", "--dbn"];
+    let mut listener = venue.listen(&[&arguments[..], &[file.to_str().unwrap()]].concat());
+    listener.wait_until_live("ACME");
+    // The restart ends the lease, and the paused listener cannot renew it.
+    listener.signal("STOP");
+    venue.kill_9();
+    venue.launch();
+    let mut client = venue.reconnect(&client);
+    client.send("F", "41=gone|11=cancel|55=ACME|54=1|60=NOW|");
+    let gone = client.expect("35=8 150=4");
+    venue.operate_ok("show firms");
+    listener.signal("CONT");
+    listener.wait_for_order("OrderDelete", gone.get("37").unwrap());
+    assert!(listener.has(|line| line["type"] == "state" && line["state"] == "stale"));
+    let lines = listener.finish();
+    assert_eq!(orders(&lines).len(), 1);
+    assert_eq!(sorted(&read(&python, &file)["orders"]), orders(&lines));
+}
+
+#[test]
+#[ignore = "full tier: Databento's library"]
 fn a_dbn_file_has_the_books_and_trades_of_the_feed() {
     let Some(python) = python(&["databento-dbn"]) else { return };
     let venue = Setup::on(MIO).set("feed.replay", "127.0.0.1:0").start();

@@ -4,6 +4,7 @@
 mod admission;
 mod clock;
 mod dbn;
+mod direct_feed;
 mod extremes;
 mod gateways;
 mod long_sessions;
