@@ -20,7 +20,7 @@ use anyhow::{Context, anyhow};
 use engine::Event;
 use net::BoxedTransport;
 use net::stream::proxied::behind_proxies;
-use net::stream::timestamps::TimestampSource;
+use net::stream::timestamps::{TimestampSource, try_timestamps};
 use net::stream::tls::TlsTransport;
 use problems::ProblemKind;
 use std::net::SocketAddr;
@@ -105,18 +105,34 @@ fn configure_receiving(
     };
     transport.enable_timestamps(source).map_err(|error| {
         let fix = "remove the key, or use the transport uring or mio";
-        config.error("host.receive_timestamps", format!("transport {name}: {error}"), fix).into()
-    })
+        config.error("host.receive_timestamps", format!("transport {name}: {error}"), fix)
+    })?;
+    check_timestamps();
+    Ok(())
 }
 
 fn enable_default_timestamps(transport: &mut BoxedTransport) {
-    if let Err(error) = transport.enable_timestamps(TimestampSource::Software) {
-        let text = format!(
-            "the network stack has no receive timestamps ({error}), so a request has the time \
-             priority of its connection's first unread byte"
-        );
-        ProblemKind::SetupIsLimited.raise("receive timestamps", text);
+    match transport.enable_timestamps(TimestampSource::Software) {
+        Ok(()) => check_timestamps(),
+        Err(error) => report_missing_timestamps(&error.to_string()),
     }
+}
+
+fn check_timestamps() {
+    static CHECKED: std::sync::Once = std::sync::Once::new();
+    CHECKED.call_once(|| match try_timestamps() {
+        Ok(true) => {}
+        Ok(false) => report_missing_timestamps("it accepts the option, but reads come without any"),
+        Err(error) => tracing::info!("receive timestamps were not tried on loopback: {error}"),
+    });
+}
+
+fn report_missing_timestamps(cause: &str) {
+    let text = format!(
+        "the network stack has no receive timestamps ({cause}), so a request has the time \
+         priority of its connection's first unread byte"
+    );
+    ProblemKind::SetupIsLimited.raise("receive timestamps", text);
 }
 
 /// Listens with all transports. Returns the address of each listener.

@@ -197,6 +197,10 @@ impl MioTransport {
         let io = Io { may_read: true, may_write: true, ..Io::default() };
         let slot = self.connections.admit(listener, peer, io)?;
         let stream = self.connections.at(slot).io.stream.insert(stream);
+        if let Some(source) = self.timestamps {
+            // Under XLIO and VMA it is not inherited. The listener has accepted the same option.
+            let _ = source.enable(&*stream);
+        }
         if let Some(slots) = &mut self.busy_polled
             && busy_poll::check_queue(&*stream)
         {

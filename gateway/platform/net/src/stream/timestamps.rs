@@ -2,13 +2,18 @@
 
 use crate::socket_option;
 use socket2::{Domain, Socket, Type};
-use std::io;
+use std::io::{self, Write};
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::os::fd::{AsFd, AsRawFd};
+use std::time::{Duration, Instant};
 
 /// The control message: a header, then the software, an unused and the hardware time.
 pub(super) const CONTROL_BYTES: usize = 64;
 const _: () = assert!(size_of::<libc::cmsghdr>() == 16 && size_of::<libc::timespec>() == 16);
 const NS_PER_S: i64 = 1_000_000_000;
+/// Linux begins to record times shortly after the first socket has requested them.
+const TRIAL_TIMEOUT: Duration = Duration::from_millis(500);
+const TRIAL_INTERVAL: Duration = Duration::from_micros(200);
 
 /// Who records when a packet arrives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,7 +34,7 @@ pub(super) struct Timestamps {
 }
 
 impl TimestampSource {
-    /// Requests timestamps. Accepted sockets inherit this from their listener.
+    /// Requests timestamps. On Linux, accepted sockets inherit this from their listener.
     pub fn enable(self, socket: impl AsFd) -> io::Result<()> {
         let mut flags = libc::SOF_TIMESTAMPING_RX_SOFTWARE | libc::SOF_TIMESTAMPING_SOFTWARE;
         if self == Self::Hardware {
@@ -99,6 +104,30 @@ impl TimestampSource {
             }
         };
         u64::try_from(ns).ok()
+    }
+}
+
+/// Whether reads on a connection over loopback have a timestamp. Some stacks accept the option, and
+/// give none.
+///
+/// # Errors
+/// The trial was not possible, as on a host without loopback.
+pub fn try_timestamps() -> io::Result<bool> {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+    let receiver = TcpStream::connect_timeout(&listener.local_addr()?, TRIAL_TIMEOUT)?;
+    receiver.set_read_timeout(Some(TRIAL_TIMEOUT))?;
+    TimestampSource::Software.enable(&receiver)?;
+    let (mut sender, _) = listener.accept()?;
+    sender.set_nodelay(true)?;
+    let started = Instant::now();
+    loop {
+        let is_last = started.elapsed() >= TRIAL_TIMEOUT;
+        sender.write_all(&[0])?;
+        let (_, arrival_ns) = TimestampSource::Software.read(&receiver, &mut [0])?;
+        if arrival_ns.is_some() || is_last {
+            return Ok(arrival_ns.is_some());
+        }
+        std::thread::sleep(TRIAL_INTERVAL);
     }
 }
 
