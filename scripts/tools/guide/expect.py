@@ -1,5 +1,6 @@
 """Comparisons with the page, and waits for a condition."""
 
+import re
 import time
 from collections.abc import Callable
 
@@ -29,6 +30,17 @@ def expect_lines(shown: list[str], actual: list[str]) -> None:
     """The lines must be equal, apart from their alignment."""
     if [line.split() for line in shown] != [line.split() for line in actual]:
         raise Mismatch("\n".join(["the page has", *shown, "but the venue has", *actual]))
+
+
+def expect_excerpt(shown: list[str], actual: list[str]) -> None:
+    """As `expect_lines`, but a line `…` stands for any number of lines."""
+
+    def normalised(line: str) -> str:
+        return " ".join(line.split()) + "\n"
+
+    pattern = "".join(r"(?:.*\n)*" if line == "…" else re.escape(normalised(line)) for line in shown)
+    if not re.fullmatch(pattern, "".join(map(normalised, actual))):
+        raise Mismatch("\n".join(["the page has", *shown, "but the program prints", *actual]))
 
 
 def wait_for(description: str, condition: Callable[[], object]) -> None:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable
 from decimal import Decimal
 
-from .expect import Failure, Mismatch, expect_fields, expect_lines
+from .expect import Failure, Mismatch, expect_excerpt, expect_fields, expect_lines, wait_for
 from .feed import STATUS_MESSAGES, Subscriber
 from .fix import Session
 from .page import Step
@@ -27,6 +27,7 @@ class Player:
             r"(BUYER|SELLER) > (35=.*)\|": self.send,
             r"(BUYER|SELLER) < (35=.*)\|": self.expect_fix,
             r"\$ portcullis operate (.*)": self.operate,
+            r"\$ portcullis listen (.*)": self.listen,
             r"price bids offers demand supply volume": self.expect_auction_table,
             r"feed (\d+) (.*)": self.expect_change,
             r"status (.*)": self.expect_status,
@@ -81,6 +82,18 @@ class Player:
 
     def operate(self, arguments: str) -> None:
         expect_lines(self.shown_output, self.venue.operate(*shlex.split(arguments)).splitlines())
+
+    def listen(self, arguments: str) -> None:
+        output = ""
+
+        # On an overloaded machine, `--seconds` can end before the book is live.
+        def has_live_book() -> bool:
+            nonlocal output
+            output = self.venue.listen(*shlex.split(arguments))
+            return " live, " in output
+
+        wait_for("a live order book", has_live_book)
+        expect_excerpt(self.shown_output, output.splitlines())
 
     def kill_host(self, host: str) -> None:
         has_clients = host == self.venue.leader

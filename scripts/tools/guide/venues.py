@@ -72,6 +72,9 @@ class Venue:
     def operate(self, *arguments: str) -> str:
         return self._run("operate", "--data", self.leader, *arguments)
 
+    def listen(self, *arguments: str) -> str:
+        return self._run("listen", *arguments)
+
     def show(self, table: str, *options: str) -> list[dict[str, Any]]:
         return list(json.loads(self.operate("--json", *options, "show", table))["rows"])
 
