@@ -56,6 +56,7 @@ use accounts::entry::{Entry, Queue};
 use accounts::keyring::Keyring;
 use accounts::keys::{Keys, Venue};
 use accounts::orders::Retention;
+use accounts::rate_shares::RateShares;
 use admin::secrets::SecretsKey;
 use admin_api::AdminApi;
 use admission::{Admission, Payer};
@@ -72,7 +73,9 @@ use rest::private::AHEAD_MS;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicI64;
-use std::sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{
+    Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard,
+};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use storage::log_stream::batches::{Batches, Next};
 use storage::log_stream::{Rejection, Source, StartAt, StreamError};
@@ -166,6 +169,7 @@ pub struct Trading {
     rejections: Limits<String>,
     /// Until this time, in milliseconds since 1970, orders leave the venue's rate limit to cancels.
     cancels_first_until: AtomicI64,
+    rate_shares: Mutex<RateShares>,
 }
 
 impl Trading {
@@ -186,7 +190,14 @@ impl Trading {
         let (entry, queue) = Entry::new();
         let rejections = Limits::of_ten_seconds();
         let cancels_first_until = AtomicI64::new(0);
-        Ok((Self { keys, venue, entry, orders, rejections, cancels_first_until }, queue))
+        let rate_shares = Mutex::new(RateShares::new(std::time::Instant::now()));
+        let trading =
+            Self { keys, venue, entry, orders, rejections, cancels_first_until, rate_shares };
+        Ok((trading, queue))
+    }
+
+    fn rate_shares(&self) -> MutexGuard<'_, RateShares> {
+        self.rate_shares.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -470,6 +481,9 @@ fn follow(app: &App, source: Source) -> anyhow::Result<()> {
             if let Some(trading) = &app.trading {
                 let rules = app.exchange().engine().map(engine::Engine::active_rules);
                 rules.inspect(|rules| trading.entry.set_rules(*rules));
+                if news.accounts.has_met_rate_limit {
+                    trading.rate_shares().on_limit(std::time::Instant::now());
+                }
                 trading.entry.on_logged(std::mem::take(&mut news.accounts.logged));
             }
             if !is_first {

@@ -3,7 +3,7 @@
 //! (`reports.rs`, `orders.rs`). `keyring.rs` and `reload.rs` keep the keys current; `funds.rs`
 //! follows the ledger; `customers.rs` has the accounts that have keys instead of a session;
 //! `outcomes.rs` recognises a repeated request, with `notices.rs`; `diagnosis.rs` explains a
-//! rejected logon.
+//! rejected logon; `rate_shares.rs` decides who gives way at the venue's rate limit.
 
 pub(crate) mod customers;
 pub(crate) mod diagnosis;
@@ -14,6 +14,7 @@ pub mod keys;
 pub(crate) mod notices;
 pub mod orders;
 pub(crate) mod outcomes;
+pub(crate) mod rate_shares;
 pub(crate) mod reload;
 mod reports;
 pub mod requests;
@@ -101,6 +102,8 @@ pub struct AccountNews {
     pub reported: Vec<Reported>,
     /// Requests of this process.
     pub logged: Vec<Logged>,
+    /// The venue has rejected one of them for the rate of the session.
+    pub(crate) has_met_rate_limit: bool,
     /// The instruments of the reported orders, by session index.
     pub changed: BTreeMap<u32, BTreeSet<usize>>,
     /// Effects of ledger entries, in order.
@@ -350,6 +353,7 @@ impl Accounts {
     fn end_command(&mut self, news: &mut AccountNews) {
         self.requests.end();
         news.logged.append(&mut self.requests.logged);
+        news.has_met_rate_limit |= std::mem::take(&mut self.requests.has_met_rate_limit);
         for (client, list) in std::mem::take(&mut self.requests.lists) {
             let viewers = self.list_viewers.remove(&list.orders[0].0).into_iter().flatten();
             for client in viewers.chain([SessionIndex(client - 1)]) {

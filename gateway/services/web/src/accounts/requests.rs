@@ -17,7 +17,7 @@ use engine::log::command::{customer_of, head, sent_for};
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{CancelCause, ListType};
+use sbe_schemas::types::{CancelCause, ListType, Verdict};
 use std::collections::{BTreeMap, HashMap};
 
 /// Unfinished requests: those of this process, and everybody's signed requests, order lists and
@@ -34,6 +34,8 @@ pub struct Requests {
     resumed: Option<u64>,
     /// Output: progress of the requests of this process, in log order.
     pub logged: Vec<Logged>,
+    /// Output: the venue has rejected one of them for the rate of the session.
+    pub(super) has_met_rate_limit: bool,
     /// Output: accepted order lists, with their session numbers.
     pub lists: Vec<(u32, List)>,
     pub(super) outcomes: Outcomes,
@@ -78,6 +80,7 @@ impl Requests {
         };
         let is_logon = header(command).is_ok_and(|h| h.template_id.get() == j::Logon::TEMPLATE_ID);
         let awaited = (is_awaited && !is_logon).then(|| head.msg_seq_num.get());
+        self.has_met_rate_limit |= is_awaited && head.verdict.known() == Some(Verdict::Throttled);
         let list = j::NewOrderList::view(command).ok().map(|list| *list.block);
         if let Ok((mass, ..)) = j::MassAction::decode(command) {
             self.mass_cancels.insert((client, seq), *mass);

@@ -71,6 +71,9 @@ impl ApiError {
 
     /// Seconds until the rate limit that has rejected the request begins again.
     pub(super) fn retry_after_s(&self) -> Option<i64> {
+        if *self == Self::over_shared_rate() {
+            return Some(1);
+        }
         let seconds = super::limits::seconds_left();
         let seconds = if self.code == -1015 { (seconds - 1) % 10 + 1 } else { seconds };
         (self.status == StatusCode::TOO_MANY_REQUESTS).then_some(seconds)
@@ -263,6 +266,13 @@ impl ApiError {
     pub fn too_many_orders(limit: u32) -> Self {
         let message =
             format!("Too many new orders; current limit is {limit} orders per 10 SECOND.");
+        Self { status: StatusCode::TOO_MANY_REQUESTS, ..Self::new(-1015, message) }
+    }
+
+    /// The session that carries the requests of all keys is at the venue's rate limit.
+    pub(super) fn over_shared_rate() -> Self {
+        let message = "Too many new orders; the rate limit that all keys of this server share is \
+                       reached. The request was not executed and can be sent again.";
         Self { status: StatusCode::TOO_MANY_REQUESTS, ..Self::new(-1015, message) }
     }
 

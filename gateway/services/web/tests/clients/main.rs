@@ -37,6 +37,7 @@ mod sandbox;
 #[allow(dead_code, unreachable_pub, reason = "only PostgreSQL is needed here")]
 mod servers;
 mod shapes;
+mod shared_rate;
 mod socket;
 mod socket_limits;
 mod streams;

@@ -129,10 +129,12 @@ pub(crate) async fn cancel_and_place(
     request: CancelReplace,
 ) -> Result<Replaced, ApiError> {
     let CancelReplace { mode, new, old_id, old_name, name, restriction, .. } = request;
-    // The order stays if its replacement is invalid, unless a copy has cancelled it already.
+    // The order stays if its replacement is invalid or over the rate limit, unless a copy has
+    // cancelled it already.
     let checked = new.fields(requested, &requested.app.exchange(), 1);
     if requested.remembered(&requested.app.exchange(), 0).is_none() {
         checked?;
+        requested.check_rate_share()?;
     }
     let key = requested.order_key(&new.symbol, old_id, old_name, "cancelOrderId")?;
     requested.await_order(key).await;

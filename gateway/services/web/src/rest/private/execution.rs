@@ -187,8 +187,7 @@ impl PrivateRequest<'_> {
         outcome
     }
 
-    /// All keys share the venue's rate limit for this instance. A cancel that exceeds it is sent
-    /// again, and other requests wait meanwhile.
+    /// A cancel that the venue has throttled is sent again, and other requests wait meanwhile.
     async fn send_cancels_first(
         &self,
         step: Step,
@@ -199,7 +198,11 @@ impl PrivateRequest<'_> {
             while now_ms() < pause.load(Ordering::Relaxed) && Instant::now() < self.until {
                 sleep(POLL_INTERVAL).await;
             }
-            return self.send(step, request).await;
+            // The rate limit does not count the Heartbeat that moves funds.
+            if step.msg_type == msg_type::HEARTBEAT {
+                return self.send(step, request).await;
+            }
+            return self.send_within_rate(step, request).await;
         }
         loop {
             let outcome = self.send(step, request.clone()).await?;
@@ -211,7 +214,11 @@ impl PrivateRequest<'_> {
         }
     }
 
-    async fn send(&self, step: Step, request: Request) -> Result<Arc<Outcome>, ApiError> {
+    pub(super) async fn send(
+        &self,
+        step: Step,
+        request: Request,
+    ) -> Result<Arc<Outcome>, ApiError> {
         // The engine would execute each copy of a mass cancel, and of the Heartbeat that moves funds.
         if matches!(step.msg_type, msg_type::ORDER_MASS_CANCEL_REQUEST | msg_type::HEARTBEAT)
             && let Some(outcome) = self.claim(step).await?
@@ -223,6 +230,9 @@ impl PrivateRequest<'_> {
             self.turn.pass();
         }
         let own = async { queued?.await }.await.map(|response| Outcome::of(&response));
+        if own.as_ref().is_ok_and(|own| !own.is_throttled()) {
+            self.trading.rate_shares().on_accepted(self.key(), Instant::now().into_std());
+        }
         // A copy may have come first.
         let remembered = self.remembered(&self.app.exchange(), step.number);
         match (remembered, own) {

@@ -5,6 +5,7 @@
 //! | `orders.rs`, `lists.rs`, `cancels.rs`, `amend.rs` | requests that change orders |
 //! | `terms.rs` | checks an order and translates it to FIX |
 //! | `execution.rs` | sends a request to the venue, at most once |
+//! | `rate_limit.rs` | shares the venue's rate limit among the keys |
 //! | `turn.rs` | keeps the order of the requests of one WebSocket |
 //! | `queries.rs`, `account.rs`, `wallet.rs` | requests that only read |
 //! | `transfer.rs` | funds between partitions |
@@ -21,6 +22,7 @@ pub(crate) mod operator;
 pub mod orders;
 pub mod payloads;
 pub(crate) mod queries;
+mod rate_limit;
 pub(crate) mod terms;
 pub(crate) mod transfer;
 pub(crate) mod turn;

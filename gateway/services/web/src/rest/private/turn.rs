@@ -24,7 +24,8 @@ impl Sequence {
             if let Some(previous) = previous {
                 let _ = previous.await; // Dropping the sender passes the turn.
             }
-            Turn(Mutex::new(Held { next: Some(next), running: Some(running.read_owned().await) }))
+            let running = Some(running.read_owned().await);
+            Turn(Mutex::new(Held { next: Some(next), is_passed: false, running }))
         }
     }
 }
@@ -36,13 +37,20 @@ pub(crate) struct Turn(Mutex<Held>);
 #[derive(Default)]
 struct Held {
     next: Option<oneshot::Sender<()>>,
+    is_passed: bool,
     running: Option<OwnedRwLockReadGuard<()>>,
 }
 
 impl Turn {
     /// Lets the next request start.
     pub(super) fn pass(&self) {
-        self.held().next = None;
+        let mut held = self.held();
+        held.is_passed |= held.next.take().is_some();
+    }
+
+    /// Whether a later request of the connection may have started.
+    pub(super) fn is_passed(&self) -> bool {
+        self.held().is_passed
     }
 
     /// Waits until all earlier requests have their responses, unless the turn has been passed.
