@@ -1,6 +1,7 @@
 //! The log stream port of a host that has no log yet. It only reports its status, so that the hosts
 //! of a new cluster can agree on a founder.
 
+use crate::log_stream::entrance::Connection;
 use crate::log_stream::messages::Kind;
 use crate::membership::Shared;
 use std::io;
@@ -9,7 +10,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
-use sys::tcp::encrypted::{EncryptedListener, SharedKey, Unproven};
+use sys::tcp::encrypted::{EncryptedListener, SharedKey};
+use sys::tcp::handshakes::Handshakes;
 use sys::threads::thread::spawn;
 use sys::timeouts::with_slack;
 
@@ -42,14 +44,16 @@ impl Lobby {
         shared: Arc<Shared>,
     ) -> io::Result<Self> {
         let (listener, _) = EncryptedListener::open(address)?;
+        let mut handshakes = Handshakes::of(listener);
         let stop = Arc::<AtomicBool>::default();
         let stopped = Arc::clone(&stop);
         let thread = spawn("lobby", move || {
             while !stopped.load(Ordering::Acquire) {
-                let Some((peer, _)) = listener.accept(POLL_INTERVAL) else { continue };
-                let keys = keys.clone();
-                let shared = Arc::clone(&shared);
-                spawn("follower", move || drop(respond(peer, &keys, &shared)));
+                for (peer, _) in handshakes.poll(POLL_INTERVAL) {
+                    let Ok((_, connection)) = peer.prove_any(&keys) else { continue };
+                    let shared = Arc::clone(&shared);
+                    spawn("follower", move || drop(respond(connection, &shared)));
+                }
             }
         });
         Ok(Self { stop, thread: Some(thread) })
@@ -63,8 +67,7 @@ impl Drop for Lobby {
     }
 }
 
-fn respond(peer: Unproven, keys: &[SharedKey], shared: &Shared) -> io::Result<()> {
-    let (_, (mut sender, mut receiver)) = peer.prove_any(keys)?;
+fn respond((mut sender, mut receiver): Connection, shared: &Shared) -> io::Result<()> {
     if receiver.receive(with_slack(REQUEST_TIMEOUT))? == Some(&[Kind::Status as u8]) {
         sender.put(&[&[Kind::Status as u8], &serde_json::to_vec(&shared.status())?])?;
     }

@@ -1,7 +1,8 @@
 //! The venue's end of the log stream.
 //!
-//! One thread accepts followers, and each of them has a thread that reads the journal's files. So a
-//! slow follower costs its own connection and nothing else. Only committed batches are sent.
+//! One thread accepts followers and checks their keys. Each of them then has a thread that reads the
+//! journal's files. So a slow follower costs its own connection and nothing else. Only committed
+//! batches are sent.
 
 use crate::derived::snapshots::{Snapshots, Unusable};
 use crate::identity::Identity;
@@ -25,6 +26,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use sys::tcp::encrypted::{EncryptedListener, Sender, SharedKey, Unproven};
+use sys::tcp::handshakes::Handshakes;
 use sys::threads::{clock, thread};
 use sys::timeouts::with_slack;
 use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
@@ -192,17 +194,19 @@ impl LogStreamServer {
     /// Serves until `stop` is set and every follower has the end of the log.
     pub fn run(self, stop: &Arc<AtomicBool>) {
         let shared = Arc::new(self.shared);
+        let mut handshakes = Handshakes::of(self.listener);
         while !stop.load(Ordering::Acquire) {
-            let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
-            let shared = Arc::clone(&shared);
-            let stop = Arc::clone(stop);
-            thread::spawn("follower", move || match serve(peer, address, &shared, &stop) {
-                Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                    tracing::warn!("log stream: {address}: {error}");
-                }
-                Err(error) => tracing::debug!("log stream: {address} has left: {error}"),
-                Ok(()) => {}
-            });
+            for (peer, address) in handshakes.poll(LOOK_FOR_STOP) {
+                let proved = prove(peer, &shared).inspect_err(|error| log_end(address, error));
+                let Ok(peer) = proved else { continue };
+                let shared = Arc::clone(&shared);
+                let stop = Arc::clone(stop);
+                thread::spawn("follower", move || {
+                    if let Err(error) = serve(peer, address, &shared, &stop) {
+                        log_end(address, &error);
+                    }
+                });
+            }
         }
         let since = Instant::now();
         while !shared.followers.lock().is_empty() && since.elapsed() < with_slack(STOP_GRACE) {
@@ -211,18 +215,32 @@ impl LogStreamServer {
     }
 }
 
+/// A peer that has proved a key.
+struct Proved {
+    key: SharedKey,
+    connection: Connection,
+}
+
+fn prove(peer: Unproven, shared: &Shared) -> io::Result<Proved> {
+    let readers = shared.read_keys.lock().clone();
+    let (key, connection) = peer.prove_any([&shared.key].into_iter().chain(&readers))?;
+    Ok(Proved { key: key.clone(), connection })
+}
+
+fn log_end(address: SocketAddr, error: &io::Error) {
+    if error.kind() == io::ErrorKind::PermissionDenied {
+        tracing::warn!("log stream: {address}: {error}");
+    } else {
+        tracing::debug!("log stream: {address} has left: {error}");
+    }
+}
+
 /// Serves one connection, until it ends.
-fn serve(
-    peer: Unproven,
-    address: SocketAddr,
-    shared: &Shared,
-    stop: &AtomicBool,
-) -> io::Result<()> {
+fn serve(peer: Proved, address: SocketAddr, shared: &Shared, stop: &AtomicBool) -> io::Result<()> {
     let Shared { key, read_keys, stored, followers, followers_max, services } = shared;
-    let readers = read_keys.lock().clone();
-    let (proved, (sender, mut receiver)) = peer.prove_any([key].into_iter().chain(&readers))?;
-    let role = if key.accepts(proved) { PeerRole::Member } else { PeerRole::Reader };
-    let read_key = (role == PeerRole::Reader).then(|| (proved.clone(), read_keys.clone()));
+    let (sender, mut receiver) = peer.connection;
+    let role = if key.accepts(&peer.key) { PeerRole::Member } else { PeerRole::Reader };
+    let read_key = (role == PeerRole::Reader).then(|| (peer.key, read_keys.clone()));
     let mut to_peer = ToFollower { sender, read_key, takes_holes: false };
     let first = receiver.receive(with_slack(REQUEST_TIMEOUT))?.and_then(First::parse);
     match first {

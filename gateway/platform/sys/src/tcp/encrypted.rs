@@ -39,7 +39,7 @@ pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 /// Pause after a failed accept.
 const ACCEPT_RETRY: Duration = Duration::from_millis(10);
 /// Time in which a peer must prove the key.
-const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// A peer that does not read for so long is disconnected.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -102,14 +102,31 @@ impl EncryptedListener {
             // Without descriptors, the next attempt would fail at once as well.
             std::thread::sleep(ACCEPT_RETRY);
         }
-        accepted.map(|(stream, peer)| (Unproven(stream), peer))
+        accepted.map(|(stream, peer)| (Unproven(stream, Step::default()), peer))
+    }
+
+    pub(super) fn readable(&self) -> libc::pollfd {
+        poll::readable(&self.0)
     }
 }
 
 /// A connection whose peer has not proved the key.
-pub struct Unproven(TcpStream);
+pub struct Unproven(TcpStream, Step);
 
 impl Unproven {
+    pub(super) fn readable(&self) -> libc::pollfd {
+        poll::readable(&self.0)
+    }
+
+    /// Reads what has arrived of the peer's first message. Returns whether that is complete.
+    pub(super) fn read_some(&mut self) -> io::Result<bool> {
+        self.0.set_nonblocking(true)?;
+        match self.1.read(&self.0) {
+            Err(error) if error.kind() == ErrorKind::WouldBlock => Ok(false),
+            result => result.map(|_| true),
+        }
+    }
+
     /// Waits until the peer has proved the key.
     ///
     /// # Errors
@@ -127,14 +144,14 @@ impl Unproven {
         self,
         keys: impl IntoIterator<Item = &'k SharedKey>,
     ) -> io::Result<(&'k SharedKey, (Sender, Receiver))> {
-        self.0.set_nonblocking(false)?;
-        let stream = self.0;
+        let Self(stream, mut step) = self;
+        stream.set_nonblocking(false)?;
         prepare(&stream)?;
-        let step = read_step(&stream)?;
+        let step = step.read(&stream)?;
         for key in keys {
             for builder in key.secrets().flat_map(|secret| PATTERNS.map(|p| builder(p, secret))) {
                 let mut noise = builder?.build_responder().map_err(io::Error::other)?;
-                if noise.read_message(&step, &mut []).is_ok() {
+                if noise.read_message(step, &mut []).is_ok() {
                     write_step(&stream, &mut noise)?;
                     return Ok((key, ends(stream, noise)?));
                 }
@@ -174,12 +191,13 @@ fn handshake(stream: TcpStream, key: &SharedKey, pattern: &str) -> io::Result<(S
     prepare(&stream)?;
     let mut noise = builder(pattern, &key.own)?.build_initiator().map_err(io::Error::other)?;
     write_step(&stream, &mut noise)?;
-    let step = read_step(&stream).map_err(|error| match error.kind() {
+    let mut step = Step::default();
+    let step = step.read(&stream).map_err(|error| match error.kind() {
         // A peer that cannot read the first step hangs up.
         ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset => other_key(),
         _ => error,
     })?;
-    noise.read_message(&step, &mut []).map_err(|_| other_key())?;
+    noise.read_message(step, &mut []).map_err(|_| other_key())?;
     ends(stream, noise)
 }
 
@@ -219,12 +237,26 @@ fn write_step(mut stream: &TcpStream, noise: &mut HandshakeState) -> io::Result<
     stream.write_all(&step[..=length])
 }
 
-fn read_step(mut stream: &TcpStream) -> io::Result<Vec<u8>> {
-    let mut length = [0];
-    stream.read_exact(&mut length)?;
-    let mut step = vec![0; usize::from(length[0])];
-    stream.read_exact(&mut step)?;
-    Ok(step)
+/// What has arrived of a message of the handshake, which begins with its length.
+#[derive(Default)]
+struct Step(Vec<u8>);
+
+impl Step {
+    /// Reads the rest, and returns the message. After an error, a further call continues.
+    fn read(&mut self, mut stream: &TcpStream) -> io::Result<&[u8]> {
+        let mut buffer = [0; u8::MAX as usize];
+        loop {
+            let length = 1 + self.0.first().map_or(0, |length| usize::from(*length));
+            let missing = &mut buffer[..length - self.0.len()];
+            if missing.is_empty() {
+                return Ok(&self.0[1..]);
+            }
+            match uninterrupted(|| stream.read(missing))? {
+                0 => return Err(ErrorKind::UnexpectedEof.into()),
+                count => self.0.extend_from_slice(&missing[..count]),
+            }
+        }
+    }
 }
 
 fn other_key() -> io::Error {
@@ -556,12 +588,12 @@ mod tests {
         let first = accept(&listener).0;
         first.set_nonblocking(false).unwrap();
         let mut noise = builder(older, &key.own).unwrap().build_responder().unwrap();
-        assert!(noise.read_message(&read_step(&first).unwrap(), &mut []).is_err());
+        assert!(noise.read_message(Step::default().read(&first).unwrap(), &mut []).is_err());
         drop(first);
         let second = accept(&listener).0;
         second.set_nonblocking(false).unwrap();
         let mut noise = builder(older, &key.own).unwrap().build_responder().unwrap();
-        noise.read_message(&read_step(&second).unwrap(), &mut []).unwrap();
+        noise.read_message(Step::default().read(&second).unwrap(), &mut []).unwrap();
         write_step(&second, &mut noise).unwrap();
         client.join().unwrap();
     }

@@ -4,6 +4,8 @@
 pub mod client;
 pub mod encrypted;
 pub mod fence;
+#[doc(hidden)]
+pub mod handshakes;
 pub mod inbox;
 mod listener;
 #[cfg(not(counted))]

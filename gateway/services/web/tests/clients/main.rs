@@ -14,6 +14,7 @@ mod browser;
 mod customers;
 mod description;
 mod failover;
+mod floods;
 mod growth;
 mod live_changes;
 #[path = "../../../records/tests/records/load.rs"]

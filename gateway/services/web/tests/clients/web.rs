@@ -33,7 +33,9 @@ pub(crate) struct Running(pub(crate) Child);
 impl Drop for Running {
     fn drop(&mut self) {
         // Not `kill`: nginx would leave its workers behind.
-        let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        if self.0.try_wait().is_ok_and(|status| status.is_none()) {
+            let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        }
         let _ = self.0.wait();
     }
 }
