@@ -46,9 +46,18 @@ fn unless_shared_file(line: &str) -> Option<std::ops::Range<usize>> {
     Some(usize::from_str_radix(start, 16).ok()?..usize::from_str_radix(end, 16).ok()?)
 }
 
+const PRIVATE_UMASK: rustix::fs::Mode = rustix::fs::Mode::from_raw_mode(0o027);
+
 /// Files that this process creates from now on can be read by its group, and by nobody else.
 pub fn keep_files_private() {
-    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o027));
+    rustix::process::umask(PRIVATE_UMASK);
+}
+
+/// The same, unless the process was started with a stricter umask.
+#[doc(hidden)]
+pub fn keep_files_at_least_private() {
+    let inherited = rustix::process::umask(PRIVATE_UMASK);
+    rustix::process::umask(PRIVATE_UMASK | inherited);
 }
 
 /// Whether files there are kept in memory only.

@@ -205,7 +205,12 @@ fn run() -> anyhow::Result<()> {
         log.with_ansi(false).init()
     }
     let out = &mut std::io::stdout();
-    match Arguments::parse().command {
+    let command = Arguments::parse().command;
+    // Manual pages are the only files without members' data.
+    if !matches!(command, Command::Manual(_)) {
+        sys::host::keep_files_at_least_private();
+    }
+    match command {
         Command::Run(Run { print_config: true, .. }) => print!("{DEMO}"),
         Command::Run(Run { file, .. }) => {
             let config = file.read()?;

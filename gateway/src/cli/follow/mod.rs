@@ -67,6 +67,7 @@ pub fn run(args: &FollowArgs) -> anyhow::Result<ExitCode> {
         signal_hook::flag::register(signal, Arc::clone(&stop))
             .context("cannot listen for signals")?;
     }
+    sys::host::keep_files_at_least_private();
     let _lock = DataDir::lock(&args.data).with_context(|| {
         format!("{}: cannot use this directory; does a venue run on it?", args.data.display())
     })?;
