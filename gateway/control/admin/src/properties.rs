@@ -148,7 +148,7 @@ declare! {
         password_hash [Kept, Grant, OutsideDefinition],
         hmac_key [Kept, Grant, OutsideDefinition],
         ed25519_key [Kept, Grant, OutsideDefinition],
-        account [SessionAccount],
+        account [Grant, SessionAccount],
         firm [Grant, SessionAccount],
         drop_copy [Grant, Routing, SessionAccount],
         acts_for_others [Grant, Routing, SessionAccount],

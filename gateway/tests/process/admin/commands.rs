@@ -269,3 +269,31 @@ fn no_value_of_any_field_stops_the_venue_or_spoils_its_log() {
     restart(&mut venue);
     assert_eq!(run(&venue, "export").stdout, export);
 }
+
+#[test]
+fn a_subscription_ends_with_the_right_to_its_account() {
+    let venue = start();
+    venue.operate_ok("create firm 30");
+    for account in ["ANN", "BOB"] {
+        venue.operate_ok(&format!("create account 30/{account} shared=true"));
+    }
+    let log_on = |name: &str, settings: &str| {
+        let password = name.to_lowercase();
+        venue.operate_ok(&format!(
+            "create session {name} firm=30 {settings} password=text:{password}"
+        ));
+        venue.log_on(name)
+    };
+    let mut moved = log_on("MOVED", "account=ANN");
+    let mut sharing = log_on("SHARING", "account=BOB");
+    let mut copy = log_on("COPY", "drop_copy=true");
+    let effects = |command: &str| venue.operate_ok(command).to_string();
+
+    assert!(effects("set session MOVED account=BOB").contains("disconnects MOVED"));
+    moved.expect_skipping("35=5");
+    assert!(!effects("set account 30/ANN display_name=Ann").contains("disconnects"));
+    assert!(effects("set account 30/ANN shared=false").contains("disconnects SHARING"));
+    sharing.expect_skipping("35=5");
+    copy.send("1", "112=alive|");
+    copy.expect_skipping("35=0 112=alive");
+}

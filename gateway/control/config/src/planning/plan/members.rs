@@ -73,6 +73,9 @@ impl Planner<'_> {
         if !funded && edit.changes(&["funded"]) {
             self.effects.push("its orders are not checked against a balance".into());
         }
+        if account.shared == Some(false) && known.is_some_and(|known| !known.is_private) {
+            self.revoke_sharing_sessions(account.firm)?;
+        }
         self.plan_position_limits(edit, account.firm, define.account)?;
         let status = new_status(edit, known.map(|known| known.party.blocks));
         if let Some(status) = status {
@@ -86,6 +89,19 @@ impl Planner<'_> {
             MassActionScope::Account,
             j::MassAction { firm: define.firm, account: define.account, ..Message::ZERO },
         )
+    }
+
+    /// An account of the firm becomes private. Its trading sessions may have subscribed to it, or
+    /// from it to other accounts. Drop copies keep their right, and web gateways check each request.
+    fn revoke_sharing_sessions(&mut self, firm: u32) -> Checked {
+        for comp_id in self.store.sessions_of(firm) {
+            let Some(fields) = self.store.get(&Key::new(Kind::Session, comp_id)) else { continue };
+            let session = session_of(&fields);
+            if !session.drop_copy && !session.acts_for_others && !session.customers {
+                self.revoke(comp_id)?;
+            }
+        }
+        Ok(())
     }
 
     fn plan_position_limits(&mut self, edit: &Edit, firm: u32, account: [u8; 16]) -> Checked {
