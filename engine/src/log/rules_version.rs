@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 19;
+pub const RULES_VERSION: u16 = 20;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -329,4 +329,9 @@ conditions! {
     has_auction_collars: 19,
     /// After a loss of commands, OrderIDs are skipped too.
     skips_lost_order_ids: 19,
+
+    /// The response to any TestRequest counts for a dead-man timer as that to a probe does.
+    separates_all_responses: 20,
+    /// A call in which nothing can trade publishes the surplus of its market orders.
+    publishes_unmatched_surplus: 20,
 }

@@ -1,4 +1,4 @@
-//! Saves what rules 19 add to take orders out of the market: timers, stalls and refused names.
+//! Saves what rules 19 and 20 add to take orders out of the market: timers, stalls and refused names.
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
@@ -8,6 +8,9 @@ impl Engine {
     pub(super) fn save_protection_additions(&self, w: &mut Writer<'_>) {
         for session in &self.sessions {
             w.u64(session.last_probe_response);
+            if self.rules.separates_all_responses() {
+                w.u64(session.open_test_req_id);
+            }
         }
         for link in &self.partitions.links {
             w.u8(link.stall.map_or(0, |log| log as u8));
@@ -24,6 +27,9 @@ impl Engine {
     ) -> Result<(), SnapshotError> {
         for session in &mut self.sessions {
             session.last_probe_response = r.u64()?;
+            if self.rules.separates_all_responses() {
+                session.open_test_req_id = r.u64()?;
+            }
         }
         for link in &mut self.partitions.links {
             let code = r.u8()?;

@@ -232,7 +232,7 @@ impl Book {
     }
 
     fn expected(&self) -> Ending {
-        let first = self.call_after(0).result();
+        let first = self.call_after(0).indicative();
         let indicative = [first.price.unwrap_or(0), first.lots, first.surplus];
         let Some(extensions) =
             (0..=self.extensions_max()).find(|it| !self.call_after(*it).extends())

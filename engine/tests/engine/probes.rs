@@ -1,6 +1,6 @@
-//! The dead-man timer of a client whose FIX engine only responds to the venue's probes.
+//! The dead-man timer of a client whose FIX engine only responds to the venue's TestRequests.
 
-use crate::common::commands::slot_of;
+use crate::common::commands::{conn, head, logon, slot_of};
 use crate::play::{Play, Setup};
 use engine::log::command::seal_slot;
 use sbe_schemas::header::Message;
@@ -30,6 +30,28 @@ fn fills_with(venue: &str, dead_man: &str, respond_with: fn(u64) -> u64) -> usiz
     fills
 }
 
+/// The same while a standby tries to log on every second. `setup` precedes the client's Logon.
+fn fills_beside_standby(venue: &str, setup: &[&str], dead_man: &str, id_error: u64) -> usize {
+    let mut play = Play::new(&Setup::venue(venue));
+    setup.iter().for_each(|line| drop(play.act(line)));
+    play.act("disconnect");
+    play.act(&format!("logon dead={dead_man}"));
+    play.act("buy A 100 @ 100");
+    let mut fills = 0;
+    for second in 0..40 {
+        let events = play.act(&format!("s2: sell S{second} 1 @ 100 ioc"));
+        fills += events.iter().filter(|event| event.starts_with("trade")).count();
+        play.act("wait 1s");
+        let mut events = play.events.clone();
+        events.extend(play.rig.send(&logon(head(1, conn(9, second), 1), 30)));
+        play.rig.check_replay();
+        for request in events.iter().filter_map(|it| it.get::<j::TestRequestSent>()) {
+            respond(&mut play, request.test_req_id.get() + id_error);
+        }
+    }
+    fills
+}
+
 fn respond(play: &mut Play, test_req_id: u64) {
     let mut head = play.next_head(0, CommandFlags::EMPTY);
     let offset = slot_of(&j::Heartbeat { head }).len();
@@ -56,4 +78,19 @@ fn responses_restart_a_timer_that_heartbeats_would_restart() {
 #[test]
 fn a_heartbeat_with_another_test_req_id_restarts_any_timer() {
     assert_eq!(fills_with("", "3s", |id| id + 1), 40);
+}
+
+#[test]
+fn the_logons_of_a_standby_do_not_keep_the_orders_of_a_hung_client() {
+    assert_eq!(fills_beside_standby("", &[], "3s", 0), 3);
+    assert_eq!(fills_beside_standby("rules=19", &[], "3s", 0), 40);
+    assert_eq!(fills_beside_standby("rules=19", &["operator: upgrade"], "3s", 0), 3);
+    // A probe and the check for a sign of life are unanswered together.
+    assert_eq!(fills_beside_standby("", &["operator: hours 1 08:00 17:30"], "3s", 0), 3);
+}
+
+#[test]
+fn beside_a_standby_other_heartbeats_and_long_timers_work_as_before() {
+    assert_eq!(fills_beside_standby("", &[], "3s", 1000), 40);
+    assert_eq!(fills_beside_standby("", &[], "30s", 0), 40);
 }

@@ -56,6 +56,9 @@ impl Engine {
         if is_binary {
             return self.send_sequence(session, true, sink);
         }
+        if self.rules.separates_all_responses() {
+            self.sessions[session].open_test_req_id = self.seq;
+        }
         let request = j::TestRequestSent { test_req_id: self.seq.into() };
         self.send_to_session(session, &request, EventFlags::ADMIN, sink);
     }

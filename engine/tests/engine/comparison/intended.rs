@@ -70,6 +70,17 @@ pub(super) const CHANGES: &[Change] = &[
                 || leaves_other_room && (older.has_shortage() || newer.has_shortage())
         },
     },
+    Change {
+        rules: 20,
+        name: "a call in which nothing can trade shows the surplus of its market orders",
+        explains: |difference| {
+            let has_only_surplus = |market: &Market| {
+                let indicative = market.call.indicative();
+                indicative.price.is_none() && indicative.surplus != 0
+            };
+            difference.any_market(has_only_surplus) && difference.has_auction_event()
+        },
+    },
 ];
 
 impl Difference<'_> {

@@ -31,7 +31,7 @@ impl Oracle {
             None if i.phase == Phase::ClosingAuction => Phase::Closed,
             None => Phase::Continuous,
         };
-        self.call(at, i, next).result()
+        self.call(at, i, next).indicative()
     }
 }
 

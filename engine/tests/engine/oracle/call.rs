@@ -101,6 +101,17 @@ impl Call {
         self.collared().uncross(&allowed)
     }
 
+    /// What the feed shows: without a price, the surplus of the market orders.
+    pub(crate) fn indicative(&self) -> Indicative {
+        let result = self.result();
+        if result.price.is_some() {
+            return result;
+        }
+        let signed = |it: &CallOrder| if it.side == Side::Buy { it.lots } else { -it.lots };
+        let surplus = self.orders.iter().filter(|it| it.is_market).map(signed).sum();
+        Indicative { surplus, ..result }
+    }
+
     pub(crate) fn extends(&self) -> bool {
         let result = self.result();
         let mut fills = self.orders.iter().zip(self.fills(result));
