@@ -28,11 +28,7 @@ impl SecretsKey {
     /// # Errors
     /// There is none, or one is too short.
     pub fn read(place: &str) -> anyhow::Result<Self> {
-        let shown = if place.contains(':') && !place.starts_with("text:") {
-            place
-        } else {
-            "this location"
-        };
+        let shown = app::redaction::shown_place(place);
         let error =
             || format!("there is no text key of {KEY_BYTES_MIN} characters or more at {shown}");
         let text = app::keys::key_at(place, KEY_BYTES_MIN)

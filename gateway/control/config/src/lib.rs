@@ -11,10 +11,11 @@ use acceptors::auth::Secret;
 use acceptors::limits::ConnectionLimits;
 use acceptors::order_entry::connection::WireProtocol;
 pub use app::keys::{key_at, log_stream_key, public_key};
+use app::redaction::TomlError;
 pub use checks::ConfigError;
+use checks::first;
 pub(crate) use checks::limit_max;
 pub use checks::secrets::{KEY_BYTES_MIN, is_place};
-use checks::{first, place_of};
 pub(crate) use checks::{secrets::is_usable, text_of};
 use codecs::sbe::frame::Width;
 use codecs::trading_day::TradingDay;
@@ -72,7 +73,7 @@ pub const DEMO: &str = include_str!("demo.toml");
 /// Rings, sockets that listen, and connections before their logon, of each gateway after the first.
 const FILES_OF_GATEWAY: u64 = 64;
 /// Log, snapshots, message stores, feed history, sockets that listen, and connections before their
-/// logon.
+/// logon or, on the log stream, their handshake.
 const FILES_BESIDES_CONNECTIONS: u64 = 256;
 
 /// Names a table in errors: its position in a file, or its id.
@@ -179,7 +180,8 @@ impl Config {
     /// Reads the syntax and the types of a file.
     pub(crate) fn parse_unchecked(text: &str, file: &str) -> Result<Self, Vec<ConfigError>> {
         let mut config = config_file::tables_of(text).map_err(|error| {
-            let problem = config_file::with_option_keys(error.message().replace('\n', " "));
+            let shown = TomlError::new(text, error.span(), error.message());
+            let problem = config_file::with_option_keys(shown.problem());
             let is_missing = problem.starts_with("missing field");
             if is_missing && let Some(all) = required_keys::missing_in(text, file) {
                 return all;
@@ -191,7 +193,7 @@ impl Config {
                     if is_missing { "add it" } else { "correct or remove it" }
                 )
             });
-            let key = place_of(&error, text);
+            let key = shown.place();
             vec![ConfigError { file: file.into(), line: None, key, problem, fix }]
         })?;
         config.file = file.into();

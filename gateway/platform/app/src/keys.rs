@@ -1,5 +1,6 @@
 //! Reads keys from the environment, files, systemd credentials or the configuration itself.
 
+use crate::redaction::shown_place;
 use std::path::Path;
 use sys::tcp::encrypted::SharedKey;
 
@@ -53,14 +54,15 @@ pub fn log_stream_keys(place: &str) -> Result<Vec<SharedKey>, [String; 2]> {
     let lines = content.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii_end);
     let key = |line: &[u8]| (line.len() >= LOG_KEY_BYTES_MIN).then(|| SharedKey::new(line));
     lines.filter(|line| !line.is_empty()).map(key).collect::<Option<_>>().ok_or_else(|| {
-        let problem = format!("a line at {place:?} has fewer than {LOG_KEY_BYTES_MIN} bytes");
+        let place = shown_place(place);
+        let problem = format!("a line at {place} has fewer than {LOG_KEY_BYTES_MIN} bytes");
         [problem, "write one key per line, from `openssl rand -hex 32`".into()]
     })
 }
 
 fn no_log_key(place: &str) -> [String; 2] {
     [
-        format!("there is no key of {LOG_KEY_BYTES_MIN} bytes or more at {place:?}"),
+        format!("there is no key of {LOG_KEY_BYTES_MIN} bytes or more at {}", shown_place(place)),
         "write env:NAME or file:PATH, and give both hosts the same key, for example from \
              `openssl rand -hex 32`; text:KEY is for tests"
             .into(),

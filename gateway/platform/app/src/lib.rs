@@ -11,6 +11,7 @@ pub mod manual;
 pub mod metrics;
 pub mod operator;
 pub mod post;
+pub mod redaction;
 
 /// Version of the programs; a release build also names its commit.
 pub const VERSION: &str = env!("PORTCULLIS_VERSION");

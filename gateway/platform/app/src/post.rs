@@ -33,6 +33,6 @@ impl HttpPost {
 
 impl fmt::Display for HttpPost {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.url)
+        f.write_str(&crate::redaction::shown_url(&self.url))
     }
 }

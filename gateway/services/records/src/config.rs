@@ -3,6 +3,7 @@
 use crate::failure::Failure;
 use anyhow::{Context, anyhow, bail, ensure};
 use app::keys::log_stream_key;
+use app::redaction::{TomlError, may_have_password, shown_place};
 use problems::ProblemKind;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -164,7 +165,8 @@ impl Config {
     /// # Errors
     /// As [`Self::read`].
     pub fn parse(text: &str) -> anyhow::Result<Self> {
-        let config: Self = toml::from_str(text)?;
+        let config: Self = toml::from_str(text)
+            .map_err(|error| anyhow!("{}", TomlError::new(text, error.span(), error.message())))?;
         if config.store.is_empty() {
             bail!("there is no [[store]]\n  fix: add one, with sqlite = \"records.db\"");
         }
@@ -226,6 +228,7 @@ impl StoreTable {
         let others = [&self.postgres, &self.redis, &self.kafka, &self.archive];
         let kinds = others.into_iter().flatten().count() + usize::from(self.sqlite.is_some());
         ensure!(kinds == 1, "set one of sqlite, postgres, redis, kafka, archive");
+        self.check_no_password()?;
         ensure!(
             self.keep_days != Some(0),
             "keep_days = 0 would keep nothing\n  fix: remove it to keep all"
@@ -266,6 +269,26 @@ impl StoreTable {
         Ok(())
     }
 
+    /// Errors and `/status` name these places, and none of them can use a password.
+    fn check_no_password(&self) -> anyhow::Result<()> {
+        ensure!(
+            !self.sqlite.as_ref().is_some_and(|path| may_have_password(&path.to_string_lossy())),
+            "sqlite: expected the path of a file\n  fix: for a server, use the key postgres"
+        );
+        ensure!(
+            !self.kafka.as_ref().is_some_and(|brokers| brokers.contains('@')),
+            "kafka: expected brokers without a user\n  fix: set sasl.username and sasl.password in \
+             kafka_settings"
+        );
+        let bucket = self.archive.as_ref().and_then(|place| place.strip_prefix("s3://"));
+        ensure!(
+            !bucket.is_some_and(may_have_password),
+            "archive: expected s3://BUCKET/PREFIX without a key\n  fix: set AWS_ACCESS_KEY_ID and \
+             AWS_SECRET_ACCESS_KEY"
+        );
+        Ok(())
+    }
+
     pub(crate) fn is_database(&self) -> bool {
         self.sqlite.is_some() || self.postgres.is_some()
     }
@@ -293,5 +316,5 @@ pub(crate) fn secret(text: &str) -> Result<String, Failure> {
         return Ok(text.to_owned());
     }
     let found = app::keys::key_at(text, 1).and_then(|key| String::from_utf8(key).ok());
-    found.ok_or_else(|| Failure::Away(format!("there is no text at {text}")))
+    found.ok_or_else(|| Failure::Away(format!("there is no text at {}", shown_place(text))))
 }

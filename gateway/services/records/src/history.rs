@@ -12,6 +12,8 @@ use std::path::Path;
 use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
+/// The keys with which a PostgreSQL address of `key=value` pairs can begin.
+const FIRST_KEYS: [&str; 7] = ["host", "hostaddr", "port", "dbname", "user", "password", "sslmode"];
 
 /// A database of `portcullis-records`. It connects on demand.
 pub struct History {
@@ -21,7 +23,7 @@ pub struct History {
 }
 
 impl History {
-    /// `place`: `postgres://…`, or a file of SQLite.
+    /// `place`: `postgres://…`, its `key=value` pairs, or a file of SQLite.
     pub fn at(place: String) -> Self {
         Self::of_partition(place, 1)
     }
@@ -92,7 +94,9 @@ impl History {
 }
 
 fn is_postgres(place: &str) -> bool {
+    let first_key = place.split_once('=').map_or("", |(key, _)| key.trim());
     ["postgres://", "postgresql://"].iter().any(|scheme| place.starts_with(scheme))
+        || FIRST_KEYS.contains(&first_key)
 }
 
 /// Checks the form of a place for [`History::at`], without connecting.
@@ -102,8 +106,10 @@ fn is_postgres(place: &str) -> bool {
 pub fn check_place(place: &str) -> anyhow::Result<()> {
     if is_postgres(place) {
         Address::parse(place).map_err(Failure::away)?;
-    } else if place.is_empty() || place.contains("://") {
-        anyhow::bail!("write postgres://… or the path of a SQLite file");
+    } else if place.is_empty() || app::redaction::may_have_password(place) {
+        anyhow::bail!(
+            "write postgres://… or the path of a SQLite file, or pairs that begin with host="
+        );
     }
     Ok(())
 }

@@ -128,7 +128,7 @@ fn database(option: String) -> anyhow::Result<String> {
     let place = match key_at(&option, 1) {
         Some(kept) => String::from_utf8(kept).context("the address is not text")?,
         None if matches!(option.split_once(':'), Some(("env" | "file" | "credential", _))) => {
-            bail!("nothing is at {option}")
+            bail!("nothing is at {}", app::redaction::shown_place(&option))
         }
         None => option,
     };

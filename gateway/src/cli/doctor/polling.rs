@@ -4,6 +4,7 @@ use crate::cli::doctor::Finding;
 use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::system::{TUNE, isolated, number, process_file};
 use crate::server::config::WaitingMode;
+use app::redaction::TomlError;
 use serde::Deserialize;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::PathBuf;
@@ -28,14 +29,16 @@ pub(super) struct HostSettings {
 }
 
 impl HostSettings {
-    pub(super) fn parse(config: &str) -> Result<Self, toml::de::Error> {
+    pub(super) fn parse(config: &str) -> anyhow::Result<Self> {
         #[derive(Deserialize)]
         struct File {
             host: HostSettings,
             #[serde(default)]
             fix: toml::Table,
         }
-        let file: File = toml::from_str(config)?;
+        let file: File = toml::from_str(config).map_err(|error| {
+            anyhow::anyhow!("{}", TomlError::new(config, error.span(), error.message()))
+        })?;
         let listen = file.fix.get("listen").and_then(toml::Value::as_str);
         let listen = listen.and_then(|text| text.parse::<SocketAddrV4>().ok());
         Ok(Self { order_address: listen.map(|listen| *listen.ip()), ..file.host })

@@ -9,6 +9,7 @@ use admin::words::json_of;
 use admin::{Fields, Kind};
 use anyhow::{Context, anyhow};
 use app::keys::key_at;
+use app::redaction::{TomlError, shown_place};
 use config::is_place;
 use serde_json::Value;
 use service::credentials::entities_mut;
@@ -59,15 +60,9 @@ fn tables(file: &Path) -> anyhow::Result<Input> {
 }
 
 pub(super) fn parse_tables(text: &str) -> anyhow::Result<Fields> {
-    // The line itself may contain a secret.
-    let line = |error: &toml::de::Error| {
-        error
-            .span()
-            .map_or(0, |span| text.bytes().take(span.start).filter(|byte| *byte == b'\n').count())
-            + 1
-    };
-    let table: toml::Table =
-        text.parse().map_err(|error| anyhow!("line {}: {}", line(&error), error.message()))?;
+    let table: toml::Table = text.parse().map_err(|error: toml::de::Error| {
+        anyhow!("{}", TomlError::new(text, error.span(), error.message()))
+    })?;
     let mut tables: Fields =
         table.into_iter().map(|(name, value)| (name, json_of(value))).collect();
     let mut skipped: Vec<&str> =
@@ -96,7 +91,7 @@ pub(super) fn read_secrets(fields: &mut Fields) -> anyhow::Result<()> {
             continue;
         }
         let secret = key_at(place, 1).ok_or_else(|| match is_place(place) {
-            true => anyhow!("{name}: there is nothing at {place}"),
+            true => anyhow!("{name}: there is nothing at {}", shown_place(place)),
             false => {
                 anyhow!(
                     "{name}: give the location of the secret: env:NAME, file:PATH or text:VALUE"

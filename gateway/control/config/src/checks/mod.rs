@@ -6,6 +6,7 @@
 use crate::{Config, Cores, Placement};
 use acceptors::admission;
 use acceptors::back_pressure::GATEWAYS_MAX;
+use app::redaction::TomlError;
 use engine::state::admin::approvals::APPROVAL_HOURS_MAX;
 use engine::state::partitions::{EPOCH_MAX, QUEUE_MIB_MAX};
 use engine::state::recovery::{OUTAGE_MS_MIN, RECOVERY_MS_MAX};
@@ -405,15 +406,6 @@ fn line_of(key: &str, text: &str) -> Option<usize> {
     Some(found.map_or(begin, |(at, _)| at) + 1)
 }
 
-/// Line and column of a TOML error.
-pub(super) fn place_of(error: &toml::de::Error, text: &str) -> String {
-    let Some(span) = error.span() else { return "(the file)".into() };
-    let before = &text[..span.start.min(text.len())];
-    let line = before.matches('\n').count() + 1;
-    let words = text.lines().nth(line - 1).unwrap_or("").trim();
-    format!("line {line}: `{words}`")
-}
-
 /// The fix for a number or a time that must be a string, as decimals are.
 pub(super) fn quoting_fix(error: &toml::de::Error, text: &str) -> Option<String> {
     let span = error.span().filter(|_| error.message().ends_with("expected a string"))?;
@@ -421,6 +413,8 @@ pub(super) fn quoting_fix(error: &toml::de::Error, text: &str) -> Option<String>
     if !value.starts_with(|first: char| first.is_ascii_digit() || first == '-') {
         return None;
     }
+    let is_secret = TomlError::new(text, error.span(), error.message()).may_have_secret();
+    let value = if is_secret { "…" } else { &value };
     let before = text[..span.start].trim_end().strip_suffix('=').map(str::trim_end);
     let key = before.and_then(|it| it.rsplit([' ', '\t', '\n', '{', ',']).next());
     let assignment = key.map_or(String::new(), |key| format!("{key} = "));

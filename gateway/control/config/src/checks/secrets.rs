@@ -3,6 +3,7 @@
 use crate::{Config, ConfigError, Label, LogStream, Session, SessionProtocol};
 use acceptors::auth::Secret;
 use app::keys::{key_at, log_stream_key, log_stream_keys, public_key};
+use app::redaction::shown_place;
 use argon2::password_hash::phc::PasswordHash;
 use sys::tcp::encrypted::SharedKey;
 
@@ -92,7 +93,7 @@ impl Config {
             let Some(password_hash) = found.filter(|hash| is_usable(hash)) else {
                 return Err(self.error(
                     format!("session[{n}].password_hash"),
-                    format!("there is no Argon2 hash at {hash}"),
+                    format!("there is no Argon2 hash at {}", shown_place(hash)),
                     "write what `portcullis hash-password` prints there, for the user that runs \
                      portcullis",
                 ));
@@ -107,7 +108,7 @@ impl Config {
             Some(key) => Ok(Secret::Hmac(key)),
             None => Err(self.error(
                 format!("session[{n}].hmac_key"),
-                format!("there is no key of 7 bytes or more at {place}"),
+                format!("there is no key of 7 bytes or more at {}", shown_place(place)),
                 "set the variable, or write the file, for the user that runs portcullis",
             )),
         }

@@ -17,6 +17,7 @@ use crate::web::{self, Web};
 use admin::command::Command;
 use admin::entity::Fields;
 use anyhow::{Context, ensure};
+use app::redaction::{TomlError, shown_place};
 use sbe_client::Wants;
 use sbe_schemas::internal::NS_PER_DAY;
 use serde_json::Value;
@@ -230,6 +231,7 @@ fn read_secrets(tables: &mut Fields) -> anyhow::Result<()> {
         let place = value.as_str().filter(|_| secrets.contains(&name.as_str())).unwrap_or_default();
         if ["env:", "file:", "credential:", "text:"].iter().any(|kind| place.starts_with(kind)) {
             let secret = app::keys::key_at(place, 1).and_then(|it| String::from_utf8(it).ok());
+            let place = shown_place(place);
             *value = secret.with_context(|| format!("{name}: there is no text at {place}"))?.into();
         }
     }
@@ -238,7 +240,10 @@ fn read_secrets(tables: &mut Fields) -> anyhow::Result<()> {
 
 fn apply(venue: &Venue, members: &mut Members, file: &Path) -> anyhow::Result<()> {
     let text = std::fs::read_to_string(file)?;
-    let tables: toml::Table = toml::from_str(text.trim_start_matches('\u{feff}'))?;
+    let text = text.trim_start_matches('\u{feff}');
+    let tables: toml::Table = toml::from_str(text).map_err(|error| {
+        anyhow::anyhow!("{}", TomlError::new(text, error.span(), error.message()))
+    })?;
     let tables = tables.into_iter().map(|(name, table)| (name, admin::words::json_of(table)));
     let mut tables = tables.collect();
     read_secrets(&mut tables)?;

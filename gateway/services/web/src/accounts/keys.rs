@@ -8,6 +8,7 @@ use admin::secrets::SecretsKey;
 use admin::tables::{ApiKey, Status};
 use anyhow::{Context, anyhow, bail, ensure};
 use app::keys::{key_at, public_key};
+use app::redaction::{TomlError, shown_place};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use ed25519_dalek::{Signature, VerifyingKey};
@@ -225,15 +226,8 @@ impl Keys {
     }
 
     fn parse(text: &str) -> anyhow::Result<Self> {
-        let File { venue, key, partition: partitions } = toml::from_str(text).map_err(|error| {
-            // The error's own text quotes the line, which may hold a secret.
-            let before = text.bytes().take(error.span().map_or(0, |span| span.start));
-            anyhow!(
-                "line {}: {}",
-                before.filter(|byte| *byte == b'\n').count() + 1,
-                error.message()
-            )
-        })?;
+        let File { venue, key, partition: partitions } = toml::from_str(text)
+            .map_err(|error| anyhow!("{}", TomlError::new(text, error.span(), error.message())))?;
         ensure!(!venue.hosts.is_empty(), "venue.hosts is empty: name the FIX address of each host");
         let password = text_at(&venue.password).context("venue.password")?;
         let VenueTable { hosts, comp_id, session, data, password: password_place, transfer_token } =
@@ -346,9 +340,7 @@ impl Keys {
 /// The secret at `env:NAME`, `file:PATH` or `text:SECRET`.
 fn text_at(place: &str) -> anyhow::Result<String> {
     let bytes = key_at(place, 1).with_context(|| {
-        // Anything else may be the secret itself.
-        let is_place = matches!(place.split_once(':'), Some(("env" | "file" | "credential", _)));
-        let place = if is_place { format!("{place:?}") } else { "this location".into() };
+        let place = shown_place(place);
         format!("nothing is at {place}: write env:NAME or file:PATH; text:SECRET is for tests")
     })?;
     String::from_utf8(bytes).context("a secret that is not text")

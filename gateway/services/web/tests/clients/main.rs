@@ -28,6 +28,7 @@ mod operation;
 mod partitions;
 mod past;
 mod postponed;
+mod privacy;
 mod proxies;
 mod recorded;
 mod registries;

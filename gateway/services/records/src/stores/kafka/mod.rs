@@ -134,6 +134,11 @@ pub fn schemas() -> BTreeMap<&'static str, serde_json::Value> {
 
 impl From<KafkaError> for Failure {
     fn from(error: KafkaError) -> Self {
+        // The library's text has the value, which may be a password.
+        if let KafkaError::ClientConfig(_, problem, key, value) = &error {
+            let problem = problem.replace(&format!("\"{value}\""), "…");
+            return Self::Away(format!("kafka_settings: {key}: {problem}"));
+        }
         match error.rdkafka_error_code() {
             Some(RDKafkaErrorCode::Fenced | RDKafkaErrorCode::ProducerFenced) => Self::Conflict,
             _ => Self::Away(error.to_string()),
@@ -439,5 +444,20 @@ impl Store for Kafka {
 
     fn skip_gap(&mut self, jump: &Jump<'_>) -> Result<(), Failure> {
         self.announce(jump, "gap", &[])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_error_of_a_wrong_setting_names_its_key_without_its_value() {
+        for key in ["sasl.pasword", "security.protocol", "linger.ms"] {
+            let mut config = ClientConfig::new();
+            config.set(key, "a-password");
+            let error = Topics::new(&config, Duration::ZERO).err().unwrap().to_string();
+            assert!(error.contains(key) && !error.contains("a-password"), "{error}");
+        }
     }
 }
