@@ -103,6 +103,15 @@ static void feeds(const char *closed_port) {
     INVALID(pc_feed_open(&(pc_feed_options){.line_a = "no port"}, &feed));
     INVALID(pc_feed_open(&(pc_feed_options){.interface = "lo"}, &feed));
     INVALID(pc_feed_open(&(pc_feed_options){.replay = closed_port}, &feed));
+    INVALID(pc_feed_open_direct(NULL, &feed));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){.tcp = closed_port}, NULL));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){0}, &feed));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){.replay = closed_port}, &feed));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){.tcp = "no port"}, &feed));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){.lease = "no port"}, &feed));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){.unicast = "no port"}, &feed));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){.tcp = closed_port, .lease = closed_port}, &feed));
+    INVALID(pc_feed_open_direct(&(pc_feed_direct_options){.tcp = closed_port, .unicast = "127.0.0.1:0"}, &feed));
     CHECK(!feed);
     uint8_t packet[2048];
     OK(pc_feed_open(&(pc_feed_options){.line_a = "127.0.0.1:0"}, &feed));
