@@ -14,13 +14,15 @@ pub(crate) const HOLD: Duration = Duration::from_millis(20);
 const LIMITED_FOR: Duration = Duration::from_secs(5);
 /// Requests are counted in the current interval and in the one before.
 const INTERVAL: Duration = Duration::from_secs(1);
-/// A key is heavy from this part of the highest count, so that equal keys give way together.
-const HEAVY_PERCENT: u64 = 90;
+/// A key is heavy from this part of the mean count, so that equal keys give way together. The mean
+/// is taken over requests, not keys, so that quiet keys stay far below it.
+const HEAVY_PERCENT: u128 = 90;
 
 pub(crate) struct RateShares {
     accepted: HashMap<String, Accepted>,
-    /// The highest total in `accepted`.
-    most: u64,
+    /// Of the totals in `accepted`.
+    sum: u128,
+    sum_of_squares: u128,
     interval_start: Instant,
     limited_until: Instant,
     held_until: Instant,
@@ -33,8 +35,8 @@ struct Accepted {
 }
 
 impl Accepted {
-    const fn total(self) -> u64 {
-        self.previous + self.current
+    fn total(self) -> u128 {
+        u128::from(self.previous + self.current)
     }
 }
 
@@ -42,14 +44,15 @@ impl RateShares {
     pub(crate) fn new(now: Instant) -> Self {
         Self {
             accepted: HashMap::new(),
-            most: 0,
+            sum: 0,
+            sum_of_squares: 0,
             interval_start: now,
             limited_until: now,
             held_until: now,
         }
     }
 
-    /// Counts a request that has used the session's rate.
+    /// Counts a request that has used the session's rate, or that waits to use it.
     pub(crate) fn on_accepted(&mut self, key: &str, now: Instant) {
         self.advance(now);
         let accepted = match self.accepted.get_mut(key) {
@@ -57,7 +60,8 @@ impl RateShares {
             None => self.accepted.entry(key.to_owned()).or_default(),
         };
         accepted.current += 1;
-        self.most = self.most.max(accepted.total());
+        self.sum += 1;
+        self.sum_of_squares += 2 * accepted.total() - 1;
     }
 
     /// The venue has rejected a request for the session's rate.
@@ -79,7 +83,7 @@ impl RateShares {
     pub(crate) fn is_heavy(&mut self, key: &str, now: Instant) -> bool {
         self.advance(now);
         let accepted = self.accepted.get(key).copied().unwrap_or_default();
-        accepted.total() * 100 >= self.most * HEAVY_PERCENT
+        accepted.total() * self.sum * 100 >= self.sum_of_squares * HEAVY_PERCENT
     }
 
     /// Whether a new order of this key is rejected without being sent.
@@ -96,10 +100,12 @@ impl RateShares {
             self.accepted.clear();
         }
         self.accepted.retain(|_, accepted| accepted.current > 0);
-        self.most = 0;
+        self.sum = 0;
+        self.sum_of_squares = 0;
         for accepted in self.accepted.values_mut() {
             *accepted = Accepted { previous: accepted.current, current: 0 };
-            self.most = self.most.max(accepted.previous);
+            self.sum += accepted.total();
+            self.sum_of_squares += accepted.total().pow(2);
         }
         self.interval_start = now;
     }
@@ -127,6 +133,15 @@ mod tests {
         assert_eq!(keys.map(|key| shares.gives_way(key, now)), [true, true, false, false]);
         assert_eq!(keys.map(|key| shares.gives_way(key, now + HOLD)), [false; 4]);
         assert!(shares.is_limited(now + HOLD) && !shares.is_limited(now + LIMITED_FOR));
+    }
+
+    #[test]
+    fn among_many_busy_keys_more_than_the_busiest_give_way() {
+        let now = Instant::now();
+        let names = Vec::from_iter((0..100).map(|number| number.to_string()));
+        let counts = Vec::from_iter(names.iter().map(String::as_str).zip((5..15).cycle()));
+        let mut shares = shares_after(&[&counts[..], &[("busiest", 25)]].concat(), now);
+        assert_eq!(names.iter().filter(|key| shares.is_heavy(key, now)).count(), 50);
     }
 
     #[test]

@@ -12,10 +12,11 @@ use testkit::{Venue, wait_until};
 const RATE: u32 = 30;
 const ORDER: &str = "symbol=BTCUSD&side=BUY&type=LIMIT_MAKER&quantity=2&price=9";
 /// Keeps the quiet key far below its share.
-const PAUSE: Duration = Duration::from_millis(400);
+const PAUSE: Duration = Duration::from_millis(600);
 
+/// The two rates have the ratio that the manual advises.
 fn start() -> (Venue, Web) {
-    let venue = setup(MIO).set("fix.rate_soft", RATE).start();
+    let venue = setup(MIO).set("fix.rate_soft", RATE).set("fix.rate_hard", 2 * RATE).start();
     let web = Web::start(&venue);
     (venue, web)
 }
@@ -71,6 +72,7 @@ fn the_key_that_sends_the_most_gives_way() {
         }
     });
 
+    assert!(!web.log().contains("slow down"));
     // The orders of one connection have reached the venue in their order.
     for name in (0..3).flat_map(|round| (0..3).map(move |id| format!("together-{round}-{id}"))) {
         member.expect_skipping(&format!("35=8 150=0 11={name}"));

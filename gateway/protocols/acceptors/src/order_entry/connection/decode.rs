@@ -12,6 +12,8 @@ use codecs::fix::tables::msg_type;
 use codecs::fix::versions::{FixVersion, version_of};
 use codecs::sbe;
 use engine::state::request_kind::only_removes;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal::WebNotice;
 use sbe_schemas::types::DisconnectReason;
 
 impl Connection {
@@ -195,7 +197,13 @@ impl Connection {
         let (true, Some(shapes)) = (can_have_shape(body), &mut self.shapes) else {
             self.has_rejected |= is_reject(body);
             self.decode_command(now, body, Rate::Within, shared);
-            return ring.offer(shared.slot.bytes());
+            let is_taken = ring.offer(shared.slot.bytes());
+            // A web gateway's notice belongs to a request. Counted, it would make the hard rate
+            // delay all of its clients before the soft rate has rejected any.
+            if self.acts_for_others && is_taken && WebNotice::decode(shared.slot.bytes()).is_ok() {
+                self.hard_rate.give_back(1);
+            }
+            return is_taken;
         };
 
         // A message of a learned shape is decoded straight into the ring.

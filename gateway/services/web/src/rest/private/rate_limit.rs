@@ -44,17 +44,26 @@ impl PrivateRequest<'_> {
             // The connection's next request must not overtake one that may be sent again.
             let keeps_turn = is_limited() && (is_replacement || !is_heavy());
             let attempt = Step { is_last: step.is_last && !keeps_turn, ..step };
+            let sent_at = Instant::now();
             let outcome = self.send(attempt, request.clone()).await?;
             // Below the limit, the venue throttles only for a backlog.
             if !outcome.is_throttled() || !is_limited() {
                 return Ok(outcome);
             }
 
+            // A slow response has waited behind other requests, which need as long to drain.
+            let round_trip = sent_at.elapsed().min(PAUSE_MAX);
+            self.trading.rate_shares().hold_until(Instant::now() + round_trip);
+
             let gives_way = is_heavy() || self.turn.is_passed() || pause > PAUSE_MAX;
             pause = pause.min(PAUSE_MAX);
             let next_attempt = Instant::now() + pause;
             if gives_way && !is_replacement || next_attempt + HOLD >= self.until.into_std() {
                 return Err(ApiError::over_shared_rate());
+            }
+            // A key with many such requests becomes heavy, which bounds their number.
+            if pause == PAUSE_MIN {
+                self.trading.rate_shares().on_accepted(self.key(), Instant::now());
             }
             self.trading.rate_shares().hold_until(next_attempt + HOLD);
             sleep(pause).await;
