@@ -52,6 +52,7 @@ mod tls;
 pub use compat::{run, run_with};
 
 use accounts::Accounts;
+use accounts::diagnosis::is_unbound;
 use accounts::entry::{Entry, Queue};
 use accounts::keyring::Keyring;
 use accounts::keys::{Keys, Venue};
@@ -485,6 +486,10 @@ fn follow(app: &App, source: Source) -> anyhow::Result<()> {
                     trading.rate_shares().on_limit(std::time::Instant::now());
                 }
                 trading.entry.on_logged(std::mem::take(&mut news.accounts.logged));
+                if app.exchange().engine().is_some_and(|engine| is_unbound(engine, &trading.venue))
+                {
+                    trading.entry.on_unbound();
+                }
             }
             if !is_first {
                 streams::publish(app, &app.exchange(), &news);

@@ -21,3 +21,9 @@ pub(crate) fn of_logon(engine: Option<&Engine>, venue: &Venue) -> &'static str {
         }
     }
 }
+
+/// Whether the venue has no connection of the session through which this process sends.
+pub(crate) fn is_unbound(engine: &Engine, venue: &Venue) -> bool {
+    let session = fill_text(venue.session.as_bytes()).and_then(|name| engine.find_session(&name));
+    session.is_some_and(|at| engine.sessions()[at.place()].bound.is_none())
+}

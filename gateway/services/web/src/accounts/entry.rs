@@ -14,7 +14,7 @@ use super::outcomes::Tag;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{self, Frame};
 use codecs::fix::inbound::msg_type_of;
-use codecs::fix::outbound::session;
+use codecs::fix::outbound::{session, texts};
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
@@ -44,6 +44,8 @@ const RETRY: Duration = Duration::from_millis(100);
 const FAILOVER_RETRY: Duration = Duration::from_millis(10);
 /// For so long, a lost connection counts as a failover. Requests wait meanwhile.
 const FAILOVER_MAX: Duration = Duration::from_secs(3);
+/// Time for a host to close a connection that its log has ended.
+const CLOSE_TIMEOUT: Duration = Duration::from_millis(100);
 /// Time to connect, to log on, and for a response after a request's deadline.
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// HeartBtInt (108).
@@ -117,6 +119,8 @@ struct State {
     /// Empty until it has been sent.
     mark: String,
     is_marked: bool,
+    /// After the mark, the log has shown the session without a connection.
+    is_unbound: bool,
     /// When the last working connection was lost.
     lost_at: Option<Instant>,
     /// The log has rules with `WebNotice`.
@@ -128,6 +132,7 @@ pub struct Entry {
     queue: mpsc::Sender<Sent>,
     state: Mutex<State>,
     marked: Notify,
+    unbound: Notify,
 }
 
 impl Entry {
@@ -135,7 +140,7 @@ impl Entry {
     pub fn new() -> (Self, Queue) {
         let (queue, requests) = mpsc::channel(WAITING_MAX);
         let state = Mutex::default();
-        (Self { queue, state, marked: Notify::new() }, Queue(requests))
+        (Self { queue, state, marked: Notify::new(), unbound: Notify::new() }, Queue(requests))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -223,7 +228,25 @@ impl Entry {
         let mut state = self.state();
         state.mark = String::new();
         state.is_marked = false;
+        state.is_unbound = false;
         self.marked.notify_one();
+    }
+
+    /// The log shows the session without a connection, as it does after a failover. A former leader
+    /// that hangs or has vanished never closes the socket.
+    pub(crate) fn on_unbound(&self) {
+        let mut state = self.state();
+        if state.is_marked {
+            state.is_unbound = true;
+            self.unbound.notify_one();
+        }
+    }
+
+    async fn await_silent_end(&self) {
+        while !self.state().is_unbound {
+            self.unbound.notified().await;
+        }
+        tokio::time::sleep(CLOSE_TIMEOUT).await;
     }
 
     /// Takes in what the log shows. Called by the thread that follows it.
@@ -278,7 +301,13 @@ impl Entry {
         let mut venue = venue.clone();
         // Each problem is logged once until a host has been reached.
         let mut reported = HashSet::new();
+        let mut silent_host = None;
         for host in venue.hosts.iter().cycle() {
+            // Its kernel may still accept a connection, whose Logon would wait for the timeout.
+            if silent_host == Some(host) && self.is_failing_over() {
+                tokio::time::sleep(FAILOVER_RETRY).await;
+                continue;
+            }
             match read_password() {
                 Ok(password) => venue.password = password,
                 Err(error) => ProblemKind::ReloadFails.raise_briefly(
@@ -287,7 +316,18 @@ impl Entry {
                 ),
             }
             let mut connection = Connection { venue: &venue, number: 0, out: Vec::new() };
-            let Err(error) = self.serve(host, &mut connection, &mut queue).await else { return };
+            self.state().is_unbound = false;
+            let served = tokio::select! {
+                served = self.serve(host, &mut connection, &mut queue) => {
+                    silent_host.take_if(|silent| *silent == host);
+                    served
+                }
+                () = self.await_silent_end() => {
+                    silent_host = Some(host);
+                    Err(io::Error::other("the log has ended the connection, but the host is silent"))
+                }
+            };
+            let Err(error) = served else { return };
             let is_rejected = error.kind() == LOGON_REJECTED;
             let error = match is_rejected {
                 true => {
@@ -501,6 +541,9 @@ impl Connection<'_> {
                 let id = fields.get(tag::TEST_REQ_ID).unwrap_or_default().to_vec();
                 self.begin(msg_type::HEARTBEAT, |w| session::heartbeat(w, &id));
             }
+            // The client gets this one, and a busy one would fill the log.
+            msg_type::BUSINESS_MESSAGE_REJECT
+                if fields.get(tag::TEXT) == Some(texts::business_rejected(0, true)) => {}
             msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT => {
                 tracing::warn!("the venue has rejected a request: {}", text(tag::TEXT));
             }

@@ -80,3 +80,17 @@ fn orders_and_a_kept_book_go_on_when_a_leader_is_killed() {
         book.next();
     }
 }
+
+#[test]
+fn orders_go_on_when_the_leader_hangs_without_closing_its_connections() {
+    let mut cluster = Cluster::start(cluster_setup(URING));
+    // The instance reads the log of the first host.
+    cluster.await_redundancy();
+    cluster.hand_over(Cluster::name(2));
+    cluster.await_redundancy();
+    let web = Web::beside_cluster(&cluster, &UNLIMITED);
+    place_until_answered(&web.address, "CLIENT1", 0);
+    cluster.hosts[2].pause();
+    (1..20).for_each(|number| place_until_answered(&web.address, "CLIENT1", number));
+    assert_all(&web, "CLIENT1", 20);
+}
