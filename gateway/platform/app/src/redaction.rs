@@ -17,15 +17,21 @@ pub fn shown_place(place: &str) -> &str {
             !name.starts_with(|first: char| first.is_ascii_digit())
                 && name.chars().all(|it| matches!(it, 'A'..='Z' | '0'..='9' | '_'))
         }
-        Some(("file" | "credential", name)) => !may_have_password(name),
+        Some(("file" | "credential", name)) => {
+            !may_have_password(name) && !is_hexadecimal_key(name)
+        }
         _ => false,
     };
     if is_location { place } else { "this location" }
 }
 
+fn is_hexadecimal_key(text: &str) -> bool {
+    text.len() >= 32 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
 /// Whether a text that should be a path or a host looks like an address with a password.
 pub fn may_have_password(text: &str) -> bool {
-    let text = text.to_lowercase();
+    let text = text.to_lowercase().replace(' ', "");
     let user = text.split_once('@').map_or("", |(user, _)| user);
     let has_user_and_password = user.split('/').next().is_some_and(|it| it.contains(':'));
     has_user_and_password || ["://", "password=", "pwd="].iter().any(|it| text.contains(it))

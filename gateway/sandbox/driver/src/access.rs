@@ -34,12 +34,12 @@ impl Claims {
     }
 }
 
-pub(crate) fn parse_token(text: &str) -> anyhow::Result<String> {
+pub(crate) fn check_token(text: &str) -> anyhow::Result<()> {
     ensure!(
         text.len() >= TOKEN_BYTES_MIN && text.bytes().all(|byte| byte.is_ascii_graphic()),
-        "a token has at least {TOKEN_BYTES_MIN} ASCII characters, without spaces"
+        "--token: a token has at least {TOKEN_BYTES_MIN} ASCII characters, without spaces"
     );
-    Ok(text.into())
+    Ok(())
 }
 
 fn is_address(host: &str) -> bool {

@@ -31,7 +31,6 @@ pub struct SandboxArgs {
     control: Option<String>,
     /// The secret with which other users and hosts can send controls [default: a random one]
     #[arg(long, global = true, env = "PORTCULLIS_SANDBOX_TOKEN", hide_env_values = true)]
-    #[arg(value_parser = access::parse_token)]
     token: Option<String>,
     #[command(flatten)]
     options: Options,
@@ -42,6 +41,8 @@ pub struct SandboxArgs {
 /// # Errors
 /// The sandbox cannot start or has failed, or the control was rejected.
 pub fn run(args: SandboxArgs) -> anyhow::Result<ExitCode> {
+    // As a value parser, this would make the error quote the token.
+    args.token.as_deref().map(access::check_token).transpose()?;
     let Some(control) = args.command else { return serve(args.options, args.token) };
     ensure!(
         args.options == Options { seed: DEFAULT_SEED, ..Options::default() },

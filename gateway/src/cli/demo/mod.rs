@@ -76,6 +76,7 @@ pub fn run(
         args.address.is_loopback(),
         "the demo's passwords are public, so --address must be in 127.0.0.0/8"
     );
+    sys::host::keep_files_at_least_private();
     let stop = catch_stop()?;
     let place = Place { address: args.address, port_offset: args.port_offset };
     if args.cluster {

@@ -6,7 +6,7 @@
 use crate::{Config, Cores, Placement};
 use acceptors::admission;
 use acceptors::back_pressure::GATEWAYS_MAX;
-use app::redaction::TomlError;
+use app::redaction::{TomlError, shown_url};
 use engine::state::admin::approvals::APPROVAL_HOURS_MAX;
 use engine::state::partitions::{EPOCH_MAX, QUEUE_MIB_MAX};
 use engine::state::recovery::{OUTAGE_MS_MIN, RECOVERY_MS_MAX};
@@ -165,7 +165,7 @@ impl Config {
                        http://127.0.0.1:4318; it can send the traces on over TLS";
             return Err(self.error(
                 "host.traces",
-                format!("{collector:?} is no http address"),
+                format!("{:?} is no http address", shown_url(collector)),
                 fix,
             ));
         }

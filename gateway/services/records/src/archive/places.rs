@@ -37,6 +37,10 @@ pub(crate) fn of_partition(first: &str, number: u32, timeout: Duration) -> Resul
 /// # Errors
 /// A place cannot be read.
 pub fn resolve(place: &str, partition: Option<u32>) -> anyhow::Result<String> {
+    anyhow::ensure!(
+        !app::redaction::may_have_password(place.strip_prefix("s3://").unwrap_or(place)),
+        "expected a directory, or s3://BUCKET/PREFIX without a key"
+    );
     if let Some(number) = partition {
         return Ok(of_partition(place, number, TIMEOUT)?);
     }

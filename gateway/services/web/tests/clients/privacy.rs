@@ -116,6 +116,9 @@ impl Search {
             files
                 .extend(SECRETS.map(|it| format!("{text}\n[[session]]\ncomp_id = 'A'\n{key}{it}")));
         }
+        let path = self.venue.directory().join("wrong.toml");
+        file.set("host.traces", "https://user:MARK@127.0.0.1:1").write(&path);
+        files.push(std::fs::read_to_string(path).unwrap());
         for text in files {
             self.write("wrong.toml", &text);
             self.run_to_end(program(), "check wrong.toml");
@@ -145,6 +148,7 @@ impl Search {
             let options = format!("--key file:key --accounts {}", accounts.display());
             self.run_to_end(web, &format!("--from {stream} {options} --secrets-key {key}"));
         }
+        self.run_to_end(program(), "sandbox --token MARK\n");
         for secret in &SECRETS[2..] {
             let file = format!("[venue]\nhosts = ['127.0.0.1:1']\nsession = 'A'\npassword{secret}");
             self.write("WEB1.toml", &file);
