@@ -59,6 +59,8 @@ const SNAPSHOT_SILENCE_NS: u64 = 5 * NS_PER_S;
 #[derive(Default)]
 pub(super) struct SnapshotWatch {
     next_check: Option<u64>,
+    /// The start of the watch, or else the first of the checks that have all found a need.
+    needed_since: Option<u64>,
     pub(super) is_lacking: bool,
 }
 
@@ -68,9 +70,32 @@ impl SnapshotWatch {
     }
 
     pub(super) fn on_incremental_packet(&mut self, now: u64, is_needed: impl FnOnce() -> bool) {
-        if self.next_check.take_if(|due| now >= *due).is_some() {
-            self.is_lacking = is_needed();
+        match self.next_check {
+            Some(due) if now < due => return,
+            Some(_) if is_needed() => _ = self.needed_since.get_or_insert(now),
+            Some(_) => self.needed_since = None,
+            None => self.needed_since = Some(now),
         }
-        self.next_check.get_or_insert(now.saturating_add(SNAPSHOT_SILENCE_NS));
+        self.is_lacking =
+            self.needed_since.is_some_and(|since| now.saturating_sub(since) >= SNAPSHOT_SILENCE_NS);
+        self.next_check = Some(now.saturating_add(SNAPSHOT_SILENCE_NS / 5));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn snapshots_are_lacking_only_after_they_were_needed_for_the_whole_time() {
+        let second = SNAPSHOT_SILENCE_NS / 5;
+        for needed_from in [0, 9] {
+            let mut watch = SnapshotWatch::default();
+            let first_lacking = (0..20).find(|at| {
+                watch.on_incremental_packet(at * second, || *at >= needed_from);
+                watch.is_lacking
+            });
+            assert_eq!(first_lacking, Some(needed_from + 5));
+        }
     }
 }

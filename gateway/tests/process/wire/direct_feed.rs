@@ -147,6 +147,7 @@ fn wrong_sources_are_rejected_or_named() {
     let arguments = ["listen", "--tcp", "--replay", &nobody];
     let output = testkit::rig::output(testkit::rig::command(testkit::program()).args(arguments));
     assert!(String::from_utf8_lossy(&output.stderr).contains("refused"), "{output:?}");
+    assert_eq!(output.status.code(), Some(1));
 }
 
 #[test]

@@ -310,11 +310,11 @@ impl TcpFeed {
             arrivals.push(Arrival::Interrupted, &[]);
             self.lost_at = Some(now);
         }
-        self.snapshots.close(now);
         self.fail(link.host, error, notices, now);
     }
 
     fn fail(&mut self, host: SocketAddr, error: &io::Error, notices: &mut Notices, now: Instant) {
+        self.snapshots.close(now);
         self.host += 1;
         self.failures += 1;
         self.is_refused = error.kind() != ErrorKind::TimedOut;

@@ -183,7 +183,8 @@ mod tests {
         }
         assert_eq!(received[0], Vec::from_iter(0..5000));
         for sequences in received {
-            let is_cycle = |run: &[u64]| run[0] % CYCLE_PACKETS == 0 && run[9] == run[0] + 9;
+            let is_cycle =
+                |run: &[u64]| run[0].is_multiple_of(CYCLE_PACKETS) && run[9] == run[0] + 9;
             assert!(sequences.is_sorted() && sequences.windows(10).any(is_cycle), "{sequences:?}");
         }
     }
