@@ -46,6 +46,13 @@ def with_market_orders(stage: Stage) -> None:
         stage.await_feed("TradingStatus|instrument=JUMP|phase=Continuous")
     stage.require_seen("feed", "AuctionResult|instrument=JUMP")
 
+    # Nothing can trade with this order, and it is not displayed.
+    with stage.step("no match: empty call"):
+        stage.operate("phase THIN opening-auction")
+    with stage.step("no match: market order"):
+        stage.send("FIX44", Order("alone", "THIN", "Sell", 500, None, "AtTheOpening"))
+        _await_indicative()
+
 
 def enter_call(stage: Stage, name: str, phase: str) -> None:
     """Fills the order book of CALL with random limit orders, of which some cross."""
