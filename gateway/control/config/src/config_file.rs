@@ -117,13 +117,6 @@ impl ConfigFile {
         Self { config, gateways, options: venue, feed, timestamps, stated: StatedKeys::of(text) }
     }
 
-    /// For a configuration whose text is not known.
-    pub fn without_text(config: Config) -> Self {
-        let gateways = crate::compat::gateway_count(&config.host);
-        let (options, feed, stated) = Default::default();
-        Self { config, gateways, options, feed, timestamps: None, stated }
-    }
-
     /// See [`Config::read_again`].
     ///
     /// # Errors

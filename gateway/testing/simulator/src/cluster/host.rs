@@ -259,26 +259,31 @@ pub struct Begin<'a> {
     pub joins: Option<Status>,
     /// The newest rules that its program knows.
     pub rules: u16,
-    /// With durability `process`, since its last start.
-    pub has_lost_power: bool,
 }
 
 impl Life {
     /// A host without an admin service, whose reference data is fixed.
     pub fn begin(of: &Begin<'_>) -> Result<Self, String> {
         let reference_data = config().reference_data().unwrap();
-        Self::open(of, SEGMENT_BYTES, |log| Partition::new(limits(), log, reference_data))
+        Self::open(of, SEGMENT_BYTES, None, |log| Partition::new(limits(), log, reference_data))
     }
 
     /// A host as the server starts it: its admin service begins each term.
-    pub(super) fn administered(of: &Begin<'_>, has_operator: bool) -> Result<Self, String> {
+    pub(super) fn administered(
+        of: &Begin<'_>,
+        has_operator: bool,
+        synced_before_power_loss: Option<u64>,
+    ) -> Result<Self, String> {
         let segment_bytes = if has_operator { OPERATED_SEGMENT_BYTES } else { SEGMENT_BYTES };
-        Self::open(of, segment_bytes, |log| Partition::administered(limits(), log))
+        Self::open(of, segment_bytes, synced_before_power_loss, |log| {
+            Partition::administered(limits(), log)
+        })
     }
 
     fn open(
         of: &Begin<'_>,
         segment_bytes: u64,
+        synced_before_power_loss: Option<u64>,
         partition: impl FnOnce(Replica<SimDisk>) -> Partition<Replica<SimDisk>>,
     ) -> Result<Self, String> {
         let printed = |error: &dyn std::fmt::Display| format!("{error:#}");
@@ -286,7 +291,7 @@ impl Life {
         let of_feed = storage::derived::feed_history::Settings::new(1, 1);
         let end = recovery::EndRules {
             expected: None,
-            synced_before_power_loss: of.has_lost_power.then_some(0),
+            synced_before_power_loss,
             on_accepted: &|| Ok(()),
         };
         let begun = recovery::start_by_rules(of.disk, &data(), limits(), settings, of_feed, end);

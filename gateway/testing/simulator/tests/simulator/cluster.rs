@@ -23,6 +23,10 @@ fn run(plan: impl Fn(u64) -> Plan, runs: u64) -> Ended {
     all
 }
 
+fn consumer_moves(plan: impl Fn(u64) -> Plan, runs: u64) -> u64 {
+    (1..=runs).map(|seed| World::new(seed, plan(seed)).count_consumer_moves().unwrap()).sum()
+}
+
 fn durability(seed: u64) -> Durability {
     if seed.is_multiple_of(2) { Durability::Disk } else { Durability::Process }
 }
@@ -30,7 +34,6 @@ fn durability(seed: u64) -> Durability {
 #[test]
 fn a_quiet_cluster_elects_one_leader_and_commits() {
     let all = run(|seed| Plan { durability: durability(seed), ..Plan::QUIET }, cases(10));
-    assert_eq!(all.consumer_moves, 0);
     assert!(
         all.answered > cases(1000) && all.leaders <= 2 * setting("CLUSTER_RUNS", cases(10)),
         "{all:?}"
@@ -40,9 +43,10 @@ fn a_quiet_cluster_elects_one_leader_and_commits() {
 #[test]
 fn a_consumer_leaves_a_host_that_is_cut_off_and_stays_through_pauses() {
     let cuts = |seed| Plan { durability: durability(seed), cut: 150, steps: 4000, ..Plan::QUIET };
-    assert_ne!(run(cuts, 6).consumer_moves, 0);
+    assert_ne!(consumer_moves(cuts, 6), 0);
     let pauses = |seed| Plan { durability: durability(seed), pause: 100, ..Plan::QUIET };
-    assert_eq!(run(pauses, 4).consumer_moves, 0);
+    assert_eq!(consumer_moves(pauses, 4), 0);
+    assert_eq!(consumer_moves(|_| Plan::QUIET, 2), 0);
 }
 
 #[test]

@@ -148,8 +148,6 @@ pub struct Ended {
     pub without_power: u64,
     pub damaged: u64,
     pub upgraded: u64,
-    /// How often the consumer has left a host that ran.
-    pub consumer_moves: u64,
 }
 
 impl std::ops::AddAssign for Ended {
@@ -164,7 +162,6 @@ impl std::ops::AddAssign for Ended {
         self.without_power += other.without_power;
         self.damaged += other.damaged;
         self.upgraded += other.upgraded;
-        self.consumer_moves += other.consumer_moves;
     }
 }
 
@@ -243,6 +240,12 @@ impl World {
         self.play(&mut Administration::new(self.seed, None))
     }
 
+    /// The same. Returns how often the consumer has left a host that ran.
+    pub fn count_consumer_moves(mut self) -> Result<u64, String> {
+        self.play(&mut Administration::new(self.seed, None))?;
+        Ok(self.consumer.moves)
+    }
+
     /// The same while an operator administers the venue.
     pub fn run_with_operator(mut self, planted: Option<AdminFault>) -> Result<Summary, String> {
         let operator = Operator::new(self.seed, PART_ACCOUNTS_MAX, planted);
@@ -277,7 +280,6 @@ impl World {
         self.check()?;
         self.check_administration(admin)?;
         self.ended.answered = self.truth.answered;
-        self.ended.consumer_moves = self.consumer.moves;
         self.ended.leaders = self.truth.leaders();
         self.ended.caught_up = self.used.load(Ordering::Relaxed);
         Ok(self.ended)
@@ -485,19 +487,10 @@ impl World {
             let (journals, used) = (&self.journals, &self.used);
             let hosts = if self.plan.begun_by_one { 1 } else { HOSTS };
             let Host { rules, has_lost_power, .. } = self.hosts[n];
-            let begin = Begin {
-                host: n,
-                id,
-                hosts,
-                disk,
-                durability,
-                journals,
-                used,
-                joins,
-                rules,
-                has_lost_power,
-            };
-            let begun = Life::administered(&begin, admin.operator.is_some());
+            let begin =
+                Begin { host: n, id, hosts, disk, durability, journals, used, joins, rules };
+            let begun =
+                Life::administered(&begin, admin.operator.is_some(), has_lost_power.then_some(0));
             self.hosts[n].life = Some(begun.unwrap_or_else(|error| panic!("{error}")));
             self.hosts[n].has_lost_power = false;
             self.start_service(n, admin);
