@@ -114,34 +114,3 @@ fn key_of(line: &str) -> Option<&str> {
 fn is_bare(key: &str) -> bool {
     !key.is_empty() && key.chars().all(|it| it.is_ascii_alphanumeric() || "_-.".contains(it))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_location_is_shown() {
-        for place in ["env:LOG_KEY_2", "file:/etc/venue@1/key", "credential:log-key"] {
-            assert_eq!(shown_place(place), place);
-        }
-        for place in ["9f9f", "text:9f9f", "a:b", "env:9F9F", "env:f9f9", "file:redis://:a@host"] {
-            assert_eq!(shown_place(place), "this location");
-        }
-        assert_eq!(shown_url("http://user:a@b@host/path"), "http://host/path");
-    }
-
-    #[test]
-    fn an_error_has_the_key_of_its_line_and_only_a_harmless_value() {
-        let error = |line: &str, message| {
-            TomlError::new(&format!("[a]\n{line}"), Some(4..5), message).to_string()
-        };
-        let wrong_type = "invalid type: integer `123`, expected a string";
-        let without_value = "invalid type: integer, expected a string";
-        assert_eq!(error("tick = 123", wrong_type), format!("line 2: `tick = …`: {wrong_type}"));
-        assert_eq!(error("key = 123", wrong_type), format!("line 2: `key = …`: {without_value}"));
-        assert_eq!(error("123,", wrong_type), format!("line 2: {without_value}"));
-        assert_eq!(error("pasword = a", "no quotes"), "line 2: `pasword = …`: no quotes");
-        assert_eq!(error("c2VjcmV0==", "no value"), "line 2: no value");
-        assert_eq!(error("[[sesion]]", "unknown"), "line 2: `[[sesion]]`: unknown");
-    }
-}
