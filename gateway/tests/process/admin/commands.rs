@@ -286,6 +286,8 @@ fn a_subscription_ends_with_the_right_to_its_account() {
     };
     let mut moved = log_on("MOVED", "account=ANN");
     let mut sharing = log_on("SHARING", "account=BOB");
+    venue.operate_ok("create account 30/CAROL");
+    let mut confined = log_on("CONFINED", "account=CAROL");
     let mut copy = log_on("COPY", "drop_copy=true");
     let effects = |command: &str| venue.operate_ok(command).to_string();
 
@@ -294,6 +296,12 @@ fn a_subscription_ends_with_the_right_to_its_account() {
     assert!(!effects("set account 30/ANN display_name=Ann").contains("disconnects"));
     assert!(effects("set account 30/ANN shared=false").contains("disconnects SHARING"));
     sharing.expect_skipping("35=5");
-    copy.send("1", "112=alive|");
-    copy.expect_skipping("35=0 112=alive");
+
+    // No other account is shared any more, so the sessions of this one lose nothing.
+    let mut last = log_on("LAST", "account=BOB");
+    assert!(!effects("set account 30/BOB shared=false").contains("disconnects"));
+    for client in [&mut copy, &mut confined, &mut last] {
+        client.send("1", "112=alive|");
+        client.expect_skipping("35=0 112=alive");
+    }
 }

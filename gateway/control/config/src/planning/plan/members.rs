@@ -73,8 +73,10 @@ impl Planner<'_> {
         if !funded && edit.changes(&["funded"]) {
             self.effects.push("its orders are not checked against a balance".into());
         }
-        if account.shared == Some(false) && known.is_some_and(|known| !known.is_private) {
-            self.revoke_sharing_sessions(account.firm)?;
+        if let Some(place) = at.filter(|at| !risk.accounts().get(*at).is_private)
+            && account.shared == Some(false)
+        {
+            self.revoke_sharing_sessions(account.firm, place)?;
         }
         self.plan_position_limits(edit, account.firm, define.account)?;
         let status = new_status(edit, known.map(|known| known.party.blocks));
@@ -91,13 +93,31 @@ impl Planner<'_> {
         )
     }
 
-    /// An account of the firm becomes private. Its trading sessions may have subscribed to it, or
-    /// from it to other accounts. Drop copies keep their right, and web gateways check each request.
-    fn revoke_sharing_sessions(&mut self, firm: u32) -> Checked {
+    /// The account at `place` becomes private, which disconnects the sessions that lose a right: to
+    /// that account, or from it to others. Drop copies keep theirs, and web gateways check each
+    /// request.
+    fn revoke_sharing_sessions(&mut self, firm: u32, place: u32) -> Checked {
+        let risk = self.engine.risk();
+        let accounts = risk.accounts();
+        // No request can name an implicit account without a name.
+        let is_other_shared = |at: u32| {
+            let other = accounts.get(at);
+            let is_in_firm = other.firm == accounts.get(place).firm;
+            at != place && is_in_firm && !other.is_private && other.name != [0; 16]
+        };
         for comp_id in self.store.sessions_of(firm) {
             let Some(fields) = self.store.get(&Key::new(Kind::Session, comp_id)) else { continue };
             let session = session_of(&fields);
-            if !session.drop_copy && !session.acts_for_others && !session.customers {
+            if session.drop_copy || session.acts_for_others || session.customers {
+                continue;
+            }
+            let define = self.settings.define_session(comp_id.as_str(), &session, &self.index).ok();
+            let loses_right = match define.and_then(|it| risk.find_account(firm, &it.account)) {
+                Some(own) if own == place => (0..accounts.count()).any(is_other_shared),
+                Some(own) => !accounts.get(own).is_private,
+                None => true,
+            };
+            if loses_right {
                 self.revoke(comp_id)?;
             }
         }
