@@ -1,4 +1,5 @@
-//! Saves what rules 19 and 20 add to take orders out of the market: timers, stalls and refused names.
+//! Saves what rules 19 and 20 add to take orders out of the market: timers, stalls and refused
+//! names.
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
