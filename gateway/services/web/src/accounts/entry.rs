@@ -319,7 +319,10 @@ impl Entry {
             self.state().is_unbound = false;
             let served = tokio::select! {
                 served = self.serve(host, &mut connection, &mut queue) => {
-                    silent_host.take_if(|silent| *silent == host);
+                    // A working connection has ended, and the silent host may be the next leader.
+                    if self.is_ready() {
+                        silent_host = None;
+                    }
                     served
                 }
                 () = self.await_silent_end() => {
