@@ -219,7 +219,9 @@ impl<'a> Copying<'a> {
             let seq = copy.seq();
             copy.turn(subscription, WAIT)?;
             let earlier_report = std::mem::replace(&mut report, copy.last_report());
-            if let Some(new) = report.filter(|_| report != earlier_report) {
+            if report != earlier_report
+                && let Some(new) = report
+            {
                 self.watch.on_report(new.seq, copy.seq());
             }
             let is_behind = self.watch.verdict() == Verdict::Behind;

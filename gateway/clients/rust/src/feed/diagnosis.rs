@@ -60,12 +60,13 @@ impl Diagnosis {
         } else if now_ns >= self.next_check_ns {
             let is_first = self.next_check_ns == 0;
             self.next_check_ns = now_ns + INTERVAL_NS;
-            self.compare_counts(subscriber).filter(|_| !is_first)
+            let obstacle = self.compare_counts(subscriber);
+            if is_first { None } else { obstacle }
         } else {
             return None;
         };
         let before = std::mem::replace(&mut self.reported, found);
-        found.filter(|_| found != before)
+        if found == before { None } else { found }
     }
 
     fn compare_counts(&mut self, subscriber: &Subscriber) -> Option<Obstacle> {

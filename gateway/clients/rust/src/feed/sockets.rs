@@ -148,9 +148,9 @@ impl FeedSockets {
         }
     }
 
-    /// Whether all hosts refuse a feed over TCP: from the start, or for `patience` since it was lost.
-    pub fn is_tcp_feed_unavailable(&mut self, patience: Duration) -> bool {
-        self.tcp_feeds.values_mut().any(|feed| feed.is_unavailable(patience, Instant::now()))
+    /// Whether all hosts refuse a feed over TCP: from the start, or for `timeout` since it was lost.
+    pub fn is_tcp_feed_unavailable(&mut self, timeout: Duration) -> bool {
+        self.tcp_feeds.values_mut().any(|feed| feed.is_unavailable(timeout, Instant::now()))
     }
 
     /// Connects the feeds over TCP anew, which shows what they lack. `false`: there is none.

@@ -152,10 +152,10 @@ impl TcpFeed {
         self.open_link(now).is_ok()
     }
 
-    /// Whether all hosts refuse the feed: from the start, or for `patience` since it was lost.
-    pub(super) fn is_unavailable(&mut self, patience: Duration, now: Instant) -> bool {
+    /// Whether all hosts refuse the feed: from the start, or for `timeout` since it was lost.
+    pub(super) fn is_unavailable(&mut self, timeout: Duration, now: Instant) -> bool {
         self.is_refused
-            && self.lost_at.is_none_or(|lost_at| now >= lost_at + patience)
+            && self.lost_at.is_none_or(|lost_at| now >= lost_at + timeout)
             && self.failures >= self.names.endpoints().len()
     }
 

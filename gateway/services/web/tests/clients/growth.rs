@@ -207,7 +207,8 @@ fn compare_rows_read(layout: &str) {
     println!("rows read: {counts:?}");
 }
 
-/// The large database is that of [`a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades`].
+/// The large database is that of
+/// [`a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades`].
 #[test]
 #[ignore = "full tier: PostgreSQL"]
 fn long_pages_scan_no_table_of_a_young_database_with_or_without_statistics() {

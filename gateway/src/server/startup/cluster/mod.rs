@@ -123,7 +123,7 @@ impl Host {
         let mut host = Self { table: table.clone(), key, read_keys, durability, stall_ms, vote };
         let is_member = host.vote.is_some();
         let is_whole = !is_unfinished(data)?;
-        let missing_journal = missing_journal.filter(|_| is_whole);
+        let missing_journal = if is_whole { missing_journal } else { None };
         match (&missing_journal, &mut host.vote) {
             // It must not vote again as the member that has forgotten what it had confirmed.
             (Some(_), Some(vote)) => _ = vote.state.fault.get_or_insert(Fault::RolledBack),

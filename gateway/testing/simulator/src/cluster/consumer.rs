@@ -1,5 +1,5 @@
-//! A consumer of the log stream, with the real detector. It must leave a host that serves an old log,
-//! and no other.
+//! A consumer of the log stream, with the real detector. It must leave a host that serves an old
+//! log, and no other.
 
 use storage::log_stream::currency::{CHECKS_MIN, Detector, Probe};
 
@@ -57,7 +57,9 @@ impl Consumer {
         if self.behind_since.is_some_and(|since| now - since > (checks + 2) * CHECK_STEPS) {
             return Err(format!("the consumer stays on host {} at {}", self.host + 1, self.seq));
         }
-        if let Some((better, _)) = best.filter(|_| self.detector.must_leave()) {
+        if self.detector.must_leave()
+            && let Some((better, _)) = best
+        {
             if now - self.advanced_at < (checks - 1) * CHECK_STEPS {
                 return Err(format!("the consumer leaves host {}, whose log moves", self.host + 1));
             }

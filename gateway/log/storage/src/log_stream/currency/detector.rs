@@ -1,7 +1,7 @@
 //! Decides whether the host that a consumer follows is current.
 //!
 //! A host whose disk hangs, or that is cut off, keeps serving its log, which then looks like that of
-//! a quiet venue. The sign of both is that its log stays where it is while a host has committed more.
+//! a quiet venue. In both cases its log does not advance while a host has committed more.
 //! The detector has no clock and no connection: `watch.rs` and the simulator step it.
 
 /// Consecutive checks for a verdict, so that an election or a short pause moves nobody.
@@ -75,7 +75,7 @@ impl Detector {
     pub fn begin_check(&mut self) -> Option<u64> {
         let has_moved = std::mem::take(&mut self.has_moved);
         let is_confirmed = std::mem::take(&mut self.is_confirmed);
-        self.served_seq.filter(|_| is_confirmed && !has_moved)
+        if is_confirmed && !has_moved { self.served_seq } else { None }
     }
 
     /// Takes the responses of the hosts: the followed one, and the others of its cluster.
