@@ -64,6 +64,7 @@ def wait_for(subject: str, attempt: Callable[[], T | None]) -> T:
         try:
             if result := attempt():
                 return result
+            cause = ""
         except OSError as error:
             cause = f": {error}"
         time.sleep(pause_s)

@@ -55,6 +55,7 @@ def disaster_drill(world: World) -> None:
         with rig.select(other):
             _replicate_archive(world)
     lost = _trade_unrecorded(world)
+    _outdate_replicas(world)
     rig.stop()
     for directory in [rig.directory / "recorder", *(host.data for host in rig.all_hosts)]:
         shutil.rmtree(directory)
@@ -63,7 +64,7 @@ def disaster_drill(world: World) -> None:
         with rig.select(number):
             _restore(world)
     rig.recorder.start()
-    wait_for("all stores to be rejected", lambda: all("rewind" in store["trouble"] for store in rig.stores()))
+    eventually(lambda: same("accepted stores", [it for it in rig.stores() if "rewind" not in it["trouble"]], []))
     rig.recorder.stop(gracefully=True)
     done = rig.records("rewind", rig.recorder.file)
     rewound = done.stdout.count(f"lost trades: {len(lost)}\n")
@@ -127,6 +128,14 @@ def _replicate_archive(world: World) -> None:
     rig.recorder.start()
 
 
+def _outdate_replicas(world: World) -> None:
+    """Waits until every store has a command that its partition's replica lacks. An archive writes only once a second."""
+    rig = world.rig
+    wait_for("all stores to be checked", lambda: all(store["healthy"] for store in rig.stores()))
+    before = {store["store"]: store["position"] + store["behind"] for store in rig.stores()}
+    wait_for("a further write of each store", lambda: all(it["position"] > before[it["store"]] for it in rig.stores()))
+
+
 def _restore(world: World) -> None:
     """Founds the selected partition's cluster again from its replica."""
     rig = world.rig
@@ -158,14 +167,20 @@ def reconcile(world: World) -> str:
     epoch = world.model.reference.entities["venue", ""].get("link_epoch", 1)
     world.execute(change("venue", link_epoch=epoch + 1))
 
+    def causes_of_recovery() -> list[str | None]:
+        statuses = [rig.operate(rig.leader(number), "status") for number in rig.partitions]
+        return [status.get("rows", [{}])[0].get("recovery", "unknown") for status in statuses]
+
     def has_reconciled() -> bool:
-        rows = [rig.operate(rig.leader(number), "status").get("rows", [{}])[0] for number in rig.partitions]
+        first, *others = causes_of_recovery()
         is_linked = all(rig.links(number) == [True] for number in rig.partitions)
-        return is_linked and all(row.get("recovery") == "operator" for row in rows)
+        # A partition is also isolated if the restore of partition 1 has taken longer than `outage_ms`.
+        return is_linked and first == "operator" and set(others) <= {"operator", "operator,isolated"}
 
     wait_for("the reconciliation", has_reconciled)
     response = world.execute(market("reopen"))
     require(is_applied_everywhere(response), f"reopen: {response}")
+    wait_for("the end of recovery", lambda: not any(causes_of_recovery()))
     world.settle()
     same("notices of the restore", [session.restore_notices for session in sessions], notices)
     return str(response.get("warnings"))

@@ -146,6 +146,7 @@ class Rig:
 
     def stores(self) -> list[Json]:
         """The recorder's status."""
+        self.recorder.require_no_exit()
         status, body = request(self.recorder.http, "GET", "/status")
         require(status == 200, f"the recorder's status: {status}")
         return list(json.loads(body))

@@ -84,7 +84,8 @@ class Process:
     def require_no_exit(self) -> None:
         # Another thread may be stopping it.
         if (child := self.child) and child.poll() is not None:
-            require(child is not self.child, f"{self.name} exited with status {child.returncode}; see {self.log}")
+            last_lines = "\n".join(self.log.read_text(errors="replace").splitlines()[-4:])
+            require(child is not self.child, f"{self.name} exited with status {child.returncode}:\n{last_lines}")
 
 
 class Host(Process):
