@@ -3,8 +3,8 @@
 use crate::database::Database;
 use crate::database::postgres::{Address, Postgres};
 use crate::database::sqlite::Sqlite;
-use crate::facts::table::{Cell, Column, Kind, Table};
-use crate::facts::{Row, Value};
+use crate::facts::Row;
+use crate::facts::table::{Column, Table};
 use crate::failure::Failure;
 use anyhow::Context;
 use postgres::config::SslMode;
@@ -43,7 +43,7 @@ impl History {
             None => self.connect().context("the records cannot be read")?,
         };
         let select = |columns: &str| format!("SELECT {columns} FROM {} {rest}", table.name);
-        let rows: Vec<Row> = match database.all(&select(&table.column_list())) {
+        let rows = match database.query_columns(&select(&table.column_list()), table.columns) {
             Ok(rows) => rows,
             // The recorder may be upgraded later than its readers.
             Err(_) => {
@@ -52,21 +52,12 @@ impl History {
                     true => column.name,
                     false => "NULL",
                 };
-                database
-                    .all(&select(&table.columns.iter().map(name).collect::<Vec<_>>().join(",")))?
+                let names = Vec::from_iter(table.columns.iter().map(name)).join(",");
+                database.query_columns(&select(&names), table.columns)?
             }
         };
         self.open = Some(database);
-        let typed = |row: Row| {
-            table
-                .columns
-                .iter()
-                .zip(row)
-                .map(|(column, value)| typed(column, value))
-                .collect::<Option<Row>>()
-        };
-        let rows: Option<Vec<Row>> = rows.into_iter().map(typed).collect();
-        rows.with_context(|| format!("{}: a number column has text", table.name))
+        Ok(rows)
     }
 
     /// Otherwise it is SQLite.
@@ -112,13 +103,6 @@ pub fn check_place(place: &str) -> anyhow::Result<()> {
         );
     }
     Ok(())
-}
-
-fn typed(column: &Column, value: Value) -> Option<Value> {
-    match column.kind {
-        Kind::Text => Some(value),
-        Kind::Number | Kind::Sum => Option::<i128>::from_value(value).map(Cell::into_value),
-    }
 }
 
 /// A blocking client for an address with libpq's TLS options.

@@ -70,6 +70,12 @@ impl Page {
         newest
     }
 
+    /// What the records must add to so many newer rows of memory.
+    pub(crate) fn without_newest(&self, count: usize) -> Self {
+        let limit = if self.is_forward() { self.limit } else { self.limit.saturating_sub(count) };
+        Self { limit, ..*self }
+    }
+
     /// Whether trades in the gap may belong to the page, of which memory has `found`.
     pub(crate) fn reaches(&self, gap: &Gap, found: usize) -> bool {
         self.from_id.unwrap_or(0) <= gap.trade_id

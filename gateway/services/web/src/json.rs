@@ -94,7 +94,20 @@ impl From<i128> for Decimal {
 
 impl Serialize for Decimal {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&format_args!("{:#}", Amount::from_mantissa(self.0)))
+        let Ok(mut rest) = u64::try_from(self.0) else {
+            return serializer.collect_str(&format_args!("{:#}", Amount::from_mantissa(self.0)));
+        };
+        // A page of history has thousands, and `format_args` takes several times as long.
+        let mut text = *b"000000000000.00000000";
+        let point = text.len() - 9;
+        let mut start = text.len();
+        while rest > 0 {
+            start -= if start - 1 == point { 2 } else { 1 };
+            text[start] = b'0' + (rest % 10) as u8;
+            rest /= 10;
+        }
+        let text = str::from_utf8(&text[start.min(point - 1)..]).expect("it has only ASCII");
+        serializer.serialize_str(text)
     }
 }
 
@@ -136,4 +149,19 @@ responses! {
 pub(crate) enum OneOrMany<T> {
     One(T),
     Many(Vec<T>),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_decimal_of_any_size_is_written_as_its_amount() {
+        let powers = (0..=27).map(|exponent| 10i128.pow(exponent)).chain([u64::MAX.into()]);
+        let near = powers.flat_map(|power| [power - 1, power, power + 1, power / 7, -power]);
+        for mantissa in near {
+            let expected = format!("\"{:#}\"", Amount::from_mantissa(mantissa));
+            assert_eq!(serde_json::to_string(&Decimal(mantissa)).unwrap(), expected);
+        }
+    }
 }

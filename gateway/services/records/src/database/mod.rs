@@ -5,9 +5,9 @@
 pub(crate) mod postgres;
 pub(crate) mod sqlite;
 
-use crate::facts::Row;
 use crate::facts::encoding::Encode;
-use crate::facts::table::{Column, FromRow, Merge, Record, Table};
+use crate::facts::table::{Column, FromRow, Kind, Merge, Record, Table};
+use crate::facts::{Row, Value};
 use crate::failure::Failure;
 use std::time::Duration;
 
@@ -56,6 +56,9 @@ pub(crate) trait Database: Send {
         sql: &str,
         on_row: &mut dyn FnMut(Row) -> Result<(), Failure>,
     ) -> Result<(), Failure>;
+
+    /// Runs one statement that selects these columns. Their numbers are never text.
+    fn query_columns(&mut self, sql: &str, columns: &[Column]) -> Result<Vec<Row>, Failure>;
 
     /// Begins a transaction that writes.
     fn begin(&mut self) -> Result<(), Failure>;
@@ -175,6 +178,17 @@ impl dyn Database + '_ {
             ),
 })
     }
+}
+
+/// A cell that the database has returned as text.
+fn parse_cell(column: &Column, text: &str) -> Result<Value, Failure> {
+    if column.kind == Kind::Text {
+        return Ok(Value::Text(text.into()));
+    }
+    // Most numbers fit 64 bits, which are parsed faster.
+    let number = text.parse::<i64>().map(i128::from).or_else(|_| text.parse());
+    let has_text = |_| Failure::Away(format!("the number column {} has text", column.name));
+    number.map(Value::Int).map_err(has_text)
 }
 
 /// The columns of the key, with commas.

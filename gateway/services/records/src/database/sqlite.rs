@@ -1,8 +1,8 @@
 //! SQLite: a file, without any set-up. An amount beyond 64 bits is stored as text.
 
-use crate::database::{Arrival, Database, Dialect, on_conflict};
+use crate::database::{Arrival, Database, Dialect, on_conflict, parse_cell};
 use crate::facts::encoding::Encode;
-use crate::facts::table::Table;
+use crate::facts::table::{Column, Kind, Table};
 use crate::facts::{Row, Value};
 use crate::failure::Failure;
 use rusqlite::functions::{Aggregate, Context, FunctionFlags};
@@ -143,6 +143,23 @@ impl Database for Sqlite {
             on_row((0..columns).map(|at| value(row.get_ref_unwrap(at))).collect())?;
         }
         Ok(())
+    }
+
+    fn query_columns(&mut self, sql: &str, columns: &[Column]) -> Result<Vec<Row>, Failure> {
+        let mut rows = Vec::new();
+        self.query(sql, &mut |mut row| {
+            for (column, cell) in columns.iter().zip(&mut row) {
+                // A sum beyond 64 bits is stored as text.
+                if let Value::Text(text) = cell
+                    && column.kind != Kind::Text
+                {
+                    *cell = parse_cell(column, text)?;
+                }
+            }
+            rows.push(row);
+            Ok(())
+        })?;
+        Ok(rows)
     }
 
     fn begin(&mut self) -> Result<(), Failure> {

@@ -84,7 +84,8 @@ pub(crate) async fn orders(
         page.start.unwrap_or(0) <= gap.time && !(is_full && orders[0].entered > gap.time)
     };
     let Some(gap) = gap.filter(reaches) else { return Ok(orders) };
-    let older = Page { end: page.end.min(gap.time), ..page };
+    let newer_count = orders.iter().filter(|order| order.entered > gap.time).count();
+    let older = Page { end: page.end.min(gap.time), ..page.without_newest(newer_count) };
     let older = read(app, gap, move |records| records.orders(client, market, numbers, &older));
     let known: HashSet<u64> = orders.iter().map(|order| order.id.0).collect();
     orders.extend(older.await?.into_iter().filter(|order| !known.contains(&order.id.0)));

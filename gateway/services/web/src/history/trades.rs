@@ -102,7 +102,7 @@ pub(crate) async fn fills(
     };
     if let Some(gap) = gap.filter(|gap| page.reaches(gap, fills.len())) {
         fills.retain(|fill| fill.trade > gap.trade_id);
-        let older = Page { to_id: gap.trade_id, ..wider };
+        let older = Page { to_id: gap.trade_id, ..wider.without_newest(fills.len()) };
         let query =
             move |records: &mut super::Reader| records.fills(client, market, &base, order, &older);
         fills.extend(read(app, gap, query).await?);

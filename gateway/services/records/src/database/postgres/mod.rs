@@ -6,9 +6,9 @@
 mod options;
 mod tls;
 
-use crate::database::{Arrival, Database, Dialect, on_conflict};
+use crate::database::{Arrival, Database, Dialect, on_conflict, parse_cell};
 use crate::facts::encoding::Encode;
-use crate::facts::table::Table;
+use crate::facts::table::{Column, Table};
 use crate::facts::{Row, Value};
 use crate::failure::Failure;
 use futures_util::{FutureExt, SinkExt, TryStreamExt};
@@ -17,7 +17,7 @@ use std::pin::pin;
 use std::time::Duration;
 use tokio::runtime::Runtime;
 use tokio_postgres::error::SqlState;
-use tokio_postgres::{Client, SimpleQueryMessage};
+use tokio_postgres::{Client, SimpleQueryMessage, SimpleQueryRow};
 
 pub(crate) use tls::Address;
 
@@ -90,6 +90,26 @@ impl Postgres {
         let response = if self.is_lost { None } else { self.runtime.block_on(waiting) };
         self.is_lost = response.is_none();
         Ok(response.ok_or_else(|| no_response(self.timeout))??)
+    }
+
+    fn each_row(
+        &mut self,
+        sql: &str,
+        mut on_row: impl FnMut(&SimpleQueryRow) -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
+        let mut messages = Box::pin(self.wait(async |client| client.simple_query_raw(sql).await)?);
+        loop {
+            // A row that has arrived needs no timer.
+            let next = match messages.try_next().now_or_never() {
+                Some(next) => next?,
+                None => self.wait(async |_| messages.try_next().await)?,
+            };
+            match next {
+                Some(SimpleQueryMessage::Row(row)) => on_row(&row)?,
+                Some(_) => {}
+                None => return Ok(()),
+            }
+        }
     }
 
     fn destination(&mut self, table: &Table, arrival: Arrival) -> Result<Destination, Failure> {
@@ -244,20 +264,23 @@ impl Database for Postgres {
         sql: &str,
         on_row: &mut dyn FnMut(Row) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let mut messages = Box::pin(self.wait(async |client| client.simple_query_raw(sql).await)?);
-        loop {
-            // A row that has arrived needs no timer.
-            let next = match messages.try_next().now_or_never() {
-                Some(next) => next?,
-                None => self.wait(async |_| messages.try_next().await)?,
-            };
-            let Some(message) = next else { break };
-            if let SimpleQueryMessage::Row(row) = message {
-                let cell = |at| row.get(at).map_or(Value::Null, |text| text.to_owned().into());
-                on_row((0..row.len()).map(cell).collect())?;
+        self.each_row(sql, |row| {
+            let cell = |at| row.get(at).map_or(Value::Null, |text| text.to_owned().into());
+            on_row((0..row.len()).map(cell).collect())
+        })
+    }
+
+    fn query_columns(&mut self, sql: &str, columns: &[Column]) -> Result<Vec<Row>, Failure> {
+        let mut rows = Vec::new();
+        self.each_row(sql, |row| {
+            let mut cells = Vec::with_capacity(columns.len());
+            for (at, column) in columns.iter().enumerate() {
+                cells.push(row.get(at).map_or(Ok(Value::Null), |text| parse_cell(column, text))?);
             }
-        }
-        Ok(())
+            rows.push(cells);
+            Ok(())
+        })?;
+        Ok(rows)
     }
 
     fn begin(&mut self) -> Result<(), Failure> {

@@ -2,7 +2,7 @@
 
 use super::orders::{FIRST_OF_LIST, LIST_EXEC_IDS, Series, command};
 use super::shares::any_of;
-use super::{Cells, NS_PER_MS, PROGRESS, Reader, number, orders_of, part_of, quoted, set_of};
+use super::{Cells, NS_PER_MS, Reader, number, orders_of, part_of, quoted, set_of};
 use crate::accounts::orders::{List, Name, Order};
 use crate::accounts::{Restored, Unseeded};
 use crate::gap::Page;
@@ -24,9 +24,8 @@ static LIST_IDS: Table = part_of("orders", &[number("order_id"), number("list_or
 impl Reader {
     /// Lists that were entered up to this time are missing; `None`: the records have all.
     pub(crate) fn lists_missing_until(&mut self) -> anyhow::Result<Option<i64>> {
-        let progress = self.select(&PROGRESS, "")?;
         // Without the column, the recorder is of an earlier version.
-        let from = progress.first().and_then(|row| row.optional("lists_from_ns"));
+        let from = self.progress()?.optional("lists_from_ns");
         Ok(from.map_or(Some(i64::MAX), |ns: i64| (ns > 0).then_some(ns / NS_PER_MS)))
     }
 

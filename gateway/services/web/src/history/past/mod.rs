@@ -52,7 +52,7 @@ pub struct Past {
     partition: u8,
     /// The id of the venue's log, once it is known.
     log_id: OnceLock<u64>,
-    idle: Mutex<Vec<Reader>>,
+    idle: Mutex<Vec<History>>,
     permits: Arc<Semaphore>,
     /// The error of the last query, so that it is logged once.
     failure: Mutex<Option<String>>,
@@ -117,10 +117,11 @@ impl Past {
 
     pub(crate) fn with_reader<T>(&self, query: impl FnOnce(&mut Reader) -> T) -> T {
         let idle = self.idle().pop();
-        let mut reader = idle
-            .unwrap_or_else(|| Reader(History::of_partition(self.place.clone(), self.partition)));
+        let history =
+            idle.unwrap_or_else(|| History::of_partition(self.place.clone(), self.partition));
+        let mut reader = Reader { history, progress: None };
         let result = query(&mut reader);
-        self.idle().push(reader);
+        self.idle().push(reader.history);
         result
     }
 
@@ -142,38 +143,54 @@ impl Past {
         *last = failure;
     }
 
-    fn idle(&self) -> MutexGuard<'_, Vec<Reader>> {
+    fn idle(&self) -> MutexGuard<'_, Vec<History>> {
         self.idle.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// One connection. Its calls block.
-pub(crate) struct Reader(History);
+/// One connection, for the time of one client's query. Its calls block.
+pub(crate) struct Reader {
+    history: History,
+    /// The row of the table `progress`, once it has been read.
+    progress: Option<Cells>,
+}
 
 impl Reader {
     /// Waits a moment for the recorder. `false`: it is still before `seq`.
     fn reach(&mut self, log_id: Option<&u64>, seq: u64) -> anyhow::Result<bool> {
         let deadline = Instant::now() + with_slack(LAG_TIMEOUT);
         loop {
-            // The server may have closed an idle connection; the second call opens another.
-            let rows = self.select(&PROGRESS, "").or_else(|_| self.select(&PROGRESS, ""))?;
-            ensure!(rows.len() == 1, "the table `progress` has {} rows", rows.len());
+            let progress = self.progress()?;
             // An earlier version of the recorder does not store the log's id.
-            let history = serde_json::from_str::<serde_json::Value>(rows[0].text("history")).ok();
+            let history = serde_json::from_str::<serde_json::Value>(progress.text("history")).ok();
             let ids = history.and_then(|history| history["log"]["id"].as_u64()).zip(log_id);
             ensure!(ids.is_none_or(|(its, id)| its == *id), "it has the records of another venue");
-            let has_reached = rows[0].get::<u64>("position")? >= seq;
+            let has_reached = progress.get::<u64>("position")? >= seq;
             if has_reached || Instant::now() > deadline {
                 return Ok(has_reached);
             }
+            self.progress = None;
             std::thread::sleep(LAG_POLL_INTERVAL);
         }
     }
 
+    fn progress(&mut self) -> anyhow::Result<&Cells> {
+        let row = match self.progress.take() {
+            Some(row) => row,
+            None => {
+                // The server may have closed an idle connection; the second call opens another.
+                let mut rows =
+                    self.select(&PROGRESS, "").or_else(|_| self.select(&PROGRESS, ""))?;
+                ensure!(rows.len() == 1, "the table `progress` has {} rows", rows.len());
+                rows.remove(0)
+            }
+        };
+        Ok(self.progress.insert(row))
+    }
+
     /// `false`: a recorder of an earlier version writes the tables.
     fn is_current(&mut self) -> anyhow::Result<bool> {
-        let rows = self.select(&PROGRESS, "")?;
-        Ok(rows.first().and_then(|row| row.optional("version")) >= Some(VERSION_BY_ACCOUNT))
+        Ok(self.progress()?.optional("version") >= Some(VERSION_BY_ACCOUNT))
     }
 
     /// `rest` is the SQL after the table's name.
@@ -182,7 +199,7 @@ impl Reader {
         table: &'static Table,
         rest: &str,
     ) -> anyhow::Result<Vec<Cells>> {
-        Ok(self.0.rows(table, rest)?.into_iter().map(|row| Cells { table, row }).collect())
+        Ok(self.history.rows(table, rest)?.into_iter().map(|row| Cells { table, row }).collect())
     }
 }
 

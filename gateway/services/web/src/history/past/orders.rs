@@ -5,8 +5,8 @@
 
 use super::shares::{Share, any_of};
 use super::{
-    Cells, NOT_BUSTED, NS_PER_MS, PROGRESS, Reader, likely, number, orders_of, part_of, quoted,
-    set_of, text, within,
+    Cells, NOT_BUSTED, NS_PER_MS, Reader, likely, number, orders_of, part_of, quoted, set_of, text,
+    within,
 };
 use crate::accounts::orders::{Name, Order, is_requested};
 use crate::gap::Page;
@@ -101,8 +101,7 @@ impl Reader {
     fn named(&mut self, shares: &[Share], market: usize, name: &Name) -> anyhow::Result<String> {
         let accounts = set_of(shares.iter().map(|it| it.account));
         let name = quoted(name);
-        let progress = self.select(&PROGRESS, "")?;
-        let kept_from_ns = progress.first().and_then(|row| row.optional("kept_from_ns"));
+        let kept_from_ns = self.progress()?.optional("kept_from_ns");
         let expired = orders_within(market + 1, 0, kept_from_ns.unwrap_or(i64::MAX) / NS_PER_MS);
         let old = format!(
             "SELECT order_id FROM orders WHERE account IN {accounts} AND cl_ord_id = {name}"
@@ -227,7 +226,7 @@ impl Reader {
 
     /// SQL for the rows of these orders.
     pub(super) fn of_orders(&self, ids: impl Iterator<Item = u64>) -> String {
-        if !self.0.is_postgres() {
+        if !self.history.is_postgres() {
             return format!("order_id IN {}", set_of(ids));
         }
         // For a long list, PostgreSQL scans a table that is young or has no statistics. The subquery
