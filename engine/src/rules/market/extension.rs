@@ -3,7 +3,6 @@
 //! Called by `phases.rs` before each uncross. Next: `state/market/auction_bounds.rs`, for the prices
 //! that an extension moves.
 
-use crate::log::Rules;
 use crate::log::output::Output;
 use crate::state::book::opposite;
 use crate::state::engine::Engine;
@@ -20,11 +19,10 @@ const DEFAULT_EXTENSION_NS: u64 = 30 * NS_PER_S;
 
 /// Whether an auction outside its range lasts until the operator releases it.
 pub fn waits_for_operator(engine: &Engine) -> bool {
-    if engine.rules.ends_extensions() {
-        engine.auctions_wait_for_operator
-    } else {
-        engine.rules.has_auction_ranges()
+    if !engine.rules.ends_extensions() {
+        return engine.earlier_waits_for_operator();
     }
+    engine.auctions_wait_for_operator
 }
 
 /// Whether the instrument (number minus 1) has an extended auction whose price is outside its range.
@@ -35,10 +33,10 @@ pub fn is_extended_by_range(engine: &Engine, instrument: usize) -> bool {
     if !definition.is_extended() {
         return false;
     }
-    if engine.rules.has_auction_collars() {
-        return definition.auction_range().is_some() && engine.expected_outcome(instrument).extends;
+    if !engine.rules.has_auction_collars() {
+        return engine.earlier_is_extended_by_range(instrument);
     }
-    !engine.rules.ends_extensions() || engine.would_trade_outside(instrument, definition)
+    definition.auction_range().is_some() && engine.expected_outcome(instrument).extends
 }
 
 /// The price in ticks at which an extended auction would trade after its release. `None`: the
@@ -79,23 +77,26 @@ impl Engine {
         next_phase: Phase,
         sink: &mut Output<'_>,
     ) -> bool {
-        if !self.rules.ends_extensions() {
-            return self.extend_if_outside_range(instrument, next_phase, sink);
+        if !self.rules.has_auction_collars() {
+            return self.earlier_extend_if_needed(instrument, next_phase, sink);
         }
+        let is_needed = self.price_call(instrument, next_phase).extends;
+        if is_needed {
+            self.extend(instrument, next_phase, sink);
+        }
+        is_needed
+    }
 
-        // 1. Find a reason. A request during an extension neither shortens nor counts it.
+    pub(super) fn extend(
+        &mut self,
+        instrument: InstrumentIndex,
+        next_phase: Phase,
+        sink: &mut Output<'_>,
+    ) {
+        // 1. A request during an extension neither shortens nor counts it.
         let definition = &self.instruments[instrument];
-        let is_needed = if self.rules.has_auction_collars() {
-            self.price_call(instrument, next_phase).extends
-        } else {
-            self.needs_earlier_extension(instrument, next_phase)
-        };
-        if !is_needed {
-            return false;
-        }
         if definition.is_extension_running() {
-            self.begin_extension(instrument, next_phase, definition.volatility_ends, sink);
-            return true;
+            return self.begin_extension(instrument, next_phase, definition.volatility_ends, sink);
         }
 
         // 2. A close must come before the end of the day expires its orders.
@@ -118,7 +119,6 @@ impl Engine {
         }
         self.begin_extension(instrument, next_phase, ends, sink);
         self.renew_auction_limits(instrument);
-        true
     }
 
     /// Lets a call continue until `ends`. Any phase but an auction becomes a volatility auction.
@@ -129,15 +129,17 @@ impl Engine {
         ends: u64,
         sink: &mut Output<'_>,
     ) {
+        if !self.rules.ends_extensions() {
+            return self.earlier_begin_extension(instrument, next_phase, ends, sink);
+        }
+        debug_assert!(ends != u64::MAX, "an extension without an end would never uncross");
         let definition = &mut self.instruments[instrument];
         let was_extended = definition.is_extended();
         let is_in_auction = is_auction(definition.phase);
         definition.extension = Some(Extension { next_phase, released: 0 });
         if !is_in_auction {
-            if self.rules.ends_extensions() {
-                // The first indicative price counts the market orders at their new limits.
-                self.renew_auction_limits(instrument);
-            }
+            // The first indicative price counts the market orders at their new limits.
+            self.renew_auction_limits(instrument);
             let phase = Phase::VolatilityAuction;
             self.begin_call_phase(instrument, phase, PhaseReason::PriceBand, sink);
         } else if !was_extended {
@@ -145,9 +147,8 @@ impl Engine {
         }
         self.instruments[instrument].volatility_ends = ends;
         self.schedule_instrument_timers(instrument);
-        if self.rules.ends_extensions() {
-            self.books.book_mut(instrument.0).indicated_at = None;
-        }
+        self.books.book_mut(instrument.0).indicated_at = None;
+        debug_assert!(self.instruments[instrument].is_extension_running());
     }
 
     /// Whether no extension moves the instrument's range.
@@ -158,10 +159,12 @@ impl Engine {
     /// Lets the auction that an order of `side` begins start one step wider, if the price that the
     /// order has met is outside the static band. Otherwise its first call could not trade there.
     pub(crate) fn widen_for_static_band(&mut self, instrument: InstrumentIndex, side: Side) {
+        if !self.rules.ends_extensions() {
+            return;
+        }
         let price = self.books.best_of(instrument.0, opposite(side));
         let definition = &mut self.instruments[instrument];
-        if self.rules.ends_extensions()
-            && !self.auctions_wait_for_operator
+        if !self.auctions_wait_for_operator
             && let (Some(price), Some((low, high))) = (price, definition.static_band())
             && !(low..=high).contains(&price)
         {
@@ -176,19 +179,27 @@ impl Engine {
         }
         self.end_extension(instrument);
         let definition = &mut self.instruments[instrument];
+        debug_assert!(is_auction(definition.phase), "only an auction is extended");
         if definition.phase != Phase::VolatilityAuction {
             definition.volatility_ends = u64::MAX;
             self.schedule_instrument_timers(instrument);
         }
     }
 
-    /// Returns the range to its first distance.
     pub(super) fn end_extension(&mut self, instrument: InstrumentIndex) {
-        let definition = &mut self.instruments[instrument];
-        if definition.extension.take().is_some() && self.rules.has_auction_collars() {
+        if !self.rules.has_auction_collars() {
+            return self.earlier_end_extension(instrument);
+        }
+        if self.instruments[instrument].extension.take().is_some() {
             self.books.book_mut(instrument.0).indicated_at = None;
         }
-        if std::mem::replace(&mut definition.widening, Widening::NONE) != Widening::NONE {
+        self.undo_widening(instrument);
+    }
+
+    /// Returns the range to its first distance.
+    pub(super) fn undo_widening(&mut self, instrument: InstrumentIndex) {
+        let widening = &mut self.instruments[instrument].widening;
+        if std::mem::replace(widening, Widening::NONE) != Widening::NONE {
             self.renew_auction_limits(instrument);
             self.books.book_mut(instrument.0).indicated_at = None;
         }
@@ -205,15 +216,6 @@ impl Engine {
             self.books.book_mut(index).indicated_at = None;
         }
         AdminResult::Done
-    }
-
-    /// Begins rules 18. The operators of a venue under rules 17 rely on releasing its auctions.
-    pub(crate) fn adopt_auction_bounds(&mut self, before: Rules) {
-        self.auctions_wait_for_operator = before.has_auction_ranges();
-        for instrument in (0..self.instruments.len() as u32).map(InstrumentIndex) {
-            self.renew_auction_limits(instrument);
-            self.books.book_mut(instrument.0).indicated_at = None;
-        }
     }
 
     /// Requests the uncross of a volatility auction, a reopening call or an extended auction.
@@ -279,6 +281,7 @@ impl Engine {
         if !self.rules.has_auction_collars() {
             return self.would_trade_outside(instrument, widened);
         }
+        debug_assert!(widened.extension.is_some_and(|own| own.released == extension.released));
         let result = self.price_call_as(widened, instrument, extension.next_phase).result;
         let range = widened.auction_range().map(Span::from);
         let Some(usual) = range.or(widened.collar_around(widened.market)) else { return false };

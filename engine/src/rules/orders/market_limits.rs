@@ -3,7 +3,7 @@
 //! An order that waits has a provisional limit, for which it reserves. It gets its real one when it
 //! becomes active. A buyer's limit rises only if the risk checks permit it.
 
-use crate::rules::market::auction_side::{AuctionSide, worse_limit};
+use crate::rules::market::auction_side::worse_limit;
 use crate::rules::orders::counted_price::Pricing;
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, Resting};
@@ -45,24 +45,17 @@ impl Engine {
 
     /// Gives a market order that enters the closing auction the current limit.
     pub(crate) fn renew_limit_at_the_close(&mut self, slot: Slot) {
-        let order = self.orders.get(slot);
-        if self.rules.has_auction_ranges() {
-            if order.is_market() {
-                self.set_limit_price(slot, self.auction_limit(order, order.ticks));
-                self.fetch_for_rise(slot);
-            }
-            return;
+        if !self.rules.has_auction_ranges() {
+            return self.earlier_renew_limit_at_the_close(slot);
         }
-        let extreme = self.instruments[order.instrument].extreme(order.side);
-        if order.is_market()
-            && self.rules.sets_limits_on_activation()
-            && self.may_have_limit(order, extreme)
-        {
-            self.set_limit_price(slot, extreme);
+        let order = self.orders.get(slot);
+        if order.is_market() {
+            self.set_limit_price(slot, self.auction_limit(order, order.ticks));
+            self.fetch_for_rise(slot);
         }
     }
 
-    /// The end of the collar at its last calculation, or under rules 18 the edge.
+    /// The end of the collar at its last calculation.
     pub(crate) fn market_order_bound(&self, definition: &Instrument, side: Side) -> Option<Ticks> {
         if !self.rules.has_auction_collars() {
             return definition.edge(side);
@@ -103,24 +96,15 @@ impl Engine {
         instrument: InstrumentIndex,
         limit_of: fn(&Self, &Order) -> Ticks,
     ) {
-        if self.rules.has_auction_collars() {
-            return self.follow_collar(instrument, limit_of);
+        if !self.rules.has_auction_collars() {
+            return self.earlier_move_market_orders(instrument, limit_of);
         }
-        if !self.rules.has_auction_ranges() {
-            return;
-        }
-        for side in Side::ALL {
-            let mut next = AuctionSide::of(self, instrument, side).market_queue();
-            while let Some(queue) = next {
-                next = self.advance_market_queue(queue);
-                self.move_market_order(queue.next, limit_of(self, self.orders.get(queue.next)));
-                self.fetch_for_rise(queue.next);
-            }
-        }
+        self.follow_collar(instrument, limit_of);
     }
 
     pub(crate) fn move_market_order(&mut self, slot: Slot, limit: Ticks) {
         let order = *self.orders.get(slot);
+        debug_assert!(order.is_market(), "a limit order keeps the price that it names");
         // An order that earlier rules have published stays at its price.
         if limit == order.ticks || self.books.resting_as(slot) != Some(Kind::Hidden) {
             return;
@@ -143,8 +127,10 @@ impl Engine {
     /// The limit of a market order in a call: the collar, as far as [`Self::covered_limit`] allows.
     pub(crate) fn auction_limit(&self, order: &Order, covered: Ticks) -> Ticks {
         let definition = &self.instruments[order.instrument];
+        if !self.rules.has_market_edges() {
+            return self.covered_limit(order, covered, definition.end_of_range(order.side));
+        }
         let edge = match self.market_order_bound(definition, order.side) {
-            _ if !self.rules.has_market_edges() => definition.end_of_range(order.side),
             Some(edge) => edge,
             None if order.side == Side::Buy => order.ticks,
             None => definition.end_of_range(order.side),
@@ -155,6 +141,7 @@ impl Engine {
     /// `wanted`, within the order's protection. A buyer's limit rises above `covered` only as far as the
     /// risk checks permit.
     fn covered_limit(&self, order: &Order, covered: Ticks, wanted: Ticks) -> Ticks {
+        debug_assert!(order.is_market(), "a limit order keeps the price that it names");
         let limit = worse_limit(order.side, wanted, order.protected_limit.get().unwrap_or(wanted));
         if order.side == Side::Sell || limit <= covered {
             return limit;
@@ -175,13 +162,18 @@ impl Engine {
         }
     }
 
-    /// The limit of a new market order for an auction. A buyer must cover the market price, or
-    /// under rules 18 the first range. It reserves up to the collar, as far as it can.
+    /// The limit of a new market order for an auction. A buyer must cover the market price. It
+    /// reserves up to the collar, as far as it can.
     #[cold]
     pub(super) fn first_auction_limit(&self, order: &Exposure) -> Ticks {
-        if !self.rules.has_market_edges() {
+        if !self.rules.has_auction_collars() {
             return self.earlier_first_limit(order);
         }
+        self.first_limit_from(order, self.instruments[InstrumentIndex(order.instrument)].market)
+    }
+
+    /// `least` is the price that a buyer with a collar must cover.
+    pub(crate) fn first_limit_from(&self, order: &Exposure, least: Ticks) -> Ticks {
         let definition = &self.instruments[InstrumentIndex(order.instrument)];
         let end = definition.end_of_range(order.side);
         let edge = self.market_order_bound(definition, order.side);
@@ -190,10 +182,6 @@ impl Engine {
         }
         let passes = |ticks| self.risk.check_new(&Exposure { ticks, ..*order }).is_ok();
         if let Some(edge) = edge {
-            let least = match definition.top_of_first_range() {
-                Some(top) if !self.rules.has_auction_collars() => top,
-                _ => definition.market,
-            };
             return highest_passing(least, edge, passes);
         }
 
@@ -204,51 +192,23 @@ impl Engine {
         }
     }
 
-    /// The same before rules 18. Without a range, a buyer under rules 17 reserves all that it may.
-    fn earlier_first_limit(&self, order: &Exposure) -> Ticks {
-        let definition = &self.instruments[InstrumentIndex(order.instrument)];
-        if !self.rules.has_auction_ranges() {
-            return definition.extreme(order.side);
-        }
-        let edge = definition.end_of_range(order.side);
-        if order.side == Side::Sell
-            || definition.auction_range().is_some()
-            || definition.ticks_below != 0
-        {
-            return edge;
-        }
-        let least = match definition.market {
-            0 => self.books.best(order.instrument, Kind::Shown, Side::Sell).unwrap_or(edge),
-            market => market,
-        };
-        highest_passing(least, edge, |ticks| {
-            self.risk.check_new(&Exposure { ticks, ..*order }).is_ok()
-        })
-    }
-
     /// Whether this is a market buy in a book, whose limit the risk checks have kept below the market
     /// price. `edge` is that of before the uncross.
     pub(crate) fn is_short_of_market(&self, slot: Slot, edge: Ticks) -> bool {
-        let order = self.orders.get(slot);
-        let definition = &self.instruments[order.instrument];
-        let wanted = if self.rules.has_market_edges() {
-            edge.min(order.protected_limit.get().unwrap_or(edge))
-        } else {
-            definition.end_of_range(Side::Buy)
-        };
-        self.rules.has_auction_ranges()
-            && order.is_market()
-            && order.side == Side::Buy
-            && self.books.resting_as(slot) == Some(Kind::Hidden)
-            && order.ticks < definition.market.min(wanted)
+        if !self.rules.has_market_edges() {
+            return self.earlier_is_short_of_market(slot);
+        }
+        let wanted = edge.min(self.orders.get(slot).protected_limit.get().unwrap_or(edge));
+        self.is_market_buy_below(slot, wanted)
     }
 
-    /// Whether the risk checks allow an order to have this limit.
-    pub(crate) fn may_have_limit(&self, order: &Order, ticks: Ticks) -> bool {
-        let before = self.exposure_of(order);
-        order.side == Side::Sell
-            || ticks <= order.ticks
-            || self.risk.check_replace(&before, &Exposure { ticks, ..before }).is_ok()
+    /// Whether this is a market buy in a book, with a limit below `wanted` and the market price.
+    pub(crate) fn is_market_buy_below(&self, slot: Slot, wanted: Ticks) -> bool {
+        let order = self.orders.get(slot);
+        order.is_market()
+            && order.side == Side::Buy
+            && self.books.resting_as(slot) == Some(Kind::Hidden)
+            && order.ticks < self.instruments[order.instrument].market.min(wanted)
     }
 
     /// Changes the limit and the reservation of an order that rests nowhere.

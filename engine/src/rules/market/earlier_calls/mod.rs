@@ -3,5 +3,7 @@
 //! Today's rule is `../call.rs`.
 
 pub(crate) mod curves;
+mod extension;
+mod market_limits;
 mod rules_17;
 mod rules_18;

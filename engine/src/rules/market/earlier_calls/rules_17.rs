@@ -7,13 +7,12 @@
 use crate::log::output::Output;
 use crate::rules::market::auction_side::{AuctionSide, reaches};
 use crate::rules::market::earlier_calls::curves::{BestPrices, Curve, surplus_at};
-use crate::rules::market::extension::extension_ns;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::{Indicative, Instrument};
 use crate::state::tasks::{MarketQueue, Stage};
 use crate::state::units::{TickPrice, Ticks};
-use sbe_schemas::types::{CancelCause, OrdStatus, Phase, Side};
+use sbe_schemas::types::{CancelCause, OrdStatus, Side};
 
 impl AuctionSide<'_> {
     /// The market orders whose limit does not reach this price.
@@ -90,22 +89,6 @@ impl Engine {
         let TickPrice(ticks) = definition.step_down(TickPrice(ticks));
         let surplus_lots = surplus_at(ticks, curves, definition);
         Indicative { ticks, lots: best.lots, surplus_lots }
-    }
-
-    /// Extends the call if its uncross would be outside the range. `false`: the uncross can begin.
-    pub(crate) fn extend_if_outside_range(
-        &mut self,
-        instrument: InstrumentIndex,
-        next_phase: Phase,
-        sink: &mut Output<'_>,
-    ) -> bool {
-        let definition = &self.instruments[instrument];
-        if !self.rules.has_auction_ranges() || !self.would_trade_outside(instrument, definition) {
-            return false;
-        }
-        let ends = self.now + extension_ns(definition);
-        self.begin_extension(instrument, next_phase, ends, sink);
-        true
     }
 
     /// Moves one market order to the auction price, or cancels it. Returns the next stage.
