@@ -2,10 +2,9 @@
 
 use crate::cli::check_host::shortages;
 use crate::cli::end_with_reader;
-use crate::server::config::{Change, ConfigError};
 use crate::server::startup::Assignment;
-use config::ConfigFile;
 use config::partitions::PartitionedFile;
+use config::{Change, Config, ConfigError};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -37,17 +36,17 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     end_with_reader();
     let checked = match PartitionedFile::read(&args.config) {
         Ok(Some(file)) => file.check(),
-        Ok(None) => ConfigFile::check(&args.config).map(|file| vec![file]),
+        Ok(None) => Config::check(&args.config).map(|config| vec![config]),
         Err(error) => Err(vec![error]),
     };
     match checked {
-        Ok(files) => {
-            for (file, threads) in files.iter().zip(Assignment::preview(&files)) {
+        Ok(configs) => {
+            for (config, threads) in configs.iter().zip(Assignment::preview(&configs)) {
                 let changes = match args.calendar {
-                    true => Some(file.config.phase_changes(utc_now_ns(), DAYS)?),
+                    true => Some(config.phase_changes(utc_now_ns(), DAYS)?),
                     false => None,
                 };
-                print_valid(file, threads, files.len() > 1, changes.as_deref(), args.json);
+                print_valid(config, threads, configs.len() > 1, changes.as_deref(), args.json);
             }
             Ok(ExitCode::SUCCESS)
         }
@@ -59,21 +58,20 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn print_valid(
-    file: &ConfigFile,
+    config: &Config,
     threads: Result<Assignment, ConfigError>,
     has_siblings: bool,
     changes: Option<&[Change]>,
     as_json: bool,
 ) {
-    let config = &file.config;
     let is_own =
         |home: Option<u8>| !has_siblings || config.venue.partition == u32::from(home.unwrap_or(1));
     let instruments = config.instrument.iter().filter(|it| is_own(it.partition)).count();
     let sessions = config.session.len();
     let is_first_start = !config.host.data.join("journal").exists();
-    let mut warnings = file.warnings(utc_now_ns(), is_first_start);
+    let mut warnings = config.warnings(utc_now_ns(), is_first_start);
     warnings.extend(config.passed_expiries(utc_now_ns()));
-    warnings.extend(file.isolation_warning());
+    warnings.extend(config.isolation_warning());
     warnings.extend(config.certificates().ok().flatten().and_then(|loaded| loaded.warning()));
     // Only a warning: the file may be meant for another host.
     let mut warn = |ConfigError { key, problem, fix, .. }| {

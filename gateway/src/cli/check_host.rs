@@ -1,7 +1,7 @@
 //! What this host lacks for a valid configuration.
 
-use crate::server::config::{Config, ConfigError};
 use config::planning::memory::Bytes;
+use config::{Config, ConfigError};
 use std::net::{IpAddr, SocketAddr};
 
 /// Reasons why `serve` would not start here. Cores are checked with the plan of the threads.

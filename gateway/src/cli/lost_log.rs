@@ -3,8 +3,8 @@
 //! It reads their default directories only. On other hosts they report the loss when they connect.
 
 use crate::cli::journal::JournalFiles;
-use crate::server::config::Config;
 use anyhow::{Context, bail};
+use config::Config;
 use config::partitions::directory_of;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::LinkState;

@@ -2,9 +2,9 @@
 //!
 //! It rejects a data directory that exists, so no real venue's log can get a simulated time.
 
-use crate::server::config::Config;
 use crate::server::startup;
 use anyhow::{Context, ensure};
+use config::Config;
 use sandbox::venue::protocol::Start;
 use std::process::ExitCode;
 
@@ -22,7 +22,7 @@ pub fn run() -> anyhow::Result<ExitCode> {
         config.cluster.is_none() && !config.host.data.exists(),
         "a sandbox runs alone, in a new data directory"
     );
-    startup::serve_simulated(&config::ConfigFile::of(config, &start.config), start.clock)?;
+    startup::serve_simulated(&config, start.clock)?;
     start.clean_up();
     Ok(ExitCode::SUCCESS)
 }

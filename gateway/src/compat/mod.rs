@@ -2,6 +2,9 @@
 //! programs keep compiling; our own code does not use them.
 #![allow(deprecated, reason = "each item points to its replacement")]
 
+#[deprecated(note = "use the crate `config`, whose tables have all keys")]
+pub mod config;
+pub(crate) mod config_functions;
 pub(crate) mod operator_service;
 
 pub use ::acceptors as gateways;
@@ -76,7 +79,7 @@ pub use {
     },
     crate::cli::{doctor, journal as tools, listen, relay},
     crate::server::monitoring::monitor as care,
-    crate::server::{config, operator, startup as venue, threads as run},
+    crate::server::{operator, startup as venue, threads as run},
     ::codecs::{command_slot, directory, fix, sbe},
     ::feed::publisher,
     acceptors::order_entry::{connection, resend_cursor as flow},
@@ -85,39 +88,6 @@ pub use {
         fix_market_data as fix_feed, order_entry as gateway,
     },
 };
-
-pub(crate) mod in_startup {
-    use crate::server::startup::{Assignment, Launch, Start, run};
-    use config::Config;
-    use std::io::Write;
-
-    #[deprecated(note = "use `run`")]
-    pub fn serve(config: &Config, out: &mut impl Write) -> anyhow::Result<()> {
-        serve_host(config, false, out)
-    }
-
-    #[deprecated(note = "use `run`")]
-    pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
-        let file = config::ConfigFile::without_text(config.clone());
-        let config::ConfigFile { options, feed, stated, .. } = file.clone();
-        let threads = Assignment::of(&[file], 0, Launch::Separate)?;
-        run(
-            config,
-            Start {
-                is_first,
-                is_halted: false,
-                is_restored: false,
-                threads,
-                timestamps: None,
-                options,
-                feed,
-                stated,
-                simulated: None,
-            },
-            out,
-        )
-    }
-}
 
 pub(crate) mod in_journal {
     pub use crate::cli::snapshot::{SnapshotArgs, run as run_snapshot};
@@ -143,12 +113,14 @@ pub(crate) mod in_operator {
 }
 
 #[test]
-fn the_deprecated_field_says_whether_the_file_has_a_number_of_gateways() {
-    use ::config::{Config, GatewayCount};
+fn a_released_configuration_converts_to_what_the_file_says() {
     let open = testkit::rig::Config::demo().set("host.dedicated", true);
-    let set = open.clone().set("host.gateways", 1);
-    for (file, count) in [(open, GatewayCount::Open), (set, GatewayCount::Set)] {
-        let host = Config::parse(&file.to_string(), "venue.toml").unwrap().host;
-        assert_eq!(::config::compat::gateway_count(&host), count);
+    let set = open.clone().set("host.gateways", 1).set("host.receive_timestamps", "software");
+    for (file, plans_gateways) in [(open, true), (set, false)] {
+        let released = config::Config::parse(&file.to_string(), "venue.toml").unwrap();
+        assert_eq!((released.host.plans_gateways, released.host.gateways), (plans_gateways, 1));
+        let mut parsed = ::config::Config::parse(&file.to_string(), "venue.toml").unwrap();
+        parsed.stated = Default::default();
+        assert_eq!(format!("{:?}", released.to_working()), format!("{parsed:?}"));
     }
 }

@@ -3,9 +3,9 @@
 
 pub use crate::server::administration::Names;
 use crate::server::administration::{delaying_restart, socket};
-use crate::server::config::Config;
 use crate::server::monitoring::log::set_level;
 use crate::server::operator::{OPERATOR, OperatorResponse, QuerySender};
+use ::config::Config;
 use acceptors::auth::SecretsSender;
 use acceptors::back_pressure::Health;
 use acceptors::command_ring::{CommandSender, Ring};
@@ -54,16 +54,16 @@ impl Operator {
     /// # Errors
     /// The socket cannot be created there.
     pub fn open(
-        (data, config): (&Path, &Config),
+        (data, config): (&Path, &super::config::Config),
         names: Names,
         commands: CommandSender,
         answers: rtrb::Consumer<OperatorResponse>,
         stages: StageReader,
         asker: QuerySender,
     ) -> anyhow::Result<Self> {
+        let config = config.to_working();
         let names = names.with_assets(config.fixed_asset_codes()?);
         let listener = socket::listen(data)?;
-        let config = config.clone();
         let (health, secrets, cluster, ticket) = Default::default();
         Ok(Self {
             listener,

@@ -47,16 +47,7 @@ pub mod supervisor;
 pub mod threads;
 
 #[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::config;
+#[doc(hidden)]
 pub use startup::{fix_market_data, open_feed};
-
-/// The configuration: this host, and the exchange's reference data.
-pub mod config {
-    pub use ::config::{
-        Account, Allocation, Asset, BandAction, Change, Cluster, Condition, Config, ConfigError,
-        Cores, DEMO, FeeTier, Feed, FeedTransport, Firm, Fix, FixMarketData, Host, Hours,
-        Instrument, LimitsTable, LogStream, OrderType, Phase, Placement, ReceiveTimestamps, Reset,
-        Sbe, ScheduleLine, SelfTrade, SelfTradeScope, Session, SessionProtocol, TimeInForce,
-        Timetables, Tls, Transport, Venue, WaitingMode, Weekday, key_at, log_stream_key,
-        public_key,
-    };
-}

@@ -4,7 +4,7 @@
 //! appended to the demo configuration. The source has the messages that the manual explains.
 //! Examples in bytes are right, and all links have a target.
 
-use gateway::server::config::{Config, DEMO};
+use config::{Config, DEMO};
 use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, Decimal8Null, RequestHead, Side, TimeInForce};
@@ -99,13 +99,7 @@ fn the_stated_defaults_are_those_of_the_parser() {
         let keys = entry.as_table_mut().unwrap();
         keys.remove(key);
         keys.extend(value.map(|value| (key.to_owned(), value)));
-        let options: config::VenueOptions = file["venue"].clone().try_into().unwrap();
-        let venue = file["venue"].as_table_mut().unwrap();
-        venue.retain(|key, _| !config::VenueOptions::KEYS.contains(&key));
-        let of_feed: config::FeedOptions = file["feed"].clone().try_into().unwrap();
-        let feed = file["feed"].as_table_mut().unwrap();
-        feed.retain(|key, _| !config::FeedOptions::KEYS.contains(&key));
-        format!("{:?} {options:?} {of_feed:?}", file.try_into::<Config>().unwrap())
+        format!("{:?}", file.try_into::<Config>().unwrap())
     };
     let mut compared = 0;
     for table in known(&format!("{DEMO}\n[no_such_table]\n")) {

@@ -3,11 +3,11 @@
 use crate::entity::{Fields, Key, Kind, fields_of, redacted};
 use crate::partitions::PartitionTransfer;
 use crate::properties::Property;
+use crate::reference::Role;
 use crate::request::{
     Bust, Disconnect, Funds, LedgerEntry, MassAction, SetPhase, SetPosition, SetReferencePrice,
     SetSequence,
 };
-use crate::tables::Role;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -3,7 +3,7 @@
 //! The catalog stores an entity under `KIND/ID`, as the JSON object of its table without null
 //! fields. Its secrets are hashed or encrypted (`secrets.rs`).
 
-use crate::tables::{self, Status, VenueOptions};
+use crate::reference::{self, Status};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -52,7 +52,7 @@ macro_rules! kinds {
             }
 
             fn table_schema(self, generator: &mut SchemaGenerator) -> Schema {
-                match self { $(Self::$kind => tables::$table::json_schema(generator)),* }
+                match self { $(Self::$kind => reference::$table::json_schema(generator)),* }
             }
 
             /// Checks names and types of the fields, and adds the defaults.
@@ -60,13 +60,9 @@ macro_rules! kinds {
             /// # Errors
             /// A field is missing, unknown or of the wrong type.
             pub fn normalize(self, fields: &Fields) -> serde_json::Result<Fields> {
-                let mut normalized = match self {
-                    $(Self::$kind => fields_of(&self.parse::<tables::$table>(fields)?)),*
-                };
-                if self == Self::Venue {
-                    normalized.extend(fields_of(&VenueOptions::of(fields)?));
-                }
-                Ok(normalized)
+                Ok(match self {
+                    $(Self::$kind => fields_of(&self.parse::<reference::$table>(fields)?)),*
+                })
             }
         }
     };
@@ -126,13 +122,6 @@ impl Kind {
             properties["password"] =
                 json!({"type": "string", "writeOnly": true, "description": description});
         }
-        if let Some(Value::Object(properties)) = schema.get_mut("properties")
-            && self == Self::Venue
-            && let Some(Value::Object(options)) =
-                VenueOptions::json_schema(generator).remove("properties")
-        {
-            properties.extend(options);
-        }
         schema
     }
 
@@ -172,9 +161,7 @@ impl Kind {
         if self != Self::Venue {
             return T::deserialize(fields);
         }
-        VenueOptions::of(fields)?;
         let mut fields = fields.clone();
-        fields.retain(|name, _| !VenueOptions::KEYS.contains(&name.as_str()));
         // Only a host's file has these.
         fields.extend([("comp_id".into(), json!("")), ("partition".into(), json!(0))]);
         T::deserialize(fields)

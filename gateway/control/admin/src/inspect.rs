@@ -1,8 +1,8 @@
 //! Searches, the venue's status and message logs: the queries of the operator console.
 
 use crate::entity::{Fields, Kind};
+use crate::reference::Role;
 use crate::request::Paging;
-use crate::tables::Role;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

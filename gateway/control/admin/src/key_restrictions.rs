@@ -1,6 +1,6 @@
 //! From where and until when an API key may be used.
 
-use crate::tables::ApiKey;
+use crate::reference::ApiKey;
 use ipnet::IpNet;
 use jiff::Timestamp;
 use std::net::IpAddr;

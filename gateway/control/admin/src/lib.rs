@@ -2,7 +2,7 @@
 //!
 //! | module | contents |
 //! | --- | --- |
-//! | [`tables`] | reference data and credentials, as in files and the API |
+//! | [`reference`](mod@reference) | reference data and credentials, as in files and the API |
 //! | [`entity`] | their kinds and ids, and their keys in the engine's catalog |
 //! | [`envelope`], [`command`], [`request`] | a request, its command or query, and their arguments |
 //! | [`response`] | their results |
@@ -13,7 +13,7 @@
 //! | [`secrets`] | hashing and encryption of credentials |
 //! | [`client`] | sends a request to a venue |
 //!
-//! `properties.rs` declares what each field of a table means.
+//! `properties.rs` has what a key of a table can mean, and `required_keys.rs` finds the keys that it needs.
 //!
 //! Next: `gateway/control/service` executes requests. The manual is
 //! docs/administration.md.
@@ -36,14 +36,15 @@ pub mod key_restrictions;
 pub mod order_numbers;
 pub mod partitions;
 pub mod properties;
+pub mod reference;
 pub mod request;
 pub mod request_size;
+pub mod required_keys;
 pub mod response;
 pub mod result_code;
 pub mod secrets;
 pub mod state_table;
 pub mod stored_names;
-pub mod tables;
 pub mod words;
 
 pub use entity::{Fields, Key, Kind};
@@ -51,4 +52,5 @@ pub use request::{Caller, Query};
 pub use response::{Outcome, Problem, Response};
 
 #[doc(hidden)]
-pub use crate::compat::requests::*;
+#[allow(deprecated)]
+pub use crate::compat::{freeze::convert_each, requests::*, tables};

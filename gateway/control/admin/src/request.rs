@@ -4,7 +4,7 @@
 
 use crate::entity::{Key, Kind};
 use crate::inspect::Search;
-use crate::tables::Phase;
+use crate::reference::Phase;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

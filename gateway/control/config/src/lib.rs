@@ -11,18 +11,14 @@ use acceptors::auth::Secret;
 use acceptors::limits::ConnectionLimits;
 use acceptors::order_entry::connection::WireProtocol;
 pub use app::keys::{key_at, log_stream_key, public_key};
-use app::redaction::TomlError;
 pub use checks::ConfigError;
-use checks::first;
 pub(crate) use checks::limit_max;
 pub use checks::secrets::{KEY_BYTES_MIN, is_place};
 pub(crate) use checks::{secrets::is_usable, text_of};
 use codecs::sbe::frame::Width;
 use codecs::trading_day::TradingDay;
-pub use config_file::{ConfigFile, GatewayCount};
 use engine::{Limits, ReferenceData};
 pub use feed::channels::FeedTransport;
-pub use host::FeedOptions;
 pub use host::{
     Cluster, Cores, Feed, Fix, FixMarketData, Host, LogStream, Placement, ReceiveTimestamps, Sbe,
     Tls, Transport, WaitingMode,
@@ -35,10 +31,10 @@ pub use price_max::default_price_max;
 use sbe_schemas::internal::NS_PER_MS;
 pub use stated_keys::StatedKeys;
 
-pub use admin::tables::{
+pub use admin::reference::{
     Account, Allocation, Asset, BandAction, Condition, FeeTier, Firm, Hours, Instrument,
     LimitsTable, OrderType, Phase, Reset, ScheduleLine, SelfTrade, SelfTradeScope, Session,
-    SessionProtocol, TimeInForce, Venue, VenueOptions, Weekday,
+    SessionProtocol, TimeInForce, Venue, Weekday,
 };
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::types::Decimal8;
@@ -47,12 +43,9 @@ use serde::Deserialize;
 use std::collections::HashMap;
 use std::fmt::Display;
 use std::net::SocketAddr;
-use std::path::Path;
 use std::time::Duration;
 
 mod checks;
-pub mod compat;
-mod config_file;
 mod host;
 mod hours;
 mod index;
@@ -60,6 +53,7 @@ pub mod partitions;
 mod permissions;
 pub mod planning;
 mod price_max;
+mod reading;
 mod reference_data;
 mod required_keys;
 pub mod review;
@@ -134,85 +128,12 @@ pub struct Config {
     /// Path of the file, for errors.
     #[serde(skip)]
     pub file: String,
+    /// The keys that its tables of reference data state.
+    #[serde(skip)]
+    pub stated: StatedKeys,
 }
 
 impl Config {
-    /// Reads and checks a file.
-    ///
-    /// # Errors
-    /// The first error in the file.
-    pub fn read(path: &Path) -> Result<Self, ConfigError> {
-        Self::read_for(path, None)
-    }
-
-    /// The same for the host with this name, instead of `cluster.name`.
-    ///
-    /// # Errors
-    /// The first error in the file.
-    pub fn read_for(path: &Path, host: Option<&str>) -> Result<Self, ConfigError> {
-        ConfigFile::read(path, host).map(|file| file.config)
-    }
-
-    /// The same file as it is now.
-    ///
-    /// # Errors
-    /// As [`Self::read`]. The built-in demo venue has no file.
-    pub fn read_again(&self) -> Result<Self, ConfigError> {
-        ConfigFile::read_again(self).map(|file| file.config)
-    }
-
-    /// The demo venue.
-    ///
-    /// # Panics
-    /// If the built-in file is invalid, which a test excludes.
-    pub fn demo() -> Self {
-        Self::parse(DEMO, "(built-in demo)").unwrap_or_else(|error| panic!("{error}"))
-    }
-
-    /// Reads and checks the text of a file.
-    ///
-    /// # Errors
-    /// The first error in the text.
-    pub fn parse(text: &str, file: &str) -> Result<Self, ConfigError> {
-        Self::parse_for(text, file, None).map_err(first)
-    }
-
-    /// Reads the syntax and the types of a file.
-    pub(crate) fn parse_unchecked(text: &str, file: &str) -> Result<Self, Vec<ConfigError>> {
-        let mut config = config_file::tables_of(text).map_err(|error| {
-            let shown = TomlError::new(text, error.span(), error.message());
-            let problem = config_file::with_option_keys(shown.problem());
-            let is_missing = problem.starts_with("missing field");
-            if is_missing && let Some(all) = required_keys::missing_in(text, file) {
-                return all;
-            }
-            let fix = checks::quoting_fix(&error, text).unwrap_or_else(|| {
-                format!(
-                    "{}; `portcullis serve --print-config` shows common keys, and \
-                     docs/configuration.md all",
-                    if is_missing { "add it" } else { "correct or remove it" }
-                )
-            });
-            let key = shown.place();
-            vec![ConfigError { file: file.into(), line: None, key, problem, fix }]
-        })?;
-        config.file = file.into();
-        compat::fill_plans_gateways(&mut config.host, text);
-        Ok(config)
-    }
-
-    fn parse_for(text: &str, file: &str, host: Option<&str>) -> Result<Self, Vec<ConfigError>> {
-        let mut config = Self::parse_unchecked(text, file)?;
-        if let (Some(cluster), Some(host)) = (&mut config.cluster, host) {
-            cluster.name = host.into();
-        }
-        let mistakes = config.mistakes();
-        if mistakes.is_empty() {
-            return Ok(config);
-        }
-        Err(mistakes.into_iter().map(|mistake| mistake.found_in(text)).collect())
-    }
-
     pub fn error(
         &self,
         key: impl Into<String>,
@@ -365,7 +286,7 @@ impl Config {
 
     /// Files that a venue may have open at a time.
     pub fn open_files(&self) -> u64 {
-        self.open_files_with(self.host.gateways)
+        self.open_files_with(self.host.gateway_count())
     }
 
     /// The same with so many gateways.

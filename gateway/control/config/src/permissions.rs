@@ -4,7 +4,7 @@
 
 use crate::index::TableIndex;
 use crate::{Config, ConfigError, Label};
-use admin::tables::{Condition, Firm, OrderType, Session, TimeInForce};
+use admin::reference::{Condition, Firm, OrderType, Session, TimeInForce};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, InstrumentSet, OrderTerms};

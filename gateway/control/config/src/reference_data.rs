@@ -6,7 +6,7 @@
 use crate::index::TableIndex;
 use crate::price_max::{TABLE_TICKS_DEFAULT, default_price_max};
 use crate::{Config, ConfigError, Label, SessionProtocol, is_name, time_of_day_ns};
-use admin::tables::{
+use admin::reference::{
     Account, Allocation, BandAction, Firm, Instrument, ScheduleLine, SelfTrade, SelfTradeScope,
     Session, customer_session,
 };

@@ -1,38 +1,15 @@
 //! Names all missing keys of a file at once. The parser stops at the first.
 
-use crate::ConfigError;
+use crate::{Config, ConfigError};
+use admin::required_keys::RequiredKeys;
+use std::sync::LazyLock;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-const REQUIRED_TABLES: [&str; 3] = ["venue", "host", "fix"];
 const FIX: &str =
     "add it; `portcullis serve --print-config` shows common keys, and docs/configuration.md all";
 
-/// By table, if the file has that.
-const REQUIRED_KEYS: [(&str, &[&str]); 17] = [
-    ("venue", &["comp_id", "day_end"]),
-    ("host", &["data", "durability"]),
-    ("fix", &["listen"]),
-    ("sbe", &["listen"]),
-    ("tls", &["certificate", "key"]),
-    ("fix_market_data", &["listen"]),
-    ("feed", &["a", "b", "snapshot", "interface", "ttl"]),
-    ("log_stream", &["listen", "key"]),
-    ("cluster", &["name", "hosts"]),
-    ("instrument", &["symbol", "tick", "lot", "quantity_max"]),
-    ("asset", &["name"]),
-    ("firm", &["number"]),
-    ("account", &["name", "firm"]),
-    ("session", &["comp_id"]),
-    ("hours", &["name", "days", "start", "end", "time_zone"]),
-    ("schedule", &["time", "phase"]),
-    ("fee_tier", &["maker_ppm", "taker_ppm"]),
-];
-
-/// The keys that a table with this name must have.
-pub(crate) fn required_in(table: &str) -> &'static [&'static str] {
-    REQUIRED_KEYS.iter().find(|(name, _)| *name == table).map_or(&[], |(_, keys)| keys)
-}
+pub(crate) static REQUIRED: LazyLock<RequiredKeys> = LazyLock::new(RequiredKeys::of::<Config>);
 
 /// One error for each missing key. `None`: only a nested table lacks one.
 pub(crate) fn missing_in(text: &str, file: &str) -> Option<Vec<ConfigError>> {
@@ -40,7 +17,8 @@ pub(crate) fn missing_in(text: &str, file: &str) -> Option<Vec<ConfigError>> {
     let line_ends = Vec::from_iter(text.match_indices('\n').map(|(at, _)| at));
     let mut errors = Vec::new();
     let mut secrets = 0;
-    for (name, keys) in REQUIRED_KEYS {
+    for name in REQUIRED.tables() {
+        let keys = REQUIRED.in_table(name);
         let mut check = |label: &str, table: Option<&Spanned<DeValue<'_>>>| {
             let line = table.map(|it| 1 + line_ends.partition_point(|end| *end < it.span().start));
             let is_missing = |key: &&&str| table.is_none_or(|it| it.get_ref().get(**key).is_none());
@@ -64,7 +42,7 @@ pub(crate) fn missing_in(text: &str, file: &str) -> Option<Vec<ConfigError>> {
                     check(&format!("{name}[{at}]"), Some(row));
                 }
             }
-            None if !REQUIRED_TABLES.contains(&name) => {}
+            None if !REQUIRED.outermost().contains(&name) => {}
             _ => check(name, table),
         }
     }
@@ -87,14 +65,21 @@ fn missing_secret(session: &DeValue<'_>) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Config;
 
     #[test]
     fn the_keys_are_those_that_the_generated_reference_requires() {
         let page = include_str!("../../../../docs/configuration.md");
-        let rows = page.lines().filter(|line| line.contains("| **required** |"));
-        let documented = Vec::from_iter(rows.filter_map(|row| row.split('`').nth(1)));
-        assert_eq!(REQUIRED_KEYS.map(|(_, keys)| keys).concat(), documented);
+        let (_, reference) = page.split_once("\n## Tables\n").unwrap();
+        let mut required_count = 0;
+        for section in reference.split("\n### ").skip(1) {
+            let table = section.lines().next().unwrap();
+            let rows = section.lines().filter(|line| line.contains("| **required** |"));
+            let documented = Vec::from_iter(rows.filter_map(|row| row.split('`').nth(1)));
+            assert_eq!(REQUIRED.in_table(table), documented, "{table}");
+            required_count += documented.len();
+        }
+        assert!(required_count > 30);
+        assert_eq!(REQUIRED.outermost(), ["venue", "host", "fix"]);
     }
 
     #[test]

@@ -2,10 +2,14 @@
 //!
 //! Next: `planning/file.rs`, where a new table changes only these keys of an existing entity.
 
-use crate::required_keys::required_in;
+use crate::required_keys::REQUIRED;
 use admin::{Fields, Key, Kind};
+use serde::Deserialize;
+use serde::de::IntoDeserializer;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use toml::de::DeTable;
 
 /// The kinds of which a file has any number, and a command can create further ones.
 const KINDS: [Kind; 6] =
@@ -13,24 +17,29 @@ const KINDS: [Kind; 6] =
 
 /// By entity. The default is for a configuration whose text is not known.
 #[derive(Clone, Debug, Default)]
-pub struct StatedKeys(BTreeMap<Key, BTreeSet<String>>);
+pub struct StatedKeys(Arc<BTreeMap<Key, BTreeSet<String>>>);
 
 impl StatedKeys {
-    /// According to the text of a valid file.
-    pub fn of(text: &str) -> Self {
-        let tables: BTreeMap<String, Value> = toml::from_str(text).unwrap_or_default();
-        let mut stated = Self::default();
+    /// According to the tables of a file, whose types are checked later.
+    pub(crate) fn of(file: &DeTable<'_>) -> Self {
+        let mut stated = BTreeMap::new();
         for kind in KINDS {
-            let rows = tables.get(kind.table()).and_then(Value::as_array).into_iter().flatten();
-            for fields in rows.filter_map(Value::as_object) {
-                stated.insert(Key::of(kind, fields), fields);
+            let rows = file.get(kind.table()).and_then(|rows| rows.get_ref().as_array());
+            for row in rows.into_iter().flatten().filter_map(|row| row.get_ref().as_table()) {
+                let field = |name: &&str| {
+                    let value = Value::deserialize(row.get(*name)?.clone().into_deserializer());
+                    Some(((*name).to_owned(), value.ok()?))
+                };
+                let id = kind.id_fields().iter().filter_map(field).collect();
+                let names = row.keys().map(|name| name.get_ref().to_string());
+                stated.insert(Key::of(kind, &id), names.collect());
             }
         }
-        stated
+        Self(Arc::new(stated))
     }
 
     pub(crate) fn insert(&mut self, key: Key, stated: &Fields) {
-        self.0.insert(key, stated.keys().cloned().collect());
+        Arc::make_mut(&mut self.0).insert(key, stated.keys().cloned().collect());
     }
 
     /// Whether the table of an entity states this key.
@@ -49,7 +58,7 @@ impl StatedKeys {
                 |name: &String| (name.clone(), table.get(name).cloned().unwrap_or_default());
             return names.iter().map(field).collect();
         }
-        let required = required_in(key.kind.table());
+        let required = REQUIRED.in_table(key.kind.table());
         let mut minimal = table.clone();
         minimal.retain(|name, _| required.contains(&name.as_str()));
         let defaults = key.kind.normalize(&minimal).expect("a table needs no further key");

@@ -3,7 +3,7 @@
 use crate::index::TableIndex;
 use crate::reference_data::boolean;
 use crate::{Config, ConfigError, Instrument, Label};
-use admin::tables::{Asset, FeeAsset, FeeTier, tick_bands};
+use admin::reference::{Asset, FeeAsset, FeeTier, tick_bands};
 use engine::state::market::tick_table::BANDS_MAX;
 use engine::state::risk::assets::{NAME_BYTES_MAX, asset_code};
 use sbe_schemas::header::Message;

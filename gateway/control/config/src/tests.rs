@@ -366,7 +366,7 @@ fn a_number_that_must_be_a_string_is_shown_in_quotes() {
 #[test]
 fn unfunded_accounts_and_missing_rates_are_warned_of() {
     let warnings =
-        |more: &str| Config::parse(&format!("{DEMO}{more}"), "x.toml").unwrap().warnings();
+        |more: &str| Config::parse(&format!("{DEMO}{more}"), "x.toml").unwrap().warnings(0, false);
     assert_eq!(warnings(""), [""; 0]);
     assert!(warnings("[[account]]\nfirm = 1\nname = 'FREE'")[0].contains("account 1/FREE"));
     let tiers = "[[instrument]]\nsymbol = 'X'\nbase = 'BTC'\nquote = 'IDR'\ntick = '1'\nlot = '1'\nquantity_max = '1'\nprice_max = '9'\n\

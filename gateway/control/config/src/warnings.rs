@@ -2,23 +2,23 @@
 //! cause too.
 
 use crate::review::listed;
-use crate::{Config, ConfigFile, Instrument};
-use admin::tables::Status;
+use crate::{Config, Instrument};
+use admin::reference::Status;
 use std::collections::BTreeSet;
 
-impl ConfigFile {
+impl Config {
     /// The review of this file, and the warnings about its rates and its feed.
     pub fn warnings(&self, now_ns: u64, is_first_start: bool) -> Vec<String> {
         let review = self.review(now_ns, is_first_start).into_iter().map(|finding| finding.text);
-        review.chain(self.config.rates_warning()).chain(self.config.fixed_epoch_warning()).collect()
+        review.chain(self.rates_warning()).chain(self.fixed_epoch_warning()).collect()
     }
 
     /// Advice for partition 1 of a venue with a web gateway, until its file has made the choice.
     pub fn isolation_warning(&self) -> Option<String> {
-        let Config { venue, session, .. } = &self.config;
+        let Config { venue, session, .. } = self;
         let is_undecided = venue.partitions.is_some()
             && venue.partition == 1
-            && self.options.halt_without_first_partition.is_none();
+            && venue.halt_without_first_partition.is_none();
         let of_web_gateway = session.iter().find(|session| session.acts_for_others)?;
         is_undecided.then(|| {
             format!(
@@ -28,14 +28,6 @@ impl ConfigFile {
                 of_web_gateway.comp_id
             )
         })
-    }
-}
-
-impl Config {
-    /// [`ConfigFile::warnings`] at this moment, without the text of the file.
-    pub fn warnings(&self) -> Vec<String> {
-        let now_ns = jiff::Timestamp::now().as_nanosecond() as u64;
-        ConfigFile::without_text(self.clone()).warnings(now_ns, false)
     }
 
     fn rates_warning(&self) -> Option<String> {

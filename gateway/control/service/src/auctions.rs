@@ -6,7 +6,6 @@ use crate::commands::Header;
 use crate::planned::{Planned, Rejection};
 use crate::{Catalog, Core, Handled};
 use admin::command::Uncross;
-use admin::tables::VenueOptions;
 use admin::{Fields, Key, Kind, Response};
 use config::planning::draft::Draft;
 use config::planning::store::{Store, name_of};
@@ -18,6 +17,9 @@ use engine::state::partitions::incarnation::oldest_rules_of_copies;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::AdminResult;
 use sbe_schemas::{Amount, journal as j};
+
+/// A key of `[venue]`.
+pub(crate) const WAIT_FOR_OPERATOR: &str = "auctions_wait_for_operator";
 
 pub(crate) fn plan_uncross(
     uncross: &Uncross,
@@ -41,8 +43,7 @@ pub(crate) fn plan_uncross(
 impl Catalog {
     /// Whether auctions wait for the operator although the catalog does not say so, and could.
     pub(crate) fn has_inherited_setting(&self, engine: &Engine) -> bool {
-        let lacks_field =
-            |venue: Fields| !venue.contains_key(VenueOptions::AUCTIONS_WAIT_FOR_OPERATOR);
+        let lacks_field = |venue: Fields| !venue.contains_key(WAIT_FOR_OPERATOR);
         engine.active_rules().ends_extensions()
             && waits_for_operator(engine)
             && !self.fixed.config.is_further_partition()
@@ -60,7 +61,7 @@ impl Core {
         let draft = |catalog: &Catalog, engine: &Engine| {
             let mut draft = Draft::default();
             if catalog.has_inherited_setting(engine) {
-                let setting = (VenueOptions::AUCTIONS_WAIT_FOR_OPERATOR.into(), true.into());
+                let setting = (WAIT_FOR_OPERATOR.into(), true.into());
                 draft.set(
                     &catalog.store,
                     &Key::new(Kind::Venue, ""),

@@ -12,8 +12,8 @@ use crate::partitions::backlog::Backlog;
 use crate::review::Review;
 use acceptors::reference::Reference;
 use admin::entity::status_of;
+use admin::reference::{AdminKey, Status};
 use admin::secrets::SecretsKey;
-use admin::tables::{AdminKey, Status};
 use admin::{Fields, Key, Kind};
 use anyhow::ensure;
 use config::planning::draft::Draft;
@@ -21,7 +21,7 @@ use config::planning::file::{FileKeys, HostFile, host_part};
 use config::planning::plan::Plan;
 use config::planning::plan::mixed_versions::FINISH_UPGRADE;
 use config::planning::store::{Names, Store, fields, typed};
-use config::{Config, ConfigError, VenueOptions};
+use config::{Config, ConfigError};
 use engine::log::admin_request::encode;
 use engine::state::partitions::incarnation::oldest_rules_of_copies;
 use engine::{Engine, Log, Partition, Rules};
@@ -40,13 +40,7 @@ pub struct Loaded {
 impl Loaded {
     /// Reads the secrets that a configuration names.
     pub fn from(config: &Config) -> Result<Self, ConfigError> {
-        Self::with_options(config, VenueOptions::default())
-    }
-
-    /// The same for a file that has further keys of `[venue]`.
-    pub fn with_options(config: &Config, options: VenueOptions) -> Result<Self, ConfigError> {
         let (file, file_keys) = HostFile::load(config)?;
-        let file = file.with_options(options);
         let unreadable = |error: anyhow::Error| {
             let fix = "write env:NAME or file:PATH with the output of `openssl rand -hex 32`";
             config.error("host.secrets_key", error.to_string(), fix)
@@ -54,12 +48,6 @@ impl Loaded {
         let secrets_key = config.host.secrets_key.as_deref().map(SecretsKey::read);
         let secrets_key = secrets_key.transpose().map_err(unreadable)?;
         Ok(Self { file, file_keys, secrets_key, config: host_part(config) })
-    }
-
-    /// The same with the keys that the file's text states.
-    #[must_use]
-    pub fn with_stated(self, stated: config::StatedKeys) -> Self {
-        Self { file: self.file.with_stated(stated), ..self }
     }
 }
 
@@ -113,8 +101,8 @@ impl View {
 pub struct Term {
     /// The instruments that are listed.
     pub symbols: Vec<String>,
-    /// As they are once the commands that begin the term have been applied.
-    pub options: VenueOptions,
+    /// That key of `[venue]`, once the commands that begin the term have been applied.
+    pub auctions_wait_for_operator: Option<bool>,
     /// Reads must see the commands that begin the term.
     pub(crate) ready_seq: u64,
     pub(crate) view: View,
@@ -194,12 +182,18 @@ impl Catalog {
         let (calendar, lines) = self.fixed.timetable(merged)?;
         let symbols = merged.listed_symbols();
         let venue = merged.get(&Key::new(Kind::Venue, "")).unwrap_or_default();
-        let options = VenueOptions::of(&venue)?;
+        let auctions_wait_for_operator =
+            venue.get(crate::auctions::WAIT_FOR_OPERATOR).and_then(serde_json::Value::as_bool);
 
         partition.set_calendar(calendar, &lines);
         partition.begin_term(now, runs);
         self.keep_review_until(partition.term_start_seq());
-        Ok(Term { symbols, options, ready_seq: partition.term_start_seq(), view: self.view() })
+        Ok(Term {
+            symbols,
+            auctions_wait_for_operator,
+            ready_seq: partition.term_start_seq(),
+            view: self.view(),
+        })
     }
 
     fn merge_alone(&self, engine: &Engine, rules: Rules, now: u64) -> anyhow::Result<Vec<Vec<u8>>> {

@@ -4,7 +4,7 @@ use crate::commands::{Header, UPGRADE_FIRST};
 use crate::planned::{Planned, Rejection};
 use crate::{Core, Handled, approvals, ledger};
 use admin::command::Command;
-use admin::tables::Role;
+use admin::reference::Role;
 use admin::{Problem, Response};
 use config::Config;
 use config::planning::phases::{Scheduled, phase_after};

@@ -3,7 +3,7 @@
 use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;
 use config::planning::memory::Bytes;
-use config::{ConfigError, ConfigFile};
+use config::{Config, ConfigError};
 use engine::state::partitions::incarnation::Incarnation;
 use std::io;
 use std::sync::Arc;
@@ -33,7 +33,7 @@ pub trait Host: Send + Sync {
 
     fn available_memory(&self) -> Bytes;
     /// The configuration file as it is now.
-    fn read_config(&self) -> Result<ConfigFile, ConfigError>;
+    fn read_config(&self) -> Result<Config, ConfigError>;
     /// The process's list. It does not block.
     fn problems(&self) -> Vec<problems::Problem> {
         Vec::new()

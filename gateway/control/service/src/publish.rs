@@ -6,7 +6,7 @@ use crate::link::Timetable;
 use acceptors::auth::Secret;
 use acceptors::reference::{Access, Market};
 use admin::entity::status_of;
-use admin::tables::Status;
+use admin::reference::Status;
 use admin::{Key, Kind};
 use codecs::directory::Specification;
 use config::planning::file::{FileKeys, HostFile};

@@ -183,9 +183,8 @@ impl Core {
     /// The tables of one kind in the file as it is on disk now. Also learns its HMAC keys.
     pub(crate) async fn read_again(&self, kind: Kind) -> Handled<Tables> {
         let loaded = self.on_host(move |host| {
-            let read = host.read_config()?;
-            let (file, keys) = HostFile::load(&read.config)?;
-            Ok((file.with_stated(read.stated).tables_to_reload(kind), keys))
+            let (file, keys) = HostFile::load(&host.read_config()?)?;
+            Ok((file.tables_to_reload(kind), keys))
         });
         let invalid = |error: config::ConfigError| Response::rejected(AdminResult::Invalid, error);
         let (tables, keys) = loaded.await.map_err(invalid)?;
@@ -220,7 +219,10 @@ impl Core {
         let header = move || Header::new(&id, &author, name.into(), Fields::new(), &content.1);
         let header = self.io.work(header).await?;
         let draft = move |Catalog { store, .. }: &Catalog, engine: &Engine| {
-            let baseline = HostFile::new(store.baseline.clone().into_iter().collect());
+            let baseline = HostFile::new(
+                store.baseline.clone().into_iter().collect(),
+                config::StatedKeys::default(),
+            );
             let mut draft = baseline.reloaded(kind, &tables.1).merge(store, engine);
             draft.file_digest = None;
             draft

@@ -9,7 +9,7 @@ use admin::Fields;
 use admin::current_problems::StatusWithProblems;
 use admin::entity::fields_of;
 use admin::inspect::{Follower, Usage, VenueStatus};
-use admin::tables::Role;
+use admin::reference::Role;
 use engine::Engine;
 use serde_json::json;
 use std::time::Duration;

@@ -3,8 +3,8 @@
 use crate::cli::doctor::Finding;
 use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::system::{TUNE, isolated, number, process_file};
-use crate::server::config::WaitingMode;
 use app::redaction::TomlError;
+use config::WaitingMode;
 use serde::Deserialize;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::PathBuf;

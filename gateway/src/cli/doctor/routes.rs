@@ -5,7 +5,7 @@
 
 use crate::cli::doctor::Finding;
 use crate::cli::doctor::facts::Facts;
-use config::ConfigFile;
+use config::Config;
 use std::net::Ipv4Addr;
 
 const SUBJECT: &str = "feed routes";
@@ -13,14 +13,14 @@ const SUBJECT: &str = "feed routes";
 const PREFIX_BITS_MIN: u32 = 4;
 
 /// One finding for the partitions of the file at `path`.
-pub(super) fn look(facts: &impl Facts, path: &str, partitions: &[ConfigFile]) -> Finding {
+pub(super) fn look(facts: &impl Facts, path: &str, partitions: &[Config]) -> Finding {
     let Some(table) = facts.file("/proc/net/route") else {
         return Finding::unknown(SUBJECT, "/proc/net/route cannot be read");
     };
     let routes: Vec<Route> = table.lines().filter_map(Route::parse).collect();
     let mut missing = Vec::new();
     let mut has_feed = false;
-    for feed in partitions.iter().map(|file| &file.config.feed) {
+    for feed in partitions.iter().map(|config| &config.feed) {
         let card = match facts.card_with(feed.interface) {
             Ok(Some(card)) => card,
             Ok(None) => continue, // That partition runs on another host.

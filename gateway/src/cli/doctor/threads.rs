@@ -1,9 +1,9 @@
 //! The plan of `host.dedicated` for this host, as `serve` would make it.
 
 use crate::cli::doctor::Finding;
-use crate::server::config::ConfigError;
 use crate::server::startup::Assignment;
-use config::ConfigFile;
+use config::Config;
+use config::ConfigError;
 use config::partitions::PartitionedFile;
 use std::path::Path;
 
@@ -32,10 +32,10 @@ pub(super) fn look(config: &Path) -> Vec<Finding> {
 }
 
 /// The file of each partition.
-pub(super) fn read(config: &Path) -> Result<Vec<ConfigFile>, ConfigError> {
+pub(super) fn read(config: &Path) -> Result<Vec<Config>, ConfigError> {
     match PartitionedFile::read(config)? {
         Some(file) => file.parse(None, None),
-        None => Ok(vec![ConfigFile::read(config, None)?]),
+        None => Ok(vec![Config::read(config, None)?]),
     }
 }
 

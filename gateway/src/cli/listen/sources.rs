@@ -120,10 +120,8 @@ pub(super) fn of(args: &ListenArgs) -> anyhow::Result<Vec<Source>> {
 
 fn read(path: &Path) -> anyhow::Result<Vec<Config>> {
     let all = match PartitionedFile::read(path)? {
-        Some(file) => {
-            file.parse(None, None).map(|all| all.into_iter().map(|it| it.config).collect())
-        }
-        None => config::ConfigFile::read(path, None).map(|file| vec![file.config]),
+        Some(file) => file.parse(None, None),
+        None => Config::read(path, None).map(|config| vec![config]),
     };
     all.context("--config")
 }

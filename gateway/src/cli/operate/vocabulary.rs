@@ -57,7 +57,7 @@ fn separate_words(name: &str, separator: char) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use admin::tables::Phase;
+    use admin::reference::Phase;
 
     #[test]
     fn a_person_reads_what_commands_accept() {

@@ -1,11 +1,10 @@
 //! This process as the admin service sees it.
 
-use crate::server::config::{Config, ConfigError};
 use crate::server::monitoring::log::set_level;
 use acceptors::message_log::file_in;
-use config::ConfigFile;
 use config::planning::memory::Bytes;
 use config::review::{Finding, Topic};
+use config::{Config, ConfigError};
 use problems::ProblemKind;
 use std::io;
 use std::sync::Arc;
@@ -64,8 +63,8 @@ impl service::Host for ThisHost {
         Bytes::available()
     }
 
-    fn read_config(&self) -> Result<ConfigFile, ConfigError> {
-        ConfigFile::read_again(&self.config)
+    fn read_config(&self) -> Result<Config, ConfigError> {
+        self.config.read_again()
     }
 
     fn problems(&self) -> Vec<problems::Problem> {

@@ -22,7 +22,6 @@ use acceptors::reference::Reference;
 use admin::Response;
 use admin::client::REQUEST_BYTES_MAX;
 use anyhow::Context;
-use config::VenueOptions;
 use driver::{Driver, Inbox, Input};
 use engine::{Log, Partition, Rules};
 use parking_lot::Mutex;
@@ -46,7 +45,7 @@ const FIRST_COPY_TIMEOUT: Duration = Duration::from_secs(2);
 pub(crate) struct Elected {
     /// The instruments that were listed then.
     pub(crate) symbols: Vec<String>,
-    pub(crate) options: VenueOptions,
+    pub(crate) auctions_wait_for_operator: Option<bool>,
 }
 
 /// The admin service of this host, for any thread.
@@ -142,9 +141,9 @@ impl Admin {
     ) -> anyhow::Result<Elected> {
         let mut term = self.catalog.lock().begin_term(partition, rules, is_alone, now)?;
         let symbols = std::mem::take(&mut term.symbols);
-        let options = std::mem::take(&mut term.options);
+        let auctions_wait_for_operator = term.auctions_wait_for_operator;
         self.inbox.send(Input::Term(term));
-        Ok(Elected { symbols, options })
+        Ok(Elected { symbols, auctions_wait_for_operator })
     }
 
     /// From now on this host executes requests itself.

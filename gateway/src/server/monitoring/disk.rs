@@ -3,9 +3,9 @@
 //! It has a thread of its own, because the call can block with the file system. Next: `monitor.rs`
 //! hands over from a leader whose disk is low.
 
-use crate::server::config::Config;
 use crate::server::monitoring::metrics::Known;
 use acceptors::back_pressure::Health;
+use config::Config;
 use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -5,13 +5,13 @@
 
 use super::shadow_lag::ShadowLag;
 use super::xdp_metrics;
-use crate::server::config::Config;
 use crate::server::monitoring::cluster_metrics;
 use crate::server::operator::QuerySender;
 use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::{Distribution, StageReader};
 use admin::current_problems::TradingHealth;
 use app::metrics::{Labels, Scrape};
+use config::Config;
 use engine::Engine;
 use engine::state::inspection::Capacity;
 use engine::state::partitions::LinkStatus;

@@ -3,8 +3,8 @@
 //! A cold thread checks the free disk space and the counters of other threads a few times a second.
 //! It logs every change of state, and counters at most every ten seconds.
 
-use crate::server::config::Config;
 use acceptors::back_pressure::Health;
+use config::Config;
 use engine::state::recovery::Causes;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -80,7 +80,7 @@ impl Counted {
 
 impl Monitor {
     /// Watches the disk of `host.data`. The gateway acts on `health`.
-    pub fn new(
+    pub fn of_host(
         config: &Config,
         health: Arc<Health>,
         unsent: Counted,

@@ -2,8 +2,8 @@
 
 use super::diagnosis::{ClusterView, Diagnosis, Observation, Serving};
 use super::metrics::{Known, Metrics, State, sum};
-use crate::server::config::Config;
 use admin::current_problems::TradingHealth;
+use config::Config;
 use net::stream::tls::certificates::Certificates;
 use net::stream::xdp::status::xdp_statuses;
 use problems::ProblemKind;

@@ -3,10 +3,10 @@
 //! The first two never wait, on the HTTP server's thread. A scrape may wait for the shadow
 //! engine, so it has a thread of its own.
 
-use crate::server::config::Config;
 use crate::server::monitoring::metrics::{Exporter, Known};
 use anyhow::anyhow;
 use app::health::{HealthListener, HealthResponse};
+use config::Config;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;

@@ -1,7 +1,7 @@
 //! The start-up lines on standard output: what the venue runs on and where it listens, then
 //! `ready`.
 
-use crate::server::config::{Config, Placement};
+use config::{Config, Placement};
 use sandbox::venue::protocol::Addresses;
 use std::io::Write;
 use std::net::SocketAddr;
@@ -56,8 +56,11 @@ pub(super) fn announce(
     s: &Started<'_>,
 ) -> std::io::Result<()> {
     let placement: String = match s.placement {
-        Placement::Split if config.host.gateways > 1 => {
-            format!("split ({} gateways, the first with the feed | engine)", config.host.gateways)
+        Placement::Split if config.host.gateway_count() > 1 => {
+            format!(
+                "split ({} gateways, the first with the feed | engine)",
+                config.host.gateway_count()
+            )
         }
         Placement::Split => "split (gateway and feed | engine)".into(),
         Placement::Fused | Placement::Auto => "fused (one hot thread)".into(),

@@ -1,7 +1,7 @@
 //! The thread that looks after the named consumers of the log: it saves their positions, shares them
 //! and the standbys with the other hosts, and warns before retention reaches its limit.
 
-use crate::server::config::Config;
+use config::Config;
 use problems::ProblemKind;
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! How much of an engine's tables is populated before trading begins
 //! (`engine/src/partition/residency.rs`).
 
-use crate::server::config::Config;
+use config::Config;
 use engine::partition::residency::Residency;
 use engine::{Engine, Log, Partition};
 

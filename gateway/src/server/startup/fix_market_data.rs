@@ -1,11 +1,11 @@
 //! Starts the FIX market data gateway from its configuration.
 
-use crate::server::config::Config;
-use acceptors::auth::{AuthClient, Checker, SecretsSender, auth_way, auth_ways_of};
+use acceptors::auth::{AuthClient, Checker, SecretsSender, auth_ways_of};
 use acceptors::fix_market_data::remote::FeedEntrance;
 use acceptors::fix_market_data::{FixFeed, Packets, Stop, transport_limits};
 use acceptors::reference::Reference;
 use anyhow::{Context, anyhow};
+use config::Config;
 use feed::tap::{TapIn, tap};
 use net::TransportKind;
 use net::stream::proxied::behind_proxies;
@@ -38,16 +38,7 @@ pub struct Opened {
 }
 
 /// Listens, if the configuration has `[fix_market_data]`. The packets come through taps on the
-/// incremental and the snapshot channel.
-///
-/// # Errors
-/// The address cannot be used; the error names the key and the fix.
-pub fn open(config: &Config) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
-    let (auth, checker) = auth_way(config.secrets()?);
-    open_with(config, auth, checker)
-}
-
-/// The same with the credentials and settings of the log.
+/// incremental and the snapshot channel. The credentials and settings are those of the log.
 pub(super) fn open_following(
     config: &Config,
     reference: &Arc<Reference>,
@@ -58,7 +49,7 @@ pub(super) fn open_following(
     Ok(opened)
 }
 
-fn open_with(
+pub(crate) fn open_with(
     config: &Config,
     auth: AuthClient,
     checker: Checker,
@@ -127,3 +118,6 @@ impl Opened {
         })
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::config_functions::in_fix_market_data::*;

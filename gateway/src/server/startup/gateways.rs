@@ -1,11 +1,9 @@
 //! The gateways of order entry. All listen at the same addresses, and the kernel gives each
 //! connection to one of them. The first one shares its thread with the feed.
 
-use super::Start;
 use super::placement::pin;
 use super::process::ColdThreads;
 use crate::server::administration::Admin;
-use crate::server::config::{Config, ReceiveTimestamps, Transport, WaitingMode};
 use crate::server::monitoring::traces::TraceSender;
 use crate::server::threads::{Flags, run_gateway};
 use acceptors::admission::Admission;
@@ -17,6 +15,7 @@ use acceptors::order_entry::stage_times::{StageClock, StageReader, StageTimes};
 use acceptors::order_entry::traces::Tracer;
 use acceptors::order_entry::{Gateway, Settings};
 use anyhow::{Context, anyhow};
+use config::{Config, ReceiveTimestamps, Transport, WaitingMode};
 use engine::Event;
 use net::BoxedTransport;
 use net::stream::proxied::behind_proxies;
@@ -43,10 +42,7 @@ pub(super) struct Ends {
 }
 
 /// A transport for one gateway, and why it is not io_uring.
-pub(super) fn open_transport(
-    config: &Config,
-    start: &Start,
-) -> anyhow::Result<(BoxedTransport, Option<String>)> {
+pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport, Option<String>)> {
     config.check_xdp()?;
     // A follower does not listen, and would otherwise find this only in a failover.
     if config.host.transport == Transport::Xdp
@@ -67,16 +63,12 @@ pub(super) fn open_transport(
     {
         transport = Box::new(TlsTransport::new(transport, limits, first as u8, certificates));
     }
-    configure_receiving(config, start, &mut transport)?;
+    configure_receiving(config, &mut transport)?;
     Ok((transport, fallback))
 }
 
 /// Applies `host.waiting` and `host.receive_timestamps`.
-fn configure_receiving(
-    config: &Config,
-    start: &Start,
-    transport: &mut BoxedTransport,
-) -> anyhow::Result<()> {
+fn configure_receiving(config: &Config, transport: &mut BoxedTransport) -> anyhow::Result<()> {
     let name = transport.name();
     if let Some(stack) = sys::preload::network_stack()
         && name == "uring"
@@ -93,15 +85,14 @@ fn configure_receiving(
              Hot threads spin, and packets arrive by interrupt"));
     }
     let source = match config.host.receive_timestamps {
-        ReceiveTimestamps::Off => {
-            // AF_XDP has no timestamps and needs none: it reads each frame by itself.
-            if start.timestamps.is_none() && config.host.transport != Transport::Xdp {
-                enable_default_timestamps(transport);
-            }
+        // AF_XDP has no timestamps and needs none: it reads each frame by itself.
+        None if config.host.transport != Transport::Xdp => {
+            enable_default_timestamps(transport);
             return Ok(());
         }
-        ReceiveTimestamps::Software => TimestampSource::Software,
-        ReceiveTimestamps::Hardware => TimestampSource::Hardware,
+        None | Some(ReceiveTimestamps::Off) => return Ok(()),
+        Some(ReceiveTimestamps::Software) => TimestampSource::Software,
+        Some(ReceiveTimestamps::Hardware) => TimestampSource::Hardware,
     };
     transport.enable_timestamps(source).map_err(|error| {
         let fix = "remove the key, or use the transport uring or mio";
@@ -220,7 +211,7 @@ pub(super) fn time_stages(
     let mut all = StageReader::default();
     if config.host.stage_times {
         for gateway in gateways.iter_mut() {
-            let times = Arc::new(match config.host.receive_timestamps {
+            let times = Arc::new(match config.host.receive_timestamps.unwrap_or_default() {
                 ReceiveTimestamps::Off => StageTimes::default(),
                 _ => StageTimes::with_receive(),
             });

@@ -5,14 +5,13 @@ use super::fix_market_data::{Opened, open_following as open_market_data};
 use super::gateways::{Ends, listen, open_gateways, spawn_gateways, time_stages};
 use super::link_dialer::Dialer;
 use super::lock_memory;
-use super::open_feed::{OpenFeed, open_feed};
+use super::open_feed::{OpenFeed, open_channels};
 use super::placement::{self, pin};
 use super::process::Process;
 use super::replay_service::{OpenReplay, open_replay, spawn_service};
 use super::snapshot_feed::SnapshotFeed;
 use super::standby::{EdgeEnds, Host, Standby};
 use crate::server::administration::{Admin, Elected};
-use crate::server::config::{Config, Placement};
 use crate::server::monitoring::metrics::Metrics;
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::sandbox_loop;
@@ -22,6 +21,7 @@ use acceptors::message_log;
 use acceptors::order_entry::Gateway;
 use acceptors::order_entry::stage_times::StageReader;
 use anyhow::Context;
+use config::{Config, Placement};
 use engine::Event;
 use engine::partition::pacing::PacketRule;
 use engine::rules::market::extension::waits_for_operator;
@@ -115,10 +115,11 @@ impl Leader {
             taps: feed.taps,
             evicted: feed.evicted.counts(),
         };
-        let mut monitor = Monitor::new(config, health, feed.unsent, feed.evicted, cluster.clone());
+        let mut monitor =
+            Monitor::of_host(config, health, feed.unsent, feed.evicted, cluster.clone());
         monitor.look(); // Before the first client.
         let new_cycle = || SnapshotCycle::new(process.channel + 1, config.feed.epoch);
-        let bytes_per_s = NonZeroU64::new(u64::from(start.feed.snapshot_kib_per_s) << 10);
+        let bytes_per_s = NonZeroU64::new(u64::from(config.feed.snapshot_kib_per_s) << 10);
         let sender =
             SnapshotSender::new(new_cycle, feed.snapshots, feed.fix_snapshot_taps, bytes_per_s);
         let (replay, books) = feed.replay.map(|opened| process.serve_replay(opened)).unzip();
@@ -134,10 +135,7 @@ impl Leader {
         let started = Started {
             symbols: elected.symbols,
             rules: engine.partition.engine().active_rules().version(),
-            auctions_wait_for_operator: elected
-                .options
-                .auctions_wait_for_operator
-                .unwrap_or(has_waited),
+            auctions_wait_for_operator: elected.auctions_wait_for_operator.unwrap_or(has_waited),
             back_end,
             path_to_device: engine.partition.log().journal().path_to_device().unwrap_or_default(),
             on_ring,
@@ -341,7 +339,8 @@ impl Feed {
         evicted: Vec<Arc<AtomicU64>>,
     ) -> anyhow::Result<Self> {
         let reference = &admin.reference;
-        let OpenFeed { mut lines, mut snapshots, fallback } = allocations_of(|| open_feed(config))?;
+        let OpenFeed { mut lines, mut snapshots, fallback } =
+            allocations_of(|| open_channels(config))?;
         if let Some(core) = host.publisher {
             let begin = move || pin(core).unwrap_or_else(|error| panic!("{error:#}"));
             let own = lines.on_own_thread(placement::waiting(config, host.cores), begin);

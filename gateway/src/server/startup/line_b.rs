@@ -1,9 +1,9 @@
 //! Line B of the feed, sent by a host that follows the leader. The packets are those of line A,
 //! because they are a function of the log.
 
-use crate::server::config::Config;
-use crate::server::startup::open_feed::open_line_b;
+use crate::server::startup::open_feed::open_follower_line;
 use cluster::venue_log::VenueLog;
+use config::Config;
 use engine::Partition;
 use feed::channels::OutLines;
 use feed::publisher::Lines;
@@ -39,7 +39,7 @@ impl LineB {
     /// The group cannot be sent to.
     pub(super) fn open(config: &Config, channel: u16, shared: &Shared) -> anyhow::Result<Self> {
         Ok(Self {
-            line: open_line_b(config)?,
+            line: open_follower_line(config)?,
             elsewhere: shared.line_b_elsewhere(),
             channel,
             epoch: config.feed.epoch,

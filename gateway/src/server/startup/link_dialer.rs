@@ -1,11 +1,11 @@
 //! The threads that connect a further partition to the leader of partition 1, again and again: one for
 //! its link, and one for its feed.
 
-use crate::server::config::Config;
 use acceptors::fix_market_data::Packets;
 use acceptors::fix_market_data::forward::Forwarder;
 use acceptors::links::{Joining, LinkEntrance};
 use acceptors::reference::Reference;
+use config::Config;
 use engine::partition::frame::VERSION;
 use feed::channels::OutLines;
 use feed::tap::tap;

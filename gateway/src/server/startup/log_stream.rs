@@ -1,7 +1,7 @@
 //! Opens the log stream, if the configuration has an address for it, and reloads its read-only keys.
 
-use crate::server::config::Config;
 use anyhow::anyhow;
+use config::Config;
 use engine::Limits;
 use problems::ProblemKind;
 use std::net::SocketAddr;

@@ -5,13 +5,14 @@
 
 use super::Start;
 use super::log_sync::LogSync;
-use crate::server::config::Config;
 use anyhow::Context;
 use cluster::venue_log::VenueLog;
+use config::Config;
 use std::io;
 use std::path::Path;
-use storage::feed_epoch::{move_epoch, next_epoch, repair_epoch};
+use storage::feed_epoch::repair_epoch;
 use storage::identity::Identity;
+use storage::internal::{move_epoch, next_epoch};
 use storage::journal::end_check::ExpectedEnd;
 use storage::journal::synced::SyncedPosition;
 use storage::lost_end::LossMarks;

@@ -33,10 +33,9 @@ mod shadow_thread;
 mod snapshot_feed;
 mod standby;
 
-use crate::server::config::Config;
 use crate::server::threads::EnginePart;
 use anyhow::Context;
-use config::{ConfigFile, FeedOptions, GatewayCount, ReceiveTimestamps, VenueOptions};
+use config::Config;
 use engine::partition::outages::OutagePolicy;
 use engine::{Log, Rules};
 use leader::Leader;
@@ -56,20 +55,17 @@ const HALT_INSTEAD: &str = "To stop trading, run `portcullis operate phase '*' h
 ///
 /// # Errors
 /// See [`run`].
-pub(crate) fn serve_simulated(file: &ConfigFile, clock: Clock) -> anyhow::Result<()> {
-    let fixed = ConfigFile { gateways: GatewayCount::Set, ..file.clone() };
+pub(crate) fn serve_simulated(config: &Config, clock: Clock) -> anyhow::Result<()> {
+    let mut fixed = config.clone();
+    fixed.host.gateways = Some(config.host.gateway_count());
     let start = Start {
         is_first: false,
         is_halted: false,
         is_restored: false,
         threads: Assignment::of(&[fixed], 0, Launch::Separate)?,
-        options: file.options,
-        feed: file.feed,
-        timestamps: file.timestamps,
-        stated: file.stated.clone(),
         simulated: Some(clock),
     };
-    run(&file.config, start, &mut std::io::sink())
+    run(config, start, &mut std::io::sink())
 }
 
 /// What a start depends on besides the keys of the configuration.
@@ -83,14 +79,6 @@ pub struct Start {
     pub is_restored: bool,
     /// This partition's part of the plan for the host's cores.
     pub threads: Assignment,
-    /// The keys of `[venue]` that the configuration has no field for.
-    pub options: VenueOptions,
-    /// The same for `[feed]`.
-    pub feed: FeedOptions,
-    /// `host.receive_timestamps`, if the file has the key.
-    pub timestamps: Option<ReceiveTimestamps>,
-    /// The keys that the file's tables of reference data state.
-    pub stated: config::StatedKeys,
     /// The clock of a sandbox.
     pub simulated: Option<Clock>,
 }
@@ -100,11 +88,10 @@ pub struct Start {
 /// # Errors
 /// What prevents the start, or ends the venue because a commit can no longer be guaranteed.
 pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
-    let Start { is_first, is_halted, options, simulated, .. } = start;
+    let Start { is_first, is_halted, simulated, .. } = start;
     let out = &mut out;
     let channel = config.venue.partitions.map_or(1, |_| 2 * config.venue.partition as u16 - 1);
-    let (mut process, loaded) = Process::start(config, start.threads.clone(), options, channel)?;
-    let loaded = loaded.with_stated(start.stated.clone());
+    let (mut process, loaded) = Process::start(config, start.threads.clone(), channel)?;
     let data = process.data.path();
     let stop = &process.flags.stop;
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {
@@ -185,4 +172,4 @@ fn lock_memory(config: &Config) -> anyhow::Result<()> {
 }
 
 #[doc(hidden)]
-pub use crate::compat::in_startup::*;
+pub use crate::compat::config_functions::in_startup::*;

@@ -1,6 +1,6 @@
 //! Opens the feed's multicast channels from the configuration.
 
-use crate::server::config::{Config, FeedTransport};
+use config::{Config, FeedTransport};
 use feed::channels::OutLines;
 use marketdata::packet::PACKET_BYTES_MAX;
 use net::multicast::datagram::{BoxedDatagrams, DatagramKind, DatagramRoute, open_datagrams};
@@ -23,7 +23,7 @@ pub struct OpenFeed {
 ///
 /// # Errors
 /// A group cannot be sent to. The error names the file, the key and the cause.
-pub fn open_feed(config: &Config) -> anyhow::Result<OpenFeed> {
+pub fn open_channels(config: &Config) -> anyhow::Result<OpenFeed> {
     let feed = &config.feed;
     let (lines, fallback) = open_lines(config, "feed.a, feed.b", &[feed.a, feed.b])?;
     let (snapshots, _) = open(config, "feed.snapshot", DatagramKind::Socket, &[feed.snapshot])?;
@@ -33,8 +33,8 @@ pub fn open_feed(config: &Config) -> anyhow::Result<OpenFeed> {
 /// Opens line B alone, for a host that follows.
 ///
 /// # Errors
-/// See [`open_feed`].
-pub fn open_line_b(config: &Config) -> anyhow::Result<OutLines> {
+/// See [`open_channels`].
+pub fn open_follower_line(config: &Config) -> anyhow::Result<OutLines> {
     Ok(open_lines(config, "feed.b", &[config.feed.b])?.0)
 }
 
@@ -98,3 +98,6 @@ fn open(
         ))
     })
 }
+
+#[doc(hidden)]
+pub use crate::compat::config_functions::in_open_feed::*;

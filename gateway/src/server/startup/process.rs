@@ -2,7 +2,6 @@
 
 use super::cluster;
 use super::placement::{Assignment, Layout};
-use crate::server::config::Config;
 use crate::server::monitoring::metrics::Known;
 use crate::server::monitoring::observer::Observer;
 use crate::server::monitoring::ready::serve_ready;
@@ -11,7 +10,7 @@ use crate::server::threads::Flags;
 use acceptors::back_pressure::Health;
 use acceptors::fix_market_data::remote::FeedEntrance;
 use anyhow::{Context, anyhow, bail};
-use config::VenueOptions;
+use config::Config;
 use service::Loaded;
 use std::any::Any;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -50,7 +49,6 @@ impl Process {
     pub(super) fn start(
         config: &Config,
         threads: Assignment,
-        options: VenueOptions,
         channel: u16,
     ) -> anyhow::Result<(Self, Loaded)> {
         let begun = Instant::now();
@@ -77,7 +75,7 @@ impl Process {
         }
         let flags = stop_on_signals()?;
         // What leading needs is checked now, and not in the middle of a failover.
-        let loaded = Loaded::with_options(config, options)?;
+        let loaded = Loaded::from(config)?;
         let certificates = config.certificates()?;
         let (health, known, feed_entrance, cold) = Default::default();
         let mut process = Self {

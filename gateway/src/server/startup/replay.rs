@@ -2,9 +2,9 @@
 //! can take days: the host follows another one.
 
 use crate::server::administration::{Admin, Elected};
-use crate::server::config::Config;
 use crate::server::startup::line_b::LineB;
 use crate::server::threads::{EnginePart, carry_writes};
+use config::Config;
 
 use anyhow::bail;
 use net::StreamTransport;

@@ -1,9 +1,9 @@
 //! The thread of `feed.replay`: old feed messages by UDP and TCP, the live feed and its views by
 //! TCP. It reads the feed history and taps on the channels.
 
-use crate::server::config::Config;
 use acceptors::reference::Reference;
 use anyhow::anyhow;
+use config::Config;
 use feed::book_requests::{BookSender, book_requests};
 use feed::channels::{FeedTransport, OutLines};
 use feed::replay::service::{FeedService, Viewer};

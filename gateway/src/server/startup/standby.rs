@@ -12,7 +12,6 @@ use super::shadow_thread::{Doorbells, spawn_shadow_engine};
 use super::snapshot_feed::SnapshotFeed;
 use super::{cluster, consumers, lock_memory};
 use crate::server::administration::{Admin, AdminInputs, Elected, Responses, ThisHost, socket};
-use crate::server::config::{Config, Placement};
 use crate::server::monitoring::shadow_lag::ShadowLag;
 use crate::server::operator::{Question, questions};
 use crate::server::startup::shadow_thread::ShadowSettings;
@@ -22,6 +21,7 @@ use acceptors::back_pressure::{Health, StallWatch};
 use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
 use acceptors::links::Links;
 use anyhow::Context;
+use config::{Config, Placement};
 use engine::partition::pacing::PacketRule;
 use engine::{Event, Limits, Partition};
 use net::BoxedTransport;
@@ -41,13 +41,14 @@ use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
 use storage::derived::snapshot_interval::SnapshotInterval;
+use storage::internal::{EndRules, start_by_rules};
 use storage::journal::{self, JournalReader, JournalReaders, Recovered};
 use storage::log_stream::LogStreamServer;
 use storage::log_stream::consumers::Consumers;
 use storage::log_stream::messages::LINK;
 use storage::log_stream::reports::Reports;
 use storage::membership::Shared;
-use storage::recovery::{EndRules, Start, start_by_rules};
+use storage::recovery::Start;
 use sys::fs::budget::WriteBudget;
 use sys::fs::file::DataDir;
 use sys::populate::{self, allocations_of};
@@ -254,7 +255,7 @@ impl Standby {
 
 impl Process {
     fn open_host(&self, config: &Config, start: &super::Start) -> anyhow::Result<Host> {
-        let mut host = allocations_of(|| Host::open(config, &self.layout, start))?;
+        let mut host = allocations_of(|| Host::open(config, &self.layout))?;
         if start.simulated.is_some() {
             // A sandbox's packets must not depend on timing, and have left when a control returns.
             host.packet_rule = PacketRule::EachBatch;
@@ -427,7 +428,7 @@ fn recover(
         cluster: in_cluster,
     };
     let way = |_| message_store_channel(usize::from(config.fix.connections_max));
-    let (mut to_shadow, servers): (Vec<_>, _) = (0..config.host.gateways).map(way).unzip();
+    let (mut to_shadow, servers): (Vec<_>, _) = (0..config.host.gateway_count()).map(way).unzip();
     let sleeper = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
     let resends = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
     to_shadow.iter_mut().for_each(|message_store| message_store.wakes(resends.doorbell()));
@@ -474,14 +475,14 @@ pub(super) struct Host {
 }
 
 impl Host {
-    fn open(config: &Config, layout: &Layout, start: &super::Start) -> anyhow::Result<Self> {
+    fn open(config: &Config, layout: &Layout) -> anyhow::Result<Self> {
         let cores = layout.cores;
         let placement = layout.placement;
         // Each has a budget of its own, because clients are spread over all.
-        let open = || allocations_of(|| open_transport(config, start));
+        let open = || allocations_of(|| open_transport(config));
         let (transport, fallback) = open()?;
         let mut transports = vec![transport];
-        for _ in 1..config.host.gateways {
+        for _ in 1..config.host.gateway_count() {
             transports.push(open()?.0);
         }
         // A preloaded stack must see the wait for the replication sockets.

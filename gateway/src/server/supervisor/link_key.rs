@@ -1,8 +1,8 @@
 //! Generates the key of the links for partitions on one host, if their file names none.
 
-use crate::server::config::Config;
 use admin::secrets::random_id;
 use anyhow::Context;
+use config::Config;
 use config::partitions::generated_key_of;
 use sys::fs::secret::create_secret_once;
 

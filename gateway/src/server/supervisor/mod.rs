@@ -7,11 +7,10 @@ mod link_key;
 mod links;
 pub(crate) mod process;
 
-use crate::server::config::Config;
 use crate::server::monitoring::systemd::has_started;
 use crate::server::startup::{Assignment, Launch};
 use anyhow::{Context, ensure};
-use config::ConfigFile;
+use config::Config;
 pub use link_key::generate_link_key;
 use links::LinkWait;
 use process::{POLL, Supervised, catch_stop, read_output, stop_all, this_program};
@@ -40,13 +39,12 @@ type Line = (usize, String);
 ///
 /// # Errors
 /// A partition cannot start at first, or does not shut down cleanly. All others are stopped.
-pub fn supervise(files: &[ConfigFile], launch: Launch, out: &mut impl Write) -> anyhow::Result<()> {
+pub fn supervise(configs: &[Config], launch: Launch, out: &mut impl Write) -> anyhow::Result<()> {
     let stop = catch_stop()?;
-    leave_hot_cores(files, launch)?;
-    let configs = Vec::from_iter(files.iter().map(|file| &file.config));
-    wait_for_earlier_partitions(&configs);
+    leave_hot_cores(configs, launch)?;
+    wait_for_earlier_partitions(configs);
     let partition = |number| Supervised::new(format!("partition {number}"), RESTART_DELAY);
-    let mut partitions = Vec::from_iter((1..=files.len()).map(partition));
+    let mut partitions = Vec::from_iter((1..=configs.len()).map(partition));
     let (sender, lines) = channel();
     let mut is_ready = false;
     let mut next_ping = Instant::now();
@@ -90,18 +88,18 @@ pub fn supervise(files: &[ConfigFile], launch: Launch, out: &mut impl Write) -> 
 }
 
 /// Checks that the partitions fit on this host, and keeps the supervisor off their pinned cores.
-fn leave_hot_cores(files: &[ConfigFile], launch: Launch) -> anyhow::Result<()> {
-    let pinned = Assignment::of(files, 0, launch)?.pinned_on_host;
+fn leave_hot_cores(configs: &[Config], launch: Launch) -> anyhow::Result<()> {
+    let pinned = Assignment::of(configs, 0, launch)?.pinned_on_host;
     if launch == Launch::Demo && pinned.is_empty() {
         let cores = cpu::allowed_cores()?.len();
-        tracing::warn!("{} partitions share {cores} cores, so no thread is pinned", files.len());
+        tracing::warn!("{} partitions share {cores} cores, so no thread is pinned", configs.len());
     }
     cpu::reserve(&pinned).context("cannot leave the cores of the hot threads")?;
     Ok(())
 }
 
 /// Waits for the data directories' locks. After the timeout, a partition reports its own.
-fn wait_for_earlier_partitions(configs: &[&Config]) {
+fn wait_for_earlier_partitions(configs: &[Config]) {
     let deadline = Instant::now() + with_slack(LOCK_TIMEOUT);
     for data in configs.iter().map(|config| &config.host.data).filter(|data| data.exists()) {
         while DataDir::lock(data).is_err_and(|error| error.kind() == ErrorKind::WouldBlock)

@@ -4,9 +4,9 @@ use crate::kill::history::{Log, Replay};
 use codecs::directory::Directory;
 use codecs::fix::outbound::{self, Envelope};
 use codecs::fix::versions::FixVersion;
+use config::Config;
 use engine::{Engine, Event, Step};
 use gateway::cli::journal::JournalFiles;
-use gateway::server::config::Config;
 use marketdata::{Assembled, EventAssembler};
 use sbe_schemas::types::EventKind;
 use std::path::Path;
@@ -63,7 +63,7 @@ pub fn log(venue: &Venue, comp_ids: &[String]) -> Log {
 }
 
 fn events(venue: &Venue) -> Vec<Event> {
-    let config = Config::read(&venue.directory().join("venue.toml")).unwrap();
+    let config = Config::read(&venue.directory().join("venue.toml"), None).unwrap();
     let mut engine = Engine::new(config.engine_limits(7));
     let mut events = Vec::new();
     let mut files = JournalFiles::open(&venue.data()).unwrap();

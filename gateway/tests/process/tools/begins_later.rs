@@ -3,8 +3,8 @@
 use super::small::{self, Small, segments};
 use super::venue::{Options, venue};
 use super::{PROCESS, snapshot_json, traded, traded_with};
+use config::Config;
 use engine::{CommandBuffer, Limits};
-use gateway::server::config::Config;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::Tick;
 use serde_json::{Value, json};
@@ -25,7 +25,7 @@ fn begins_later() -> (Venue, [Value; 2]) {
     assert_eq!(code, 0);
     let whole = venue.directory().join("whole");
     fs::rename(venue.data(), &whole).unwrap();
-    let config = Config::read(&venue.directory().join("venue.toml")).unwrap();
+    let config = Config::read(&venue.directory().join("venue.toml"), None).unwrap();
     small::copy(&whole, &venue.data(), config.engine_limits(1), EVERY);
     assert!(segments(&venue.data())[0] > 0, "segments were used again");
     (venue, hashes(&lines[0]))

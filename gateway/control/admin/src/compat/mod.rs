@@ -2,7 +2,12 @@
 #![allow(deprecated, reason = "each item points to its replacement")]
 
 pub(crate) mod audit;
+pub(crate) mod freeze;
 pub(crate) mod requests;
+#[deprecated(note = "use `reference`, whose tables have all keys")]
+pub mod tables;
+#[cfg(test)]
+mod tests;
 
 pub(crate) mod in_client {
     use super::requests::Request;

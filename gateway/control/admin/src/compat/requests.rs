@@ -1,11 +1,11 @@
 //! The closed request types, and their conversions.
 
 use crate::entity::{Fields, Key, Kind};
+use crate::reference::Role;
 use crate::request::{
     Bust, Caller, Disconnect, Funds, LedgerEntry, MassAction, Query, SetPhase, SetPosition,
     SetReferencePrice, SetSequence,
 };
-use crate::tables::Role;
 use crate::{command, envelope};
 use anyhow::bail;
 use serde::{Deserialize, Serialize};

@@ -100,24 +100,25 @@ impl Config {
 
     fn check_threads(&self) -> Result<(), ConfigError> {
         let host = &self.host;
-        if !(1..=GATEWAYS_MAX).contains(&host.gateways.into()) {
-            let problem = format!("{} is out of range", host.gateways);
+        if !(1..=GATEWAYS_MAX).contains(&host.gateway_count().into()) {
+            let problem = format!("{} is out of range", host.gateway_count());
             let fix = format!("choose 1 to {GATEWAYS_MAX}");
             return Err(self.error("host.gateways", problem, &fix));
         }
         self.check_dedicated()?;
         let cores = host.gateway_core.as_ref().map_or(&[][..], Cores::all);
-        if cores.len() > host.gateways.into() {
-            let problem = format!("{} cores for {} gateways", cores.len(), host.gateways);
+        if cores.len() > host.gateway_count().into() {
+            let problem = format!("{} cores for {} gateways", cores.len(), host.gateway_count());
             return Err(self.error("host.gateway_core", problem, "name one core for each gateway"));
         }
-        if host.receive_timestamps == super::ReceiveTimestamps::Hardware && !host.stage_times {
+        if host.receive_timestamps == Some(super::ReceiveTimestamps::Hardware) && !host.stage_times
+        {
             let fix = "remove stage_times or receive_timestamps";
             return Err(self.error("host.receive_timestamps", "nothing would record them", fix));
         }
         self.trusted_proxies()?;
         self.check_xdp()?;
-        if host.gateways == 1 {
+        if host.gateway_count() == 1 {
             return Ok(()); // The start may be given another placement than the file's.
         }
         self.check_placement(host.placement)
@@ -138,13 +139,13 @@ impl Config {
     /// number of cores have decided.
     pub fn check_placement(&self, placement: Placement) -> Result<(), ConfigError> {
         let host = &self.host;
-        if placement == Placement::Fused && host.gateways > 1 {
+        if placement == Placement::Fused && host.gateway_count() > 1 {
             let problem =
-                format!("with {} gateways the engine needs its own thread", host.gateways);
+                format!("with {} gateways the engine needs its own thread", host.gateway_count());
             let fix = "use \"split\" or \"auto\", or one gateway";
             return Err(self.error("host.placement", problem, fix));
         }
-        let is_split = placement == Placement::Split || host.gateways > 1;
+        let is_split = placement == Placement::Split || host.gateway_count() > 1;
         let mut pinned: Vec<usize> = host.engine_core.into_iter().filter(|_| is_split).collect();
         for core in host.gateway_core.iter().flat_map(Cores::all) {
             if pinned.contains(core) {

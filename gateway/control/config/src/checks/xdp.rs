@@ -9,11 +9,11 @@ impl Config {
         if self.host.transport != Transport::Xdp {
             return Ok(());
         }
-        if self.host.gateways > 1 {
+        if self.host.gateway_count() > 1 {
             let fix = "use one gateway, or another transport";
             return Err(self.error("host.gateways", "transport xdp supports one gateway", fix));
         }
-        if self.host.receive_timestamps != ReceiveTimestamps::Off {
+        if self.host.receive_timestamps.is_some_and(|source| source != ReceiveTimestamps::Off) {
             let fix = "remove it, or use the transport uring or mio";
             return Err(self.error("host.receive_timestamps", "transport xdp has none", fix));
         }

@@ -108,6 +108,13 @@ pub struct Feed {
     /// Range: 0 to 256; needs `replay`.
     #[serde(default)]
     pub unicast_leases_max: u16,
+    /// Bandwidth of the snapshot channel, and of its copy for each unicast subscriber. A lower one
+    /// makes late joiners wait longer.
+    ///
+    /// Default: 0 (no limit).
+    /// See docs/wire/feed.md#snapshot-cycles.
+    #[serde(default)]
+    pub snapshot_kib_per_s: u32,
 }
 
 impl Feed {
@@ -149,22 +156,4 @@ fn replay_mib_s() -> u32 {
 
 fn replay_slow_ms() -> u64 {
     10_000
-}
-
-/// The keys of `[feed]` that the released [`Feed`] has no field for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-#[non_exhaustive]
-pub struct FeedOptions {
-    /// Bandwidth of the snapshot channel, and of its copy for each unicast subscriber. A lower one
-    /// makes late joiners wait longer.
-    ///
-    /// Default: 0 (no limit).
-    /// See docs/wire/feed.md#snapshot-cycles.
-    #[serde(default)]
-    pub snapshot_kib_per_s: u32,
-}
-
-impl FeedOptions {
-    /// The names of its fields.
-    pub const KEYS: [&str; 1] = ["snapshot_kib_per_s"];
 }

@@ -8,7 +8,7 @@ mod feed;
 mod fix_market_data;
 mod order_entry;
 
-pub use self::feed::{Feed, FeedOptions};
+pub use self::feed::Feed;
 pub use cluster::{Cluster, LogStream};
 pub use fix_market_data::FixMarketData;
 pub(crate) use order_entry::timestamp_tolerance_s;
@@ -84,15 +84,13 @@ pub struct Host {
     ///
     /// Default: the kernel's where they work, without that stage.
     /// See docs/transports.md#stage-times.
-    #[serde(default)]
-    pub receive_timestamps: ReceiveTimestamps,
+    pub receive_timestamps: Option<ReceiveTimestamps>,
     /// Threads that serve order entry. They share the addresses, and the kernel gives each
     /// connection to one of them. More than one need `split`, and a core each.
     ///
     /// Default: 1, or as `dedicated` chooses.
     /// Range: 1 to 16.
-    #[serde(default = "gateways")]
-    pub gateways: u16,
+    pub gateways: Option<u16>,
     /// The venue has the host to itself: choose the threads and their cores from the topology.
     /// `placement` and `gateways` constrain the choice; `gateway_core` and `engine_core` conflict
     /// with it.
@@ -101,12 +99,6 @@ pub struct Host {
     /// See docs/transports.md#pinning.
     #[serde(default)]
     pub dedicated: bool,
-    /// The host is dedicated, and neither the file nor an option has set `gateways`. Not a key.
-    ///
-    /// Only `startup::serve` and `serve_host` read it, on behalf of programs that call them.
-    #[deprecated(note = "not a key: the startup code decides this")]
-    #[serde(skip)]
-    pub plans_gateways: bool,
     /// Core of the gateway thread, and of everything hot with `fused`. For several gateways a list:
     /// `[1, 2, 3]`.
     ///
@@ -226,10 +218,6 @@ impl Cores {
     }
 }
 
-fn gateways() -> u16 {
-    1
-}
-
 fn automatic() -> u64 {
     SnapshotInterval::AUTO
 }
@@ -278,6 +266,11 @@ fn segment_kib() -> u32 {
 }
 
 impl Host {
+    /// `gateways`, or its default. The plan of a dedicated host may still raise that.
+    pub fn gateway_count(&self) -> u16 {
+        self.gateways.unwrap_or(1)
+    }
+
     /// `snapshot_log_mib`, or its automatic value for a small state.
     pub fn usual_snapshot_log_mib(&self) -> u64 {
         match self.snapshot_log_mib {

@@ -8,7 +8,7 @@
 //! clock change skips is read on the clock before the change; one that occurs twice is the first.
 
 use crate::{Config, ConfigError, Label, Session};
-use admin::tables::{Reset, Weekday};
+use admin::reference::{Reset, Weekday};
 use codecs::trading_day::TradingDay;
 use engine::state::sessions::hours::{Calendar, HOURS_MAX, Window};
 use jiff::civil::{Date, Time};

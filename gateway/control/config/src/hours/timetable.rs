@@ -5,7 +5,7 @@
 
 use crate::hours::{date_of, plus, time_of_day, utc_ns};
 use crate::{Config, ConfigError};
-use admin::tables::{Phase, ScheduleLine};
+use admin::reference::{Phase, ScheduleLine};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;

@@ -1,6 +1,6 @@
 //! Finds the addresses, groups, directories and cores that two partitions would share.
 
-use crate::{Config, ConfigError, ConfigFile, Cores};
+use crate::{Config, ConfigError, Cores};
 use std::net::{SocketAddr, SocketAddrV4};
 use std::path::{Component, Path, PathBuf};
 
@@ -34,10 +34,10 @@ impl Resource {
 }
 
 /// One error for each key of a later partition that shares something with an earlier one.
-pub(super) fn between(partitions: &[ConfigFile]) -> Vec<ConfigError> {
+pub(super) fn between(partitions: &[Config]) -> Vec<ConfigError> {
     let mut taken = Vec::<(usize, &str, Resource)>::new();
     let mut errors = Vec::new();
-    for (at, ConfigFile { config, .. }) in partitions.iter().enumerate() {
+    for (at, config) in partitions.iter().enumerate() {
         let own = resources(config);
         for (key, resource) in &own {
             if let Some((other, other_key, _)) = taken.iter().find(|it| it.2.overlaps(resource)) {

@@ -10,7 +10,7 @@ mod overlay;
 mod tests;
 
 use crate::checks::first;
-use crate::{Config, ConfigError, ConfigFile, text_of};
+use crate::{Config, ConfigError, text_of};
 pub use demo::demo_with_partitions;
 use std::path::{Path, PathBuf};
 
@@ -67,7 +67,7 @@ impl PartitionedFile {
         &self,
         host: Option<&str>,
         data: Option<&Path>,
-    ) -> Result<Vec<ConfigFile>, ConfigError> {
+    ) -> Result<Vec<Config>, ConfigError> {
         self.each(data, |text| Config::parse_for(text, &self.file, host)).map_err(first)
     }
 
@@ -75,7 +75,7 @@ impl PartitionedFile {
     ///
     /// # Errors
     /// All errors of the first partition that has any, or all conflicts.
-    pub fn check(&self) -> Result<Vec<ConfigFile>, Vec<ConfigError>> {
+    pub fn check(&self) -> Result<Vec<Config>, Vec<ConfigError>> {
         self.each(None, |text| Config::check_text(text, &self.file))
     }
 
@@ -83,16 +83,14 @@ impl PartitionedFile {
         &self,
         data: Option<&Path>,
         parse: impl Fn(&str) -> Result<Config, Vec<ConfigError>>,
-    ) -> Result<Vec<ConfigFile>, Vec<ConfigError>> {
+    ) -> Result<Vec<Config>, Vec<ConfigError>> {
         let texts = overlay::texts(&self.text, data).map_err(|(key, problem, fix)| {
             vec![ConfigError { file: self.file.clone(), line: None, key, problem, fix: fix.into() }]
         })?;
         let mut all = Vec::new();
         for (number, text) in (1..).zip(&texts) {
             let name = |error| in_partition(error, number);
-            let config =
-                parse(text).map_err(|errors| Vec::from_iter(errors.into_iter().map(name)))?;
-            all.push(ConfigFile::of(config, text));
+            all.push(parse(text).map_err(|errors| Vec::from_iter(errors.into_iter().map(name)))?);
         }
         let conflicts = conflicts::between(&all);
         if conflicts.is_empty() { Ok(all) } else { Err(conflicts) }
@@ -103,10 +101,10 @@ impl PartitionedFile {
         &self,
         config: &Config,
         host: Option<&str>,
-    ) -> Result<ConfigFile, ConfigError> {
+    ) -> Result<Config, ConfigError> {
         let mut all = self.parse(host, None)?.into_iter();
         let number = config.venue.partition;
-        all.find(|other| other.config.venue.partition == number).ok_or_else(|| {
+        all.find(|other| other.venue.partition == number).ok_or_else(|| {
             config.error("partition", format!("partition {number} is gone"), "restore its table")
         })
     }

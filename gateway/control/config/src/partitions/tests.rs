@@ -7,7 +7,7 @@ fn check(text: String) -> Result<Vec<Config>, Vec<String>> {
     let all = file.check().map_err(|errors| {
         Vec::from_iter(errors.iter().map(|it| format!("{}: {}", it.key, it.problem)))
     })?;
-    Ok(all.into_iter().map(|file| file.config).collect())
+    Ok(all)
 }
 
 #[test]

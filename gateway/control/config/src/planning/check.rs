@@ -3,7 +3,7 @@
 use super::file::{HostFile, host_part};
 use super::plan::Plan;
 use super::store::Store;
-use crate::{Config, ConfigError, ConfigFile};
+use crate::{Config, ConfigError, text_of};
 use admin::Problem;
 use engine::{Engine, Limits};
 use std::collections::HashSet;
@@ -15,7 +15,10 @@ impl Config {
     /// # Errors
     /// The errors of all tables.
     pub fn check(path: &Path) -> Result<Self, Vec<ConfigError>> {
-        ConfigFile::check(path).map(|file| file.config)
+        let (file, text) = text_of(path).map_err(|error| vec![error])?;
+        let config = Self::check_text(&text, &file)?;
+        config.check_is_whole().map_err(|error| vec![error])?;
+        Ok(config)
     }
 
     pub(crate) fn check_text(text: &str, file: &str) -> Result<Self, Vec<ConfigError>> {

@@ -10,7 +10,7 @@ use super::store::{Document, Store};
 use admin::balance::Balance;
 use admin::entity::{CREDENTIALS, REDACTED, status_of};
 use admin::properties::Property;
-use admin::tables::Status;
+use admin::reference::Status;
 use admin::{Fields, Key, Kind, Problem};
 use engine::Rules;
 use engine::log::admin_request::Change;

@@ -9,7 +9,7 @@ use super::store::{Store, document, entity, firm_of, name_of, typed};
 use admin::audit::decimal;
 use admin::balance::Balance;
 use admin::entity::{CREDENTIALS, fields_of};
-use admin::tables::Fees;
+use admin::reference::Fees;
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::admin::catalog::Entry;

@@ -11,9 +11,9 @@ use super::store::{Document, Store, document, fields, firm_of};
 use crate::{Config, ConfigError, StatedKeys};
 use acceptors::auth::Secret;
 use admin::entity::{CREDENTIALS, fields_of};
+use admin::reference::{Fees, Schedule};
 use admin::response::difference;
 use admin::secrets::{fingerprint, hex, sha256};
-use admin::tables::{Fees, Schedule, VenueOptions};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use sbe_schemas::header::fill_text;
@@ -77,22 +77,7 @@ impl HostFile {
         ];
         // A further partition begins its log with the settings, and copies the rest.
         let count = if config.is_further_partition() { 3 } else { entities.len() };
-        Self::new(entities[..count].concat())
-    }
-
-    /// This file with the further keys of its `[venue]`.
-    pub fn with_options(mut self, options: VenueOptions) -> Self {
-        for (_, venue) in self.entities.iter_mut().filter(|(key, _)| key.kind == Kind::Venue) {
-            let mut all = fields(venue);
-            all.extend(fields_of(&options));
-            *venue = document(&all);
-        }
-        Self::new(self.entities).with_stated(self.stated)
-    }
-
-    /// This file with the keys that its text states.
-    pub fn with_stated(self, stated: StatedKeys) -> Self {
-        Self { stated, ..self }
+        Self::new(entities[..count].concat(), config.stated.clone())
     }
 
     pub const fn stated(&self) -> &StatedKeys {
@@ -108,11 +93,11 @@ impl HostFile {
         self.entities.iter().filter(|(key, _)| key.kind == kind).map(table).collect()
     }
 
-    pub fn new(entities: Vec<(Key, Document)>) -> Self {
+    pub fn new(entities: Vec<(Key, Document)>, stated: StatedKeys) -> Self {
         let sorted: BTreeMap<_, _> =
             entities.iter().map(|(key, document)| (key, &document[..])).collect();
         let digest = hex(&sha256(&sorted.into_values().collect::<Vec<_>>().concat())[..8]);
-        Self { entities, digest, stated: StatedKeys::default() }
+        Self { entities, digest, stated }
     }
 
     /// This file with the credentials of `fresh` sessions, or with the `fresh` instruments that it
@@ -129,7 +114,7 @@ impl HostFile {
                 stated.insert(key.clone(), fields);
                 entities.push((key, document(&table)));
             }
-            return Self::new(entities).with_stated(stated);
+            return Self::new(entities, stated);
         }
         let fresh: BTreeMap<Key, &Fields> = fresh.collect();
         for (key, session) in entities.iter_mut().filter(|(key, _)| key.kind == kind) {
@@ -142,7 +127,7 @@ impl HostFile {
             }
             *session = document(&fields);
         }
-        Self::new(entities).with_stated(stated)
+        Self::new(entities, stated)
     }
 
     /// The draft that applies this file's differences from the baseline.
@@ -244,5 +229,6 @@ pub fn host_part(config: &Config) -> Config {
     let mut host = config.clone();
     (host.instrument, host.asset, host.firm, host.account) = Default::default();
     (host.session, host.hours, host.fee_tier, host.schedule) = Default::default();
+    host.stated = StatedKeys::default();
     host
 }

@@ -7,7 +7,7 @@ use super::draft::Draft;
 use super::store::{Document, Store, document, fields};
 use admin::entity::status_of;
 use admin::properties::Property;
-use admin::tables::Status;
+use admin::reference::Status;
 use admin::{Fields, Key, Kind, Problem};
 use serde_json::Value;
 use std::borrow::Cow;

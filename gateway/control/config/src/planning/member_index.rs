@@ -5,7 +5,7 @@ use super::store::{fields, typed};
 use crate::Session;
 use crate::review::Sample;
 use admin::entity::status_of;
-use admin::tables::Status;
+use admin::reference::Status;
 use admin::{Fields, Kind};
 use std::collections::BTreeMap;
 

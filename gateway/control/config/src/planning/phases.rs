@@ -4,7 +4,7 @@
 //! schedule was defined or rules 15 began, so the calendar supplies that.
 
 use crate::Config;
-use admin::tables::{Instrument, ScheduleLine};
+use admin::reference::{Instrument, ScheduleLine};
 use engine::Engine;
 use engine::state::inspection::has_expired;
 use sbe_schemas::journal as j;

@@ -5,7 +5,7 @@
 use super::member_index::MemberIndex;
 use crate::{Config, Instrument, LimitsTable, Venue};
 use admin::entity::status_of;
-use admin::tables::{Fees, Schedule, Status};
+use admin::reference::{Fees, Schedule, Status};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::admin::catalog::Entry;

@@ -16,8 +16,8 @@ pub(crate) use samples::Sample;
 
 use crate::planning::file::{HostFile, host_part};
 use crate::planning::store::Store;
-use crate::{Config, ConfigFile, Instrument, StatedKeys};
-use admin::tables::Status;
+use crate::{Config, Instrument, StatedKeys};
+use admin::reference::Status;
 use engine::{Engine, Limits};
 use std::fmt::Display;
 
@@ -118,17 +118,17 @@ pub fn review(setup: &Setup<'_>) -> Vec<Finding> {
     Topic::ALL.into_iter().filter(is_own).filter_map(find).collect()
 }
 
-impl ConfigFile {
+impl Config {
     /// Reviews the venue that this file makes. `is_first_start`: it has no log yet.
     pub fn review(&self, now: u64, is_first_start: bool) -> Vec<Finding> {
-        let mut whole = self.config.clone();
+        let mut whole = self.clone();
         whole.venue.partition = 1; // A further partition copies the tables of the first.
         // Secrets may exist only where the venue runs.
         let file = HostFile::load(&whole).map_or_else(|_| HostFile::of(&whole), |(file, _)| file);
         let engine = &Engine::new(Limits::default());
         let edits = file.merge(&Store::default(), engine).edits;
         let store = &Store::default().with(edits.iter().map(|edit| (&edit.key, &edit.after)));
-        let host = &host_part(&self.config);
+        let host = &host_part(self);
         review(&Setup { store, engine, host, stated: &self.stated, now, is_first_start })
     }
 }

@@ -16,8 +16,8 @@ const PAIR: &str = "[[instrument]]\nsymbol = 'PAIR'\nbase = 'A'\nquote = 'B'\nti
 /// The warnings of a first start on a Saturday in January, at 03:00 UTC.
 fn warnings(text: &str) -> Vec<String> {
     let now = "2027-01-09T03:00:00Z".parse::<Timestamp>().unwrap().as_nanosecond() as u64;
-    let file = ConfigFile::of(Config::parse(text, "test").unwrap(), text);
-    file.review(now, true).into_iter().map(|finding| finding.text).collect()
+    let config = Config::parse(text, "test").unwrap();
+    config.review(now, true).into_iter().map(|finding| finding.text).collect()
 }
 
 #[track_caller]

@@ -6,8 +6,8 @@
 
 use crate::ledger::account_id;
 use admin::command::{Command, Resume};
+use admin::reference::Phase;
 use admin::request::{Action, MassAction, Scope, SetPhase};
-use admin::tables::Phase;
 use config::planning::store::{Names, document, name_of};
 use engine::Engine;
 use engine::log::admin_request::Change;

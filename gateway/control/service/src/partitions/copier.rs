@@ -15,7 +15,7 @@ use crate::reply::Body;
 use crate::request::{Message, Parsed};
 use crate::{Catalog, Core, Handled, bounds};
 use admin::client::Failure;
-use admin::tables::Role;
+use admin::reference::Role;
 use admin::{Fields, Response};
 use config::planning::copy::Copied;
 use config::planning::draft::Draft;

@@ -8,7 +8,7 @@ use super::reads::Read;
 use crate::Core;
 use crate::losses::bounded;
 use admin::command::Command;
-use admin::tables::Phase;
+use admin::reference::Phase;
 use admin::{Kind, Response};
 use engine::Engine;
 use serde_json::json;

@@ -5,7 +5,7 @@ use super::reads::Read;
 use super::survey::Inquiry;
 use admin::command::Command;
 use admin::envelope::Request;
-use admin::tables::Role;
+use admin::reference::Role;
 use config::planning::copy::{Copied, Trial};
 use engine::state::partitions::incarnation::Incarnation;
 use serde::{Deserialize, Serialize};

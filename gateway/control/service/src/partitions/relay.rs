@@ -9,10 +9,10 @@ use crate::request::{Line, Parsed};
 use crate::{Core, Handled};
 use admin::Query;
 use admin::envelope::{Operation, Request};
+use admin::reference::Role;
 use admin::request::{PAGE_MAX, Paging};
 use admin::response::Table;
 use admin::state_table::StateTable;
-use admin::tables::Role;
 use config::planning::revocation::revoked_by;
 use std::sync::Arc;
 

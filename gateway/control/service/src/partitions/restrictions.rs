@@ -6,8 +6,8 @@
 
 use super::actions::SharedAction;
 use admin::command::Command;
+use admin::reference::Phase;
 use admin::request::Action;
-use admin::tables::Phase;
 use config::planning::store::document;
 use engine::Engine;
 use engine::log::admin_request::Change;

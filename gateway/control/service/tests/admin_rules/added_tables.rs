@@ -4,8 +4,8 @@ use crate::steps::Generator;
 use crate::venue::Venue;
 use admin::entity::CREDENTIALS;
 use admin::{Fields, Key, Kind};
+use config::Config;
 use config::planning::file::HostFile;
-use config::{Config, ConfigFile};
 use sbe_schemas::types::AdminResult;
 use serde_json::{Value, json};
 
@@ -151,6 +151,5 @@ fn add_tables(random: &mut Generator) {
 }
 
 pub(crate) fn file_of(text: &str) -> HostFile {
-    let file = ConfigFile::of(Config::parse(text, "test").unwrap(), text);
-    HostFile::of(&file.config).with_stated(file.stated)
+    HostFile::of(&Config::parse(text, "test").unwrap())
 }

@@ -4,7 +4,7 @@ use crate::model::find_account;
 use crate::steps::{Path, Step, object};
 use crate::venue::Venue;
 use admin::entity::status_of;
-use admin::tables::Status;
+use admin::reference::Status;
 use admin::{Key, Kind};
 use config::planning::store::name_of;
 use engine::state::inspection::has_expired;

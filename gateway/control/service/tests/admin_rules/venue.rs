@@ -4,7 +4,7 @@ use crate::steps::{Path, RENAMED, Step, required};
 use admin::command::Command;
 use admin::entity::fields_of;
 use admin::envelope::Operation;
-use admin::tables::Role;
+use admin::reference::Role;
 use admin::words::{later_command, parse_market_command, parse_operation};
 use admin::{Fields, Key, Kind};
 use config::Config;
@@ -243,8 +243,10 @@ impl Venue {
     /// An operator takes back an edit of the file that is rejected.
     fn merge(&mut self, file: BTreeMap<Key, Fields>) -> Result<AdminResult, String> {
         let tables = file.iter().map(|(key, fields)| (key.clone(), document(fields)));
-        let result =
-            self.change(HostFile::new(tables.collect()).merge(&self.store, &self.engine))?;
+        let result = self.change(
+            HostFile::new(tables.collect(), config::StatedKeys::default())
+                .merge(&self.store, &self.engine),
+        )?;
         if result == AdminResult::Done {
             self.file = file;
         }

@@ -10,8 +10,8 @@ use crate::proxy::faults::Fault;
 use crate::proxy::rejects::Reason;
 use crate::values::format_time;
 use admin::command::{Command, Uncross};
+use admin::reference::Phase;
 use admin::request::{Bust, SetPhase};
-use admin::tables::Phase;
 use anyhow::{Context, bail};
 use serde_json::{Value, json};
 

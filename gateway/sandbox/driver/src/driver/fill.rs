@@ -8,7 +8,7 @@ use crate::driver::Sandbox;
 use crate::market::{Instrument, Order, Trade};
 use crate::values::Decimal;
 use admin::envelope::Operation;
-use admin::tables::Phase;
+use admin::reference::Phase;
 use admin::{Key, Kind, Query};
 use anyhow::{Context, bail, ensure};
 use sbe_schemas::types::Side;

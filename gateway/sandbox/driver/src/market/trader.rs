@@ -1,6 +1,6 @@
 //! An SBE session of the simulated market. It sends requests in batches and reads the reports.
 
-use admin::tables::Phase;
+use admin::reference::Phase;
 use anyhow::{Context, bail};
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::order_entry as oe;

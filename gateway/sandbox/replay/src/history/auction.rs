@@ -8,7 +8,7 @@ use super::market::Market;
 use super::request::{Lifetime, Name, Output, Request};
 use super::trades::{Fill, Fills};
 use crate::record::{Omission, Side, rank, row};
-use admin::tables::Phase;
+use admin::reference::Phase;
 
 const SIDES: [Side; 2] = [Side::Buy, Side::Sell];
 

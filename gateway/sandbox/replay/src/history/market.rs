@@ -12,7 +12,7 @@ use super::prints::CENT;
 use super::request::{Lifetime, Output, Request};
 use crate::file::Format;
 use crate::record::{Action, ONE, Omission, Shown, Side, Status, row};
-use admin::tables::Phase;
+use admin::reference::Phase;
 
 pub(super) struct Market {
     pub(super) book: Book,

@@ -31,7 +31,7 @@ pub use request::{Expected, Handle, Lifetime, Name, Request};
 use crate::file::{Format, MarketFile};
 use crate::findings::Findings;
 use crate::record::{Omission, Shown};
-use admin::tables::Phase;
+use admin::reference::Phase;
 use events::Events;
 use market::Market;
 use request::Output;

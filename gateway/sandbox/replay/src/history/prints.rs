@@ -6,7 +6,7 @@ use super::market::Market;
 use super::request::{Lifetime, Name, Output, Request};
 use super::trades::Fill;
 use crate::record::{ONE, Price, Print, Side, opposite};
-use admin::tables::Phase;
+use admin::reference::Phase;
 
 pub(super) const CENT: Price = ONE / 100;
 

@@ -2,7 +2,7 @@
 
 use crate::findings::{Contradiction, Findings};
 use crate::record::{Omission, Price, Side};
-use admin::tables::Phase;
+use admin::reference::Phase;
 use std::collections::BTreeMap;
 
 /// Identifies an order in the venue. They count up from 1; a file may reuse its own ids.

@@ -10,7 +10,7 @@ use super::market::Market;
 use super::request::{Expected, Handle, Lifetime, Name, Output, Request};
 use crate::file::Format;
 use crate::record::{Action, Omission, Price, Record, Side, opposite, rank};
-use admin::tables::Phase;
+use admin::reference::Phase;
 use rustc_hash::FxHashMap;
 
 /// What one order has traded with one aggressor, or in one auction.

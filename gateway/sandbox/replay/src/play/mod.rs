@@ -21,7 +21,7 @@ use crate::history::{History, Request};
 use crate::record::Omission;
 use crate::report::Report;
 use crate::verdict::{SHARE_MIN_PERCENT, Verdict};
-use admin::tables::Phase;
+use admin::reference::Phase;
 use anyhow::{Context, bail};
 use link::Link;
 use listings::Listings;

@@ -2,8 +2,8 @@
 
 use super::relay::Relay;
 use super::reply::Reply;
+use admin::reference::Status;
 use admin::secrets::token_hash;
-use admin::tables::Status;
 use admin::{Fields, Key, Kind, Response};
 use axum::http::{HeaderMap, StatusCode, header};
 use engine::state::admin::catalog::Catalog;

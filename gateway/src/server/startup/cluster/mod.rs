@@ -8,12 +8,12 @@ pub(super) mod fence;
 mod joining;
 mod probes;
 
-use crate::server::config::{Cluster as Table, Config};
 use anyhow::{Context, anyhow, ensure};
 use cluster::network::TcpNetwork;
 use cluster::old_batches::FromLogStream;
 use cluster::replica::FitnessLimits;
 use cluster::{Replica, Settings, network};
+use config::{Cluster as Table, Config};
 use engine::log::RULES_VERSION;
 use problems::ProblemKind;
 use std::io::Write;

@@ -1,11 +1,10 @@
-//! Applies the planner to this host and a whole file. `serve`, its supervisor, `check` and `doctor`
+//! Applies the planner to this host and a whole config. `serve`, its supervisor, `check` and `doctor`
 //! all come here.
 
 use super::location::{Location, locate};
 use super::machine::Machine;
 use super::plan::{Constraints, Plan, PlanError, plan, plan_without_spare_core};
-use crate::server::config::{Config, ConfigError, Cores, Host, Placement, Transport};
-use config::{ConfigFile, GatewayCount};
+use config::{Config, ConfigError, Cores, Host, Placement, Transport};
 use problems::ProblemKind;
 use std::io;
 use std::path::Path;
@@ -37,19 +36,19 @@ impl Assignment {
     ///
     /// # Errors
     /// Why it cannot start here.
-    pub fn of(files: &[ConfigFile], position: usize, launch: Launch) -> Result<Self, ConfigError> {
-        let mut here = Vec::from_iter(0..files.len());
+    pub fn of(configs: &[Config], position: usize, launch: Launch) -> Result<Self, ConfigError> {
+        let mut here = Vec::from_iter(0..configs.len());
         if launch == Launch::Separate {
             // A lookup may be slow, and only a partition that pins threads matters to the others.
-            let pins_here = |at: usize| pins(&files[at]) && locate(files, at) == Location::Here;
+            let pins_here = |at: usize| pins(&configs[at]) && locate(configs, at) == Location::Here;
             here.retain(|at| *at == position || pins_here(*at));
-            if here.len() > 1 && plans_alone(files, &here, &files[position].config)? {
+            if here.len() > 1 && plans_alone(configs, &here, &configs[position])? {
                 here = vec![position];
             }
         }
-        match Self::among(files, &here, position, launch) {
+        match Self::among(configs, &here, position, launch) {
             Err(error) if launch == Launch::Separate && here.len() > 1 => {
-                let alone = Self::among(files, &[position], position, launch)?;
+                let alone = Self::among(configs, &[position], position, launch)?;
                 let effect = "this partition plans for itself alone, and may share cores";
                 ProblemKind::SetupIsLimited.raise("common plan", format!("{effect}: {error}"));
                 Ok(alone)
@@ -60,21 +59,21 @@ impl Assignment {
 
     /// That of each partition that may run here, or why it would not start. If none does, the file
     /// is meant for another host, and all are tried.
-    pub(crate) fn preview(files: &[ConfigFile]) -> Vec<Result<Self, ConfigError>> {
-        let mut here = Vec::from_iter(0..files.len());
-        here.retain(|at| pins(&files[*at]) && locate(files, *at) != Location::Elsewhere);
+    pub(crate) fn preview(configs: &[Config]) -> Vec<Result<Self, ConfigError>> {
+        let mut here = Vec::from_iter(0..configs.len());
+        here.retain(|at| pins(&configs[*at]) && locate(configs, *at) != Location::Elsewhere);
         if here.is_empty() {
-            here.extend(0..files.len());
+            here.extend(0..configs.len());
         }
         let preview = |position: usize| {
             if !here.contains(&position) {
                 return Ok(Self::default());
             }
-            let config = &files[position].config;
+            let config = &configs[position];
             check_named_cores(config, config.host.placement)?;
-            Self::among(files, &here, position, Launch::Supervised)
+            Self::among(configs, &here, position, Launch::Supervised)
         };
-        (0..files.len()).map(preview).collect()
+        (0..configs.len()).map(preview).collect()
     }
 
     /// The plan as text, if there is one.
@@ -84,15 +83,15 @@ impl Assignment {
 
     /// `here` has the positions of the partitions on this host.
     fn among(
-        files: &[ConfigFile],
+        configs: &[Config],
         here: &[usize],
         position: usize,
         launch: Launch,
     ) -> Result<Self, ConfigError> {
-        let mut pinned_on_host = named_by(files, here);
+        let mut pinned_on_host = named_by(configs, here);
         let mut planned = here.to_vec();
-        planned.retain(|at| launch == Launch::Demo || files[*at].config.host.dedicated);
-        let partitions = Vec::from_iter(planned.iter().map(|at| &files[*at]));
+        planned.retain(|at| launch == Launch::Demo || configs[*at].host.dedicated);
+        let partitions = Vec::from_iter(planned.iter().map(|at| &configs[*at]));
         let plans = plan_this_host(&partitions, &pinned_on_host, launch)?;
         pinned_on_host.extend(plans.iter().flat_map(|plan| &plan.pinned).map(|(_, cpu)| cpu));
         let row = planned.iter().position(|at| *at == position);
@@ -100,22 +99,22 @@ impl Assignment {
     }
 }
 
-fn pins(file: &ConfigFile) -> bool {
-    let host = &file.config.host;
+fn pins(config: &Config) -> bool {
+    let host = &config.host;
     host.dedicated || named_cores(host, host.placement).next().is_some()
 }
 
-fn named_by(files: &[ConfigFile], positions: &[usize]) -> Vec<usize> {
-    let hosts = positions.iter().map(|at| &files[*at].config.host);
+fn named_by(configs: &[Config], positions: &[usize]) -> Vec<usize> {
+    let hosts = positions.iter().map(|at| &configs[*at].host);
     hosts.flat_map(|host| named_cores(host, host.placement)).collect()
 }
 
 /// Whether a partition that is started by itself leaves the others of its host out of its plan.
-fn plans_alone(files: &[ConfigFile], here: &[usize], own: &Config) -> Result<bool, ConfigError> {
+fn plans_alone(configs: &[Config], here: &[usize], own: &Config) -> Result<bool, ConfigError> {
     let unreadable = |cause| unreadable_topology(own, &cause);
-    if !here.iter().any(|at| files[*at].config.host.dedicated) {
+    if !here.iter().any(|at| configs[*at].host.dedicated) {
         // Its unpinned threads would otherwise have only the cores of its own hot threads.
-        let named = named_by(files, here);
+        let named = named_by(configs, here);
         return Ok(allowed_cores().map_err(unreadable)?.iter().all(|cpu| named.contains(cpu)));
     }
     let machine = this_machine().map_err(unreadable)?;
@@ -125,18 +124,18 @@ fn plans_alone(files: &[ConfigFile], here: &[usize], own: &Config) -> Result<boo
 
 /// A plan for each partition. A demo that does not fit gets none.
 fn plan_this_host(
-    partitions: &[&ConfigFile],
+    partitions: &[&Config],
     named: &[usize],
     launch: Launch,
 ) -> Result<Vec<Plan>, ConfigError> {
-    let Some(ConfigFile { config: first, .. }) = partitions.first() else { return Ok(Vec::new()) };
+    let Some(first) = partitions.first() else { return Ok(Vec::new()) };
     let is_preloaded = sys::preload::network_stack().is_some();
     let mut wanted = Vec::new();
-    for file in partitions {
-        // Options may have overridden the file.
-        file.config.check_dedicated()?;
-        file.config.check_placement(file.config.host.placement)?;
-        wanted.push(constraints(file, is_preloaded));
+    for config in partitions {
+        // Options may have overridden the config.
+        config.check_dedicated()?;
+        config.check_placement(config.host.placement)?;
+        wanted.push(constraints(config, is_preloaded));
     }
     let machine = this_machine().map_err(|cause| unreadable_topology(first, &cause))?;
     match plan(&machine, &wanted, named) {
@@ -206,16 +205,15 @@ pub(super) fn check_named_cores(config: &Config, placement: Placement) -> Result
     Err(config.error(key, problem, "choose one of these, or use dedicated = true instead"))
 }
 
-pub(super) fn constraints(file: &ConfigFile, is_preloaded: bool) -> Constraints {
-    let host = &file.config.host;
+pub(super) fn constraints(config: &Config, is_preloaded: bool) -> Constraints {
+    let host = &config.host;
     // Gateways share their ports. AF_XDP cannot, and a preloaded stack needs its own setup for it.
     let can_share = host.transport != Transport::Xdp && !is_preloaded;
-    let is_open =
-        host.dedicated && file.gateways == GatewayCount::Open && host.gateways == 1 && can_share;
+    let is_open = host.dedicated && host.gateways.is_none() && can_share;
     Constraints {
         placement: host.placement,
-        gateways: (!is_open).then_some(host.gateways),
-        has_publisher: file.config.feed.own_thread != Some(false),
+        gateways: (!is_open).then_some(host.gateway_count()),
+        has_publisher: config.feed.own_thread != Some(false),
     }
 }
 

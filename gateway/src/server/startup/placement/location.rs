@@ -1,7 +1,6 @@
 //! Tells from a file's addresses which of its partitions run on this host.
 
-use crate::server::config::Config;
-use config::ConfigFile;
+use config::Config;
 use std::net::{IpAddr, SocketAddr};
 use sys::tcp::own_addresses::{is_own_address, names_this_host};
 
@@ -14,9 +13,9 @@ pub(super) enum Location {
 }
 
 /// That of the partition at `position`.
-pub(super) fn locate(files: &[ConfigFile], position: usize) -> Location {
-    let config = &files[position].config;
-    if files.len() == 1 {
+pub(super) fn locate(configs: &[Config], position: usize) -> Location {
+    let config = &configs[position];
+    if configs.len() == 1 {
         return Location::Here;
     }
     // The clients' address of a cluster can move with the leadership, so only the members tell.
@@ -28,7 +27,7 @@ pub(super) fn locate(files: &[ConfigFile], position: usize) -> Location {
     if !addresses.iter().copied().all(is_own_address) {
         return Location::Elsewhere;
     }
-    let is_one_host = files[1..].iter().all(|file| links_over_loopback(&file.config));
+    let is_one_host = configs[1..].iter().all(links_over_loopback);
     if is_one_host || !addresses.is_empty() || config.host.data.join("journal").exists() {
         Location::Here
     } else {
@@ -61,9 +60,9 @@ mod tests {
     /// Of the two partitions of the demo, after a change of the second.
     fn locations(change: impl FnOnce(&mut Config)) -> [Location; 2] {
         let file = PartitionedFile::of(demo_with_partitions(2), "venue.toml".into()).unwrap();
-        let mut files = file.parse(None, Some("/nowhere".as_ref())).unwrap();
-        change(&mut files[1].config);
-        [0, 1].map(|position| locate(&files, position))
+        let mut configs = file.parse(None, Some("/nowhere".as_ref())).unwrap();
+        change(&mut configs[1]);
+        [0, 1].map(|position| locate(&configs, position))
     }
 
     #[test]

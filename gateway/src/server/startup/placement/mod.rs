@@ -12,8 +12,8 @@ mod plan;
 #[cfg(test)]
 mod plan_tests;
 
-use crate::server::config::{Config, ConfigError, Cores, Host, Placement, WaitingMode};
 use anyhow::Context;
+use config::{Config, ConfigError, Cores, Host, Placement, WaitingMode};
 use engine::partition::pacing::PacketRule;
 pub use host::{Assignment, Launch};
 use host::{check_named_cores, named_cores};
@@ -103,7 +103,7 @@ impl Layout {
             ProblemKind::SetupIsLimited
                 .raise("host.engine_core", "host.engine_core is ignored with fused placement");
         }
-        let hot = usize::from(host.gateways) + usize::from(placement == Placement::Split);
+        let hot = usize::from(host.gateway_count()) + usize::from(placement == Placement::Split);
         if host.waiting == WaitingMode::Poll && cores <= hot {
             ProblemKind::SetupIsLimited.raise(
                 "host.waiting",
@@ -131,7 +131,7 @@ impl Layout {
         if let Some(plan) = &self.plan {
             let gateways = plan.cpus_of(Thread::Fused).chain(plan.cpus_of(Thread::Gateway));
             config.host.gateway_core = Some(Cores::Each(gateways.collect()));
-            config.host.gateways = self.gateways(&config);
+            config.host.gateways = Some(self.gateways(&config));
             config.host.engine_core = plan.cpus_of(Thread::Engine).next();
         }
         config
@@ -139,7 +139,7 @@ impl Layout {
 
     pub(super) fn gateways(&self, config: &Config) -> u16 {
         let planned = |plan: &Plan| plan.cpus_of(Thread::Gateway).count().max(1) as u16;
-        self.plan.as_ref().map_or(config.host.gateways, planned)
+        self.plan.as_ref().map_or(config.host.gateway_count(), planned)
     }
 
     pub(super) fn shadow_core(&self) -> Option<usize> {
@@ -148,8 +148,8 @@ impl Layout {
 
     /// Whether the feed is sent on a thread of its own, and its core if it has one.
     pub(super) fn publisher(&self, config: &Config) -> Option<Option<usize>> {
-        let hot =
-            usize::from(config.host.gateways) + usize::from(self.placement == Placement::Split);
+        let hot = usize::from(config.host.gateway_count())
+            + usize::from(self.placement == Placement::Split);
         let core = self.plan.as_ref().map(|plan| plan.cpus_of(Thread::Publisher).next());
         let is_free = core.map_or(self.cores >= hot + CORES_BESIDE_HOT, |core| core.is_some());
         config.feed.own_thread.unwrap_or(is_free).then_some(core.flatten())
@@ -193,7 +193,7 @@ fn log_plan(plan: &Plan) {
 fn choose(host: &Host, cores: usize, cpus: usize) -> Placement {
     let available = if host.engine_core.is_some() { cpus } else { cores };
     match host.placement {
-        Placement::Auto if available <= 2 && host.gateways == 1 => Placement::Fused,
+        Placement::Auto if available <= 2 && host.gateway_count() == 1 => Placement::Fused,
         Placement::Auto => Placement::Split,
         chosen => chosen,
     }
@@ -233,16 +233,11 @@ pub(super) fn pin(core: Option<usize>) -> anyhow::Result<()> {
 mod tests {
     use super::host::constraints;
     use super::*;
-    use crate::server::config::Transport;
-    use config::ConfigFile;
+    use config::Transport;
     use testkit::rig::Config as Builder;
 
     fn parsed(builder: Builder) -> Result<Config, ConfigError> {
         Config::parse(&builder.to_string(), "venue.toml")
-    }
-
-    fn file_of(builder: Builder) -> ConfigFile {
-        ConfigFile::of(parsed(builder.clone()).unwrap(), &builder.to_string())
     }
 
     fn dedicated() -> Builder {
@@ -251,13 +246,13 @@ mod tests {
 
     #[test]
     fn the_plan_chooses_gateways_only_if_the_key_is_absent_and_ports_can_be_shared() {
-        let gateways = |builder| constraints(&file_of(builder), false).gateways;
+        let gateways = |builder| constraints(&parsed(builder).unwrap(), false).gateways;
         assert_eq!(gateways(dedicated()), None);
         assert_eq!(gateways(dedicated().set("host.gateways", 1)), Some(1));
         assert_eq!(gateways(dedicated().set("host.gateways", 4)), Some(4));
-        let mut file = file_of(dedicated());
+        let mut file = parsed(dedicated()).unwrap();
         assert_eq!(constraints(&file, true).gateways, Some(1));
-        file.config.host.transport = Transport::Xdp;
+        file.host.transport = Transport::Xdp;
         assert_eq!(constraints(&file, false).gateways, Some(1));
     }
 
@@ -273,7 +268,8 @@ mod tests {
     #[test]
     fn a_core_that_this_host_lacks_or_that_two_threads_share_is_found_before_startup() {
         let split = || Builder::demo().set("host.placement", "split");
-        let key_of = |builder| Assignment::preview(&[file_of(builder)]).remove(0).unwrap_err().key;
+        let key_of =
+            |builder| Assignment::preview(&[parsed(builder).unwrap()]).remove(0).unwrap_err().key;
         for key in ["host.gateway_core", "host.engine_core"] {
             assert_eq!(key_of(split().set(key, 1023)), key);
         }
@@ -289,7 +285,10 @@ mod tests {
         let layout = Layout { cores: 8, placement: Placement::Split, is_exclusive: true, plan };
         let config = layout.apply(parsed(dedicated()).unwrap());
         let host = &config.host;
-        assert_eq!((host.gateways, host.engine_core, layout.shadow_core()), (2, Some(2), Some(8)));
+        assert_eq!(
+            (host.gateway_count(), host.engine_core, layout.shadow_core()),
+            (2, Some(2), Some(8))
+        );
         assert_eq!([0, 1].map(|at| host.core_of_gateway(at)), [Some(4), Some(6)]);
         assert_eq!(follower_core(&config, layout.placement), Some(2));
     }

@@ -5,7 +5,7 @@
 
 use super::free_cores::{Domain, FreeCores, Need};
 use super::machine::{Machine, physical_cores};
-use crate::server::config::Placement;
+use config::Placement;
 use std::cmp::Reverse;
 use std::fmt;
 use sys::threads::cpu::format_core_list;

@@ -2,8 +2,8 @@
 
 use super::machine::{Machine, physical_cores};
 use super::plan::*;
-use crate::server::config::Placement;
 use clap::ValueEnum;
+use config::Placement;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -267,8 +267,8 @@ impl Host for SimulatedHost {
         Bytes { memory: 1 << 40, address_space: 1 << 46 }
     }
 
-    fn read_config(&self) -> Result<config::ConfigFile, ConfigError> {
-        Ok(config::ConfigFile::without_text(self.setup.config.clone()))
+    fn read_config(&self) -> Result<Config, ConfigError> {
+        Ok(self.setup.config.clone())
     }
 
     fn unusable_addresses(&self) -> Vec<String> {

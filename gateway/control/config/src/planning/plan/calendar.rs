@@ -5,7 +5,7 @@
 use super::super::draft::{Edit, Origin};
 use super::{Checked, Planner};
 use crate::reference_data::boolean;
-use admin::tables::{Instrument, Status};
+use admin::reference::{Instrument, Status};
 use admin::{Key, Kind};
 use engine::state::inspection::{group_members, has_expired, schedule_lines};
 use sbe_schemas::header::Message;

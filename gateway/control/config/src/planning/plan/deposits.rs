@@ -5,7 +5,7 @@ use super::super::store::typed;
 use super::{Checked, Planner};
 use crate::{Account, ConfigError};
 use admin::entity::status_of;
-use admin::tables::{Asset, Status};
+use admin::reference::{Asset, Status};
 use admin::{Key, Kind};
 use engine::rules::admin::gate::{Flow, Gate};
 use engine::state::admin::controls::AssetControls;

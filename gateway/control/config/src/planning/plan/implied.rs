@@ -5,7 +5,7 @@ use super::super::store::{Store, typed};
 use crate::LimitsTable;
 use admin::entity::{fields_of, status_of};
 use admin::import::parts::Added;
-use admin::tables::{Status, customer_session};
+use admin::reference::{Status, customer_session};
 use admin::{Fields, Key, Kind, Problem};
 use engine::Engine;
 use engine::state::inspection::capacities;

@@ -9,8 +9,8 @@ use crate::warnings::missing_rates;
 use crate::{ConfigError, default_price_max};
 use admin::entity::status_of;
 use admin::properties::Property;
+use admin::reference::{Asset, Fees, Instrument, LimitsTable, Status};
 use admin::stored_names::phase_name;
-use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status, VenueOptions};
 use admin::{Key, Kind};
 use engine::Rules;
 use engine::state::admin::approvals::APPROVAL_HOURS_DEFAULT;
@@ -50,20 +50,14 @@ impl Planner<'_> {
                 ..Message::ZERO
             })?;
         }
-        if let Some(venue) = edit(Kind::Venue)
-            && venue.sets_field(VenueOptions::AUCTIONS_WAIT_FOR_OPERATOR)
-        {
-            let options = VenueOptions::of(&venue.after).expect("it is normalized");
+        if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("auctions_wait_for_operator")) {
             let waits_for_operator =
-                boolean(options.auctions_wait_for_operator == Some(true)).into();
+                boolean(settings.venue.auctions_wait_for_operator == Some(true)).into();
             self.push(&j::AuctionRulesDefine { waits_for_operator, ..Message::ZERO })?;
         }
-        if let Some(venue) = edit(Kind::Venue)
-            && venue.sets_field(VenueOptions::HALT_WITHOUT_FIRST_PARTITION)
-        {
-            let options = VenueOptions::of(&venue.after).expect("it is normalized");
+        if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("halt_without_first_partition")) {
             let halts_direct_sessions =
-                boolean(options.halt_without_first_partition == Some(true)).into();
+                boolean(settings.venue.halt_without_first_partition == Some(true)).into();
             self.push(&j::IsolationDefine { halts_direct_sessions, ..Message::ZERO })?;
         }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("bust_approval")) {

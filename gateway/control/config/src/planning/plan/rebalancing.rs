@@ -8,7 +8,7 @@ use super::market::phase_update;
 use super::{Checked, Planner};
 use admin::Key;
 use admin::entity::status_of;
-use admin::tables::Status;
+use admin::reference::Status;
 use engine::rules::partitions::handovers::unfit_positions;
 use engine::rules::partitions::rerouting::is_session_busy;
 use engine::state::indices::SessionIndex;
