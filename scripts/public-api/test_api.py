@@ -158,6 +158,20 @@ class Api(unittest.TestCase):
         self.write("base/src/lib.rs", "#![doc(hidden)] pub struct New(pub i8);")
         self.assertIn("break: base::New lost `0: u8`", self.api("pub use base::New;"))
 
+    def test_a_new_item_of_storage_must_be_asked_for_by_name(self) -> None:
+        self.write("top/Cargo.toml", (self.root / "top/Cargo.toml").read_text() + '[lib]\nname = "storage"\n')
+        self.assertEqual(self.api("pub struct Old(u8);", "--release"), [])
+        grown = """pub struct Old(u8); impl Old { pub fn more(&self) {} } pub struct New { pub a: u8 }
+            #[doc(hidden)] pub fn leak() {} #[doc(hidden)] pub mod internal { pub fn tool() {} }"""
+        names = ["storage::New", "storage::Old::more", "storage::leak"]
+        self.assertEqual(self.api(grown, "--update")[:-1], [f"new: {name}" for name in names])
+        options = [f"--publish={name}" for name in names]
+        self.assertEqual(self.api(grown, "--update", *options[:2])[:-1], ["new: storage::leak"])
+        self.assertEqual(self.api(grown, "--update", *options, "--publish=storage::Old"), ["not new: storage::Old"])
+        self.assertNotIn("New", self.listing.read_text())
+        self.assertEqual(self.api(grown, "--update", *options), [])
+        self.assertEqual(self.api(grown), [])
+
     def test_the_listing_of_a_release_is_never_replaced(self) -> None:
         self.assertEqual(self.api("pub struct A;", "--release"), [])
         self.assertIn("1.0.0 is already released", self.api("pub struct A;", "--release"))

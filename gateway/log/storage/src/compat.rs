@@ -64,7 +64,7 @@ pub(crate) mod in_status {
     }
 }
 
-#[deprecated(note = "use `currency`")]
+#[deprecated(note = "use `Follower`, which changes hosts by itself")]
 pub mod isolation {
     use crate::log_stream::currency::CHECKS_MIN;
     use crate::log_stream::subscription::{Source, status_of};

@@ -25,3 +25,16 @@ pub mod membership;
 pub mod recovery;
 pub mod retention;
 pub mod truncation;
+
+/// What the programs need of this crate. It is not a part of the public API.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::feed_epoch::internal::{move_epoch, next_epoch};
+    pub use crate::journal::segments::PagePreparer;
+    pub use crate::recovery::steps::{EndRules, start_by_rules};
+
+    /// Whether a consumer's host is current.
+    pub mod currency {
+        pub use crate::log_stream::currency::*;
+    }
+}

@@ -24,7 +24,7 @@ mod errors;
 mod reader;
 mod recent;
 mod recovery;
-mod segments;
+pub(crate) mod segments;
 #[doc(hidden)]
 pub mod synced;
 mod walk;
@@ -34,7 +34,8 @@ pub use copying::CopyError;
 pub use errors::OpenError;
 pub use reader::{JournalReader, JournalReaders};
 pub use recovery::Recovered;
-pub use segments::{PagePreparer, SegmentAllocator};
+use segments::PagePreparer;
+pub use segments::SegmentAllocator;
 
 // The journal tools (cli/journal/reading/files.rs) use the same checks as a start.
 pub use recovery::{check_files, judge};

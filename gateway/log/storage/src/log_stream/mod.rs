@@ -23,8 +23,7 @@
 pub mod batches;
 pub mod consumers;
 pub mod copy;
-#[doc(hidden)]
-pub mod currency;
+pub(crate) mod currency;
 pub mod entrance;
 pub mod follower;
 pub mod lobby;

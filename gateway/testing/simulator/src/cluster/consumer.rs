@@ -1,7 +1,7 @@
 //! A consumer of the log stream, with the real detector. It must leave a host that serves an old
 //! log, and no other.
 
-use storage::log_stream::currency::{CHECKS_MIN, Detector, Probe};
+use storage::internal::currency::{CHECKS_MIN, Detector, Probe};
 
 /// Steps between two checks. An election takes up to 200.
 const CHECK_STEPS: u64 = 100;

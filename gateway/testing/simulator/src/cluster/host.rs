@@ -19,12 +19,10 @@ use std::sync::{Arc, Mutex};
 use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
-use storage::journal::{
-    Durability, JournalReader, JournalReaders, PagePreparer, SegmentAllocator, Settings,
-};
+use storage::internal::{EndRules, PagePreparer, start_by_rules};
+use storage::journal::{Durability, JournalReader, JournalReaders, SegmentAllocator, Settings};
 use storage::membership::vote_file::HostState;
 use storage::membership::{Member, Part, Shared, Status, StoredVote};
-use storage::recovery;
 use sys::fs::sim_disk::{SimDisk, SimWrite};
 use sys::{Access, Disk, DiskFile};
 use zerocopy::{FromZeros, IntoBytes};
@@ -289,12 +287,8 @@ impl Life {
         let printed = |error: &dyn std::fmt::Display| format!("{error:#}");
         let settings = Settings { partition: 1, durability: of.durability, segment_bytes };
         let of_feed = storage::derived::feed_history::Settings::new(1, 1);
-        let end = recovery::EndRules {
-            expected: None,
-            synced_before_power_loss,
-            on_accepted: &|| Ok(()),
-        };
-        let begun = recovery::start_by_rules(of.disk, &data(), limits(), settings, of_feed, end);
+        let end = EndRules { expected: None, synced_before_power_loss, on_accepted: &|| Ok(()) };
+        let begun = start_by_rules(of.disk, &data(), limits(), settings, of_feed, end);
         let mut begun = begun.map_err(|error| printed(&error))?;
         let page_preparer = begun.journal.page_preparer();
         let segment_allocator = begun.journal.segment_allocator();

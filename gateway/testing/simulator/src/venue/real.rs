@@ -12,9 +12,8 @@ use engine::log::simulated::Dice;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use storage::derived::shadow_engine::DerivedStores;
-use storage::journal::{
-    Durability, Journal, JournalReader, PagePreparer, SegmentAllocator, Settings,
-};
+use storage::internal::PagePreparer;
+use storage::journal::{Durability, Journal, JournalReader, SegmentAllocator, Settings};
 use storage::recovery;
 use sys::fs::sim_disk::{Fault, Lie, SimDisk, SimWrite};
 use sys::{Disk, DiskFile, DiskWritten};

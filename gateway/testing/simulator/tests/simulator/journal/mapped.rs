@@ -4,7 +4,8 @@ use super::{append, directory, drain, first_segment, lead, open, remove};
 use std::fs::File;
 use std::path::PathBuf;
 use std::time::SystemTime;
-use storage::journal::{Durability, Journal, PagePreparer, SegmentAllocator, Settings};
+use storage::internal::PagePreparer;
+use storage::journal::{Durability, Journal, SegmentAllocator, Settings};
 use sys::RealDisk;
 
 const SEGMENT_BYTES: u64 = 256 << 10;

@@ -13,8 +13,9 @@ use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::PathBuf;
 use std::sync::Once;
+use storage::internal::PagePreparer;
 use storage::journal::{
-    Begin, Durability, Journal, JournalReader, OpenError, PagePreparer, SegmentAllocator, Settings,
+    Begin, Durability, Journal, JournalReader, OpenError, SegmentAllocator, Settings,
 };
 use sys::fs::sim_disk::{Lie, SimDisk, SimWrite};
 use sys::{Blocks, Disk, DiskWritten};
