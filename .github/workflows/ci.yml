@@ -8,7 +8,7 @@ on:
   workflow_call:
     inputs:
       full:
-        description: Also run the checks of scripts/tools/nightly-checks.txt
+        description: Also run the slow checks
         type: boolean
         default: false
 

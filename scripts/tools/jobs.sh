@@ -78,8 +78,8 @@ report_timeout() { # LOG
     printf '\ntimed out after %d s\n%s\n' "$job_timeout_s" "$running" >>"$1"
 }
 
-job_with() { # PROGRAM NAME COMMAND...
-    if command -v "$1" >/dev/null; then job "${@:2}"; else skip "$2: $1 is not installed"; fi
+job_with() { # NAME PROGRAM COMMAND...
+    if command -v "$2" >/dev/null; then job "$1" "${@:3}"; else skip "$1: $2 is not installed"; fi
 }
 
 # Runs a function in the background, as a process group that `stop_jobs` can end.

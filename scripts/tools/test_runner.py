@@ -29,8 +29,10 @@ STUBS = {
     "python3": f'[ "$1" = -c ] || exec "{sys.executable}" -S "$@"',
     "cargo": "case $1 in metadata) cat metadata.json ;; build | test) cat test.json ;; esac",
 }
-RUN_CHECK = """compiler_checks=("${static_checks[@]}" loom)
-run_check() { if [[ $1 =~ rustfmt|clippy|loom ]]; then job "$1" "$1"; fi; }"""
+CHECKS = """check rustfmt static compiler job rustfmt
+check clippy static compiler job clippy
+"""
+SLOW_CHECKS = CHECKS + "check loom slow compiler job loom\nslow_tests engine-lib kafka::"
 
 
 class Checkout(unittest.TestCase):
@@ -42,8 +44,7 @@ class Checkout(unittest.TestCase):
         shutil.copytree(ROOT / ".ci", self.root / ".ci")
         shutil.copytree(ROOT / "scripts/tools", self.root / "scripts/tools")
         shutil.copy(ROOT / "scripts/test", self.root / "scripts")
-        self.write("scripts/tools/checks.sh", "static_checks=(rustfmt clippy)\n" + RUN_CHECK)
-        self.write("scripts/tools/nightly-checks.txt", "# header")
+        self.write("scripts/tools/checks.sh", CHECKS + "check loom full compiler job loom")
         self.write("scripts/tools/cpu-times.txt", "# header")
         self.write("scripts/public-api/surface.py", "FORMAT_VERSION = 57")
 
@@ -169,7 +170,7 @@ class Gate(Checkout):
             self.stub(check, f"echo {check} >>ran")
         ignore = '[[ $name = book || $* = *--include-ignored* ]] || { echo "test $name ... ignored"; exit; }'
         self.stub_tests(f"{ignore}\necho $name >>ran", names="book kafka::one postgres::one")
-        self.write("scripts/tools/nightly-checks.txt", "loom | rings\nengine-lib kafka:: | stores .ci")
+        self.write("scripts/tools/checks.sh", SLOW_CHECKS)
 
     def ran(self) -> list[str]:
         return (self.root / "ran").read_text().split()
@@ -183,12 +184,12 @@ class Gate(Checkout):
         self.assertRegex(self.output_of(".ci/run", status=1), "FAILED: rustfmt\nDiff in book.rs$")
         self.assertEqual(self.ran(), ["rustfmt"])
 
-    def test_the_full_tier_has_the_nightly_checks(self) -> None:
+    def test_the_full_tier_has_the_slow_checks(self) -> None:
         self.output_of("scripts/test", "--full")
         self.assertCountEqual(self.ran(), ["rustfmt", "clippy", "loom", "book", "kafka::one", "postgres::one"])
 
     def test_a_filter_without_a_test_fails(self) -> None:
-        self.write("scripts/tools/nightly-checks.txt", "engine-lib renamed:: | .ci")
+        self.write("scripts/tools/checks.sh", "slow_tests engine-lib renamed::")
         self.assertIn("no test matches 'renamed::'", self.output_of(".ci/run", status=1))
 
     def test_a_test_that_exits_without_a_result_fails(self) -> None:
@@ -202,68 +203,22 @@ class Gate(Checkout):
         self.assertIn("--all adds:\n  web-lib\n", self.output_of("scripts/test"))
         self.assertNotIn("left out", self.output_of("scripts/test", "--all"))
 
+    def test_slow_selects_what_the_gate_leaves_out_and_goes_on_after_a_failure(self) -> None:
+        self.stub("loom", "echo loom >>ran; exit 1")
+        self.assertRegex(self.output_of("scripts/test", "--slow", status=1), "loom +FAILED\nengine-lib kafka:: +ok\n$")
+        self.assertEqual([it for it in self.ran() if it in ("rustfmt", "loom", "kafka::one")], ["loom", "kafka::one"])
 
-class SlowChecks(Checkout):
-    def setUp(self) -> None:
-        super().setUp()
-        self.uninstall("git")
-        (self.root / "bin/git").symlink_to(shutil.which("git") or self.fail("git is missing"))
-        self.stub_tests("", names="kafka::one")
-        self.write("scripts/tools/checks.sh", "static_checks=(rustfmt) full_checks=(loom)\n" + RUN_CHECK)
-        self.write("scripts/tools/nightly-checks.txt", "loom | rings scripts\nengine-lib kafka:: | stores")
-        self.write("rings/ring.rs", "")
-        self.write("stores/sql.rs", "")
-        self.output_of("git", "init")
-        self.commit()
-
-    def commit(self) -> None:
-        self.output_of("git", "add", ".")
-        self.output_of("git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-m", "change")
-
-    def due(self, *commit: str) -> list[str]:
-        lines = self.output_of("scripts/tools/due-checks", *commit).splitlines()
-        return [line.removeprefix("  scripts/test --slow ") for line in lines[1:]]
-
-    def test_a_change_stays_due_until_its_check_has_passed(self) -> None:
-        self.output_of("scripts/test", "--slow")
-        self.commit()
-        self.assertEqual(self.due(), [])
-        self.write("rings/ring.rs", "changed")
-        self.commit()
-        self.write("stores/kafka.rs", "")
-        self.assertEqual(self.due(), ["loom", "engine-lib kafka::"])
-        self.assertEqual(self.due("HEAD"), ["engine-lib kafka::"])
-        self.output_of(".ci/run")
-        self.output_of("scripts/test", "--slow", "loom")
-        self.assertEqual(self.due(), ["engine-lib kafka::"])
-
-    def test_a_check_without_a_usable_record_is_due(self) -> None:
-        for record in ["", "HEAD loom", f"{'1' * 40} loom", "<<<<<<<"]:
-            self.write("scripts/tools/last-passed.txt", record)
-            self.assertIn("loom", self.due())
-        (self.root / "scripts/tools/last-passed.txt").unlink()
-        self.assertIn("loom", self.due())
-        self.output_of("scripts/test", "--slow")
-        shutil.rmtree(self.root / ".git")
-        self.assertIn("loom", self.due())
-
-    def test_a_failed_check_is_due_and_the_others_still_run(self) -> None:
-        self.output_of("scripts/test", "--slow", "loom")
-        self.stub("loom", "exit 1")
-        self.output_of("scripts/test", "--slow", status=1)
-        self.assertEqual(self.due(), ["loom"])
-
-    def test_neither_a_skip_nor_a_pass_on_uncommitted_files_is_recorded(self) -> None:
+    def test_slow_takes_a_name_and_reports_a_skip(self) -> None:
         self.stub("loom", "exit 75")
-        self.write("stores/sql.rs", "changed")
-        self.output_of("scripts/test", "--slow")
-        self.write("stores/sql.rs", "")
-        self.assertEqual(self.due(), ["loom", "engine-lib kafka::"])
-
-    def test_an_unknown_name_or_path_is_an_error(self) -> None:
+        self.assertRegex(self.output_of("scripts/test", "--slow", "loom"), "loom +skipped.*\n$")
         self.assertIn("unknown slow check", self.output_of("scripts/test", "--slow", "loo", status=2))
-        shutil.rmtree(self.root / "rings")
-        self.assertIn("rings, which does not exist", self.output_of("scripts/tools/due-checks", status=1))
+
+    def test_a_stage_ends_before_the_next_and_arguments_stay_whole(self) -> None:
+        self.stub("note", 'sleep "$1"; echo "${2// /_}" >>notes')
+        rows = ["check c full 10a job note 0 'c $HOME'", "check b full 2b job note 0.2 b"]
+        self.write("scripts/tools/checks.sh", "\n".join(rows))
+        self.output_of("scripts/test", "--full")
+        self.assertEqual((self.root / "notes").read_text().split(), ["b", "c_$HOME"])
 
 
 class CpuTimes(Checkout):
