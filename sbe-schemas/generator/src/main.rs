@@ -8,7 +8,10 @@ use anyhow::{Context, Result};
 fn main() -> Result<()> {
     let room = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     for (path, text) in sbe_generator::outputs(&room)? {
-        fs::write(&path, text).with_context(|| path.display().to_string())?;
+        // An unchanged file keeps its time, so that Cargo does not compile it again.
+        if !fs::read_to_string(&path).is_ok_and(|old| old == text) {
+            fs::write(&path, text).with_context(|| path.display().to_string())?;
+        }
     }
     Ok(())
 }

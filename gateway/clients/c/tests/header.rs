@@ -9,5 +9,5 @@ fn the_header_is_current() {
     if std::env::var_os("HEADER_WRITE").is_some() {
         std::fs::write("include/portcullis.h", &header).unwrap();
     }
-    assert!(std::fs::read("include/portcullis.h").unwrap() == header, "run with HEADER_WRITE=1");
+    assert!(std::fs::read("include/portcullis.h").unwrap() == header, "run scripts/generate");
 }
