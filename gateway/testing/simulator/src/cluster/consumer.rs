@@ -11,7 +11,7 @@ const CHECK_STEPS: u64 = 100;
 pub struct Served {
     /// The last sequence that its log stream has.
     pub seq: u64,
-    pub probe: Probe,
+    pub(crate) probe: Probe,
 }
 
 #[derive(Default)]
