@@ -86,13 +86,12 @@ check walkthrough          full     3b        job scripts/tools/test-walkthrough
 check guide                full     3b        job scripts/tools/test-guide "$programs"
 check compare-release      slow     4a        job $lifecycle/compare-release --bin "$programs"
 check damage-files         slow     4a        job $lifecycle/damage-files --bin "$programs"
+check first-run            slow     4a        job scripts/tools/test-first-run
 check package              slow     5a        package_job
 check perf-hosts           slow     5a        job python3 -B -m scripts.perf.hosts.test_namespaces "$programs"
 check aws                  slow     5b        aws_job
 check guests-oldest-kernel slow     6a        guests_job 6.1
 check guests               slow     6b        guests_job 6.12
-# It builds the programs again, with the features of the standard tier.
-check first-run            slow     7a        job scripts/tools/test-first-run
 
 #          test binary              filter
 slow_tests perf-perf
