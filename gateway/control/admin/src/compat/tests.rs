@@ -1,3 +1,5 @@
+//! Compares the released tables with the working ones.
+
 use super::tables::*;
 use crate::entity::{Fields, Kind, fields_of};
 use crate::properties::field_newer_than;
