@@ -38,9 +38,8 @@
 //! result is a `ResultCode`: an `AdminResult` of the log, or one that only the service gives, such
 //! as `ApprovalPending`. HTTP statuses follow from it.
 //!
-//! **Fields.** `gateway/control/admin/src/properties.rs` declares the properties of each field
-//! once: for example the rules version that it needs, who may set it, and whether `apply` keeps it.
-//! A field that is missing there does not compile.
+//! **Fields.** Each field in `gateway/control/admin/src/reference/` ends with its properties:
+//! for example the rules version that it needs, who may set it, and whether `apply` keeps it.
 //!
 //! **Catalog.** The engine holds each entity twice: compiled into its tables, and as JSON in a
 //! key-value store that it never interprets. Names, time zones and credentials thus replicate and

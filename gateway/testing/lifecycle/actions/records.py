@@ -129,7 +129,7 @@ def _replicate_archive(world: World) -> None:
 
 
 def _outdate_replicas(world: World) -> None:
-    """Waits until every store has a command that its partition's replica lacks. An archive writes only once a second."""
+    """Waits until every store has a command that its partition's replica lacks. An archive writes once a second."""
     rig = world.rig
     wait_for("all stores to be checked", lambda: all(store["healthy"] for store in rig.stores()))
     before = {store["store"]: store["position"] + store["behind"] for store in rig.stores()}

@@ -1,4 +1,4 @@
-//! Applies the planner to this host and a whole config. `serve`, its supervisor, `check` and `doctor`
+//! Applies the planner to this host and a whole file. `serve`, its supervisor, `check` and `doctor`
 //! all come here.
 
 use super::location::{Location, locate};
@@ -132,7 +132,7 @@ fn plan_this_host(
     let is_preloaded = sys::preload::network_stack().is_some();
     let mut wanted = Vec::new();
     for config in partitions {
-        // Options may have overridden the config.
+        // Options may have overridden the file.
         config.check_dedicated()?;
         config.check_placement(config.host.placement)?;
         wanted.push(constraints(config, is_preloaded));
