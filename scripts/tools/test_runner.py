@@ -189,7 +189,7 @@ class Gate(Checkout):
         self.assertCountEqual(self.ran(), ["rustfmt", "clippy", "loom", "book", "kafka::one", "postgres::one"])
 
     def test_a_filter_without_a_test_fails(self) -> None:
-        self.write("scripts/tools/checks.sh", "slow_tests engine-lib renamed::")
+        self.write("scripts/tools/checks.sh", CHECKS + "slow_tests engine-lib renamed::")
         self.assertIn("no test matches 'renamed::'", self.output_of(".ci/run", status=1))
 
     def test_a_test_that_exits_without_a_result_fails(self) -> None:
