@@ -1,4 +1,4 @@
-//! The configuration as it was released. It accepts the keys that came later, and has no field for them.
+//! The configuration as it was released. It accepts later keys, and has no field for them.
 
 use ::config as working;
 use acceptors::auth::Secret;

@@ -1,4 +1,4 @@
-//! The tables as they were released. A conversion from the working ones drops the keys that came later.
+//! The tables as they were released. A conversion from the working ones drops later keys.
 
 use super::freeze::convert_each;
 use crate::freeze;
