@@ -13,7 +13,7 @@
 //! | [`secrets`] | hashing and encryption of credentials |
 //! | [`client`] | sends a request to a venue |
 //!
-//! `properties.rs` has what a key can mean, and `required_keys.rs` finds the keys that a table needs.
+//! `properties.rs` has what a key can mean. `required_keys.rs` finds the keys that a table needs.
 //!
 //! Next: `gateway/control/service` executes requests. The manual is
 //! docs/administration.md.
