@@ -43,5 +43,6 @@ cluster.py        three nodes beside Aeron Cluster
 cluster_latency.py  the same in an open loop, and beside a floor
 limits.py         the table of limits, derived from the other tables
 readme.py         the README's figures, copied from the page
+standing.py       which rivals are ahead, derived from the page
 hosts/            the curves and the feed across hosts
 """

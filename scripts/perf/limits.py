@@ -9,7 +9,7 @@ from pathlib import Path
 
 from . import page, readme, records, stores, tables, threads, web
 from .fan_out import block as fan_out
-from .readme import median
+from .readme import median, numbers
 
 BLOCK = "limits"
 HEADER = ["part", "requests/s", "what limits it", "how to raise it", "basis"]
@@ -91,11 +91,6 @@ def find_row(main: Path, block: str, heading: str, *labels: str) -> dict[str, st
                 if heading in row and tuple(row.values())[: len(labels)] == labels:
                     return row
     return None
-
-
-def numbers(cell: str) -> list[float]:
-    """The median, or both ends of a range that has none."""
-    return [float(text.replace(" ", "")) for text in median(cell).split(" to ")]
 
 
 def rate_of_one_core(cpu_us: str) -> str:

@@ -1,7 +1,6 @@
-"""Copies the headline figures from the tables of the page, so that they agree after a partial run too.
+"""Copies the README's figures from the tables of the page, so that they agree after a partial run too.
 
-The page and the README have the same tables. Each comparison shows all its cases, and a p50 has its p99.
-Each rival has a column. The closed-loop FIX rates are left out, because they are bursts.
+Each cell has one value, and a median has its p99. The closed-loop FIX rates are left out, because they are bursts.
 """
 
 from pathlib import Path
@@ -11,29 +10,22 @@ from .processes import fail
 
 BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
-SOURCES = {realistic.BLOCK, "realistic-rate", "sustained-rate", "fix-open-loop", "engines", "failover"}
+SOURCES = {realistic.BLOCK, "realistic-rate", "fix-open-loop", "failover"}
 VENUE = fix_servers.SERVERS["portcullis"].name
 # The compared systems by their names in the page's tables, with the headings of their columns.
-COLUMNS = {
-    VENUE: "portcullis",
-    "Artio with its log": "Artio with its log",
-    "Philadelphia": "Philadelphia",
-    "exchange-core": "exchange-core",
-    "floor": "a responder that does no work",
-}
-# The blocks with a saturation rate, and their flows. The headline has the first that is measured.
-RATE_BLOCKS = {
-    "realistic-rate": "200 sessions, 1000 instruments, a subscriber, trades and snapshots",
-    "sustained-rate": "trades and snapshots",
-}
+COLUMNS = {VENUE: "portcullis", "Artio with its log": "Artio", "Philadelphia": "Philadelphia"}
 RATE = "saturation rate, requests/s"
 MAIN_CASE = "FIX, process"
+NO_FIGURE = "–"
 
 
 def write(readme: Path, source: Path) -> None:
-    page.replace(readme, "headline", headline(source, manual="docs/"))
-    if page.has(source, "headline"):
-        page.replace(source, "headline", headline(source))
+    page.replace(readme, "headline", headline(source))
+
+
+def headline(source: Path) -> str:
+    rows = [*compared_rows(source), *realistic_rows(source), saturation_row(source), *failover_rows(source)]
+    return tables.table(["measurement", *COLUMNS.values()], rows)
 
 
 def column(source: Path, block: str, heading: str) -> dict[str, str]:
@@ -49,92 +41,53 @@ def median(cell: str) -> str:
     return cell.split("(")[0].replace(shadow.MARK.strip(), "").strip()
 
 
-def comparison_row(title: str, figures: dict[str, str]) -> list[str]:
-    """Puts each figure into its system's column. A system without one gets a dash."""
-    return [title, *(figures.get(name, "–") for name in COLUMNS)]
+def numbers(cell: str) -> list[float]:
+    """The median, or both ends of a range that has none."""
+    return [float(text.replace(" ", "")) for text in median(cell).split(" to ")]
 
 
-def rate_block(source: Path) -> str:
-    for block in RATE_BLOCKS:
-        if page.has_table(source, block) and MAIN_CASE in column(source, block, RATE):
-            return block
-    fail(f"{source} has no saturation rate for {MAIN_CASE}", "measure it with --only realistic-rate")
+def time_cell(cell: str, unit: str) -> str:
+    """Rounds that disagree have no median, and are represented by the slowest."""
+    *lower, slowest = median(cell).split(" to ")
+    return f"up to {slowest} {unit}" if lower else f"{slowest} {unit}"
 
 
-def realistic_row(source: Path) -> list[str]:
-    def us(heading: str) -> str:
-        return f"{median(column(source, realistic.BLOCK, heading)['portcullis'])} µs"
-
-    title = f"**FIX latency at {tables.whole(realistic.RATE)} requests/s**, end to end, for {realistic.SECONDS} s"
-    title += " with 200 sessions, 1000 instruments, a subscriber, trades and a snapshot"
-    p99 = f"p99 {us(realistic.P99)} over the run, and {us(realistic.TYPICAL_P99)} in the median second"
-    return [title, f"**p50 {us(realistic.P50)}**; {p99}"]
+def own_row(title: str, figure: str) -> list[str]:
+    return [title, figure, *[NO_FIGURE] * (len(COLUMNS) - 1)]
 
 
-def own_figures(source: Path, manual: str) -> str:
-    header = ["measurement", "portcullis"]
-    rows = [saturation_row(source), failover_row(source)]
+def compared_rows(source: Path) -> list[list[str]]:
+    rate = tables.figure(fix_open_loop.RATES[0])
+    servers = {row["server"]: row for row in page.rows(source, "fix-open-loop") if row["requests/s"] == rate}
+    if VENUE not in servers:
+        fail(f"{source} has no sustained latency at {rate} requests/s", "measure it with --only fix-open-loop")
+
+    def row(title: str, heading: str) -> list[str]:
+        return [title, *(time_cell(servers[name][heading], "µs") if name in servers else NO_FIGURE for name in COLUMNS)]
+
+    return [row("FIX round trip, median", "wire p50 µs"), row("FIX round trip, 99th percentile", "wire p99 µs")]
+
+
+def realistic_rows(source: Path) -> list[list[str]]:
     if not page.has_table(source, realistic.BLOCK):
-        return tables.table(header, rows)
-    settings = (
-        f"This latency needs a [pinned]({manual}transports.md#pinning) hot thread, as with `dedicated = true`,\n"
-        f"and routes for the feed's groups, which [`tune-host --feed-routes`]({manual}installation.md#host-tuning)\n"
-        'adds. Neither is the default. It is measured on loopback, with `durability = "process"`.'
-    )
-    return f"{tables.table(header, [realistic_row(source), *rows])}\n\n{settings}"
+        return []
+
+    def row(title: str, heading: str) -> list[str]:
+        return own_row(title, time_cell(column(source, realistic.BLOCK, heading)["portcullis"], "µs"))
+
+    return [row("Busy market: latency, median", realistic.P50), row("Busy market: 99th percentile", realistic.P99)]
 
 
 def saturation_row(source: Path) -> list[str]:
-    def p99(case: dict[str, str]) -> str:
-        cell = case.get("end-to-end p99 µs")
-        return f", queueing to a p99 of {tables.tenths(float(cell.replace(' ', '')) / 1000)} ms" if cell else ""
-
-    block = rate_block(source)
-    cases = {row["case"]: row for row in page.rows(source, block)}
-    main = cases[MAIN_CASE]
-    rates = f"{median(main[RATE])} requests/s{p99(main)}"
-    if disk := cases.get("FIX, disk"):
-        rates += f"; {median(disk[RATE])}{p99(disk)} if durable against power loss"
-    title = f"Saturation rate of one partition over FIX, for {main['run, s']} s with {RATE_BLOCKS[block]}"
-    return [title, rates]
+    rates = column(source, "realistic-rate", RATE) if page.has_table(source, "realistic-rate") else {}
+    if MAIN_CASE not in rates:
+        fail(f"{source} has no saturation rate for {MAIN_CASE}", "measure it with --only realistic-rate")
+    lowest, *higher = median(rates[MAIN_CASE]).split(" to ")
+    rate = f"at least {lowest}" if higher else lowest
+    return own_row("Busy market: highest sustained rate", f"{rate} requests/s")
 
 
-def latency_row(source: Path) -> list[str]:
-    rate = tables.figure(fix_open_loop.RATES[0])
-    rows = [row for row in page.rows(source, "fix-open-loop") if row["requests/s"] == rate]
-    times = {row["server"]: f"{median(row['wire p50 µs'])} / {median(row['wire p99 µs'])}" for row in rows}
-    if VENUE not in times:
-        fail(f"{source} has no sustained latency at {rate} requests/s", "measure it with --only fix-open-loop")
-    times[VENUE] = f"**{times[VENUE]}**"
-    return comparison_row(f"FIX wire latency at {rate} requests/s, p50 / p99 in µs", times)
-
-
-def engine_row(source: Path) -> list[str]:
-    cells = column(source, "engines", "throughput ratio").values()
-    ratios = [float(ratio) for cell in cells for ratio in median(cell).split(" to ")]
-    title = f"Matching throughput with balances, over {len(cells)} order flows"
-    return comparison_row(title, {VENUE: f"{min(ratios):.1f} to {max(ratios):.1f} times", "exchange-core": "1"})
-
-
-def failover_row(source: Path) -> list[str]:
+def failover_rows(source: Path) -> list[list[str]]:
     times = column(source, "failover", "ms")
-    killed = median(times[components.EVENTS["kill -9"]])
-    paused = median(times[components.EVENTS["paused leader"]])
-    title = "Failover, until the next order is acknowledged"
-    return [title, f"{killed} ms after `kill -9`; {paused} ms if the leader falls silent"]
-
-
-def headline(source: Path, manual: str = "") -> str:
-    """`manual`: the prefix of links to the manual's pages."""
-    own = own_figures(source, manual)
-    compared = tables.table(["comparison", *COLUMNS.values()], [latency_row(source), engine_row(source)])
-    has_range = " to " in column(source, rate_block(source), RATE)[MAIN_CASE]
-    exception = "" if has_range else "The saturation rate is one search."
-    note = tables.paragraph(
-        "Figures are medians, or ranges where rounds disagree.",
-        exception,
-        "In the FIX rows portcullis logs durably against `kill -9`, checks risk, matches and publishes;",
-        "the other servers only acknowledge.",
-        "Wire latency leaves out the client's own delays; each server busy-polls on a core, and nothing trades.",
-    )
-    return f"{own}\n\n{compared}\n\n{note}"
+    titles = {"kill -9": "Failover after `kill -9`", "paused leader": "Failover if the leader hangs"}
+    return [own_row(title, time_cell(times[components.EVENTS[event]], "ms")) for event, title in titles.items()]

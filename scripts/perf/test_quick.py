@@ -96,16 +96,17 @@ class FirstFigure(Planted):
     def generate(self) -> str:
         return realistic.generate(replace(BENCH, has_feed_routes=True, omitted_floors=[]), CORES)
 
-    def test_the_latency_comes_first_and_names_its_settings(self) -> None:
+    def test_the_readme_has_the_latency_and_names_its_settings(self) -> None:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
         self.plant(measured(steal_percent=5), measured())
         page.replace(file, realistic.BLOCK, self.generate())
-        headline = readme.headline(file, manual="docs/")
-        self.assertRegex(headline.splitlines()[2], r"at 10 000 requests/s.* 30 s .*p50 40 µs.*p99 900 µs")
-        self.assertIn("Saturation rate", headline.splitlines()[3])
-        for setting in ("dedicated = true", "tune-host --feed-routes", "(docs/installation.md#host-tuning)"):
-            self.assertIn(setting, " ".join(headline.split()))
+        headline = readme.headline(file)
+        self.assertIn("| Busy market: latency, median | 40 µs | – | – |", headline)
+        self.assertIn("| Busy market: 99th percentile | 900 µs | – | – |", headline)
+        text = " ".join((ROOT / "README.md").read_text().split())
+        for setting in ("10 000 requests/s", "(docs/transports.md#pinning)", "(docs/installation.md#feed-routes)"):
+            self.assertIn(setting, text)
 
     def test_a_disturbed_or_incomplete_run_is_not_published(self) -> None:
         for result, evidence in (

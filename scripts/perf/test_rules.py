@@ -35,6 +35,7 @@ from . import (
     rounds,
     running_venue,
     shadow,
+    standing,
     stores,
     sustained,
     tables,
@@ -540,8 +541,7 @@ class SustainedSearch(Planted):
         brackets[2].held.result["latency"] = times(900, 12_000)
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
         self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 12 000 |", file.read_text())
-        self.assertRegex(readme.headline(file), r"1000 instruments.*70 000 requests/s, queueing to a p99 of 12 ms")
-        self.assertNotIn("one search", readme.headline(file))
+        self.assertIn("highest sustained rate | 70 000 requests/s |", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held
@@ -631,37 +631,62 @@ class Page(Planted):
 
     def test_the_readme_has_the_figures_of_the_page(self) -> None:
         source = ROOT / "docs/performance.md"
-        self.assertIn(readme.headline(source), source.read_text())
-        self.assertIn(readme.headline(source, manual="docs/"), (ROOT / "README.md").read_text())
+        self.assertIn(readme.headline(source), (ROOT / "README.md").read_text())
+
+    def test_the_page_names_the_rivals_that_its_tables_have_ahead(self) -> None:
+        source = ROOT / "docs/performance.md"
+        self.assertIn(standing.generate(source), source.read_text())
 
     def test_a_median_that_no_other_round_repeats_is_left_out(self) -> None:
         self.assertEqual(tables.with_range([90, 100, 900]), "100 (90 to 900)")
         self.assertEqual(tables.with_range([50, 100, 900]), "50 to 900")
-        engines = "| flow | throughput ratio |\n| --- | --- |\n| a | 0.80 to 2.00 |\n| b | 1.50 (1.40 to 3.00) |"
-        self.assertIn("over 2 order flows | 0.8 to 2.0 times", self.headline_with("engines", engines))
 
-    def headline_with(self, block: str, text: str) -> str:
+    def page_with(self, block: str, text: str) -> Path:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
         page.replace(file, block, text)
-        return readme.headline(file)
+        return file
 
-    def test_each_rival_keeps_its_column_when_another_has_no_figure(self) -> None:
-        headline = self.headline_with(
-            "fix-open-loop",
-            "| server | requests/s | wire p50 µs | wire p99 µs |\n"
-            "| --- | --- | --- | --- |\n"
-            "| floor | 10 000 | 1 | 2 |\n"
-            "| Philadelphia | 10 000 | 3 (2 to 4) | 4 |\n"
-            "| portcullis, process | 10 000 | 5 | 6 |",
+    def page_with_open_loop(self, *rows: str) -> Path:
+        header = ["| server | requests/s | wire p50 µs | wire p99 µs |", "| --- | --- | --- | --- |"]
+        return self.page_with("fix-open-loop", "\n".join([*header, *rows]))
+
+    def test_each_rival_keeps_its_column_and_each_cell_has_one_value(self) -> None:
+        file = self.page_with_open_loop(
+            "| floor | 10 000 | 1 | 2 |",
+            "| Philadelphia | 10 000 | 3 (2 to 4) | 4 |",
+            "| portcullis, process | 10 000 | 5 | 6 to 12 000 |",
         )
-        self.assertIn("| portcullis | Artio with its log | Philadelphia | exchange-core | a responder", headline)
-        self.assertIn("µs | **5 / 6** | – | 3 / 4 | – | 1 / 2 |", headline)
-        self.assertIn("times | – | – | 1 | – |", headline)
+        headline = readme.headline(file)
+        self.assertIn("| measurement | portcullis | Artio | Philadelphia |", headline)
+        self.assertIn("median | 5 µs | – | 3 µs |", headline)
+        self.assertIn("99th percentile | up to 12 000 µs | – | 4 µs |", headline)
+
+    def test_a_rival_is_ahead_by_its_median_and_behind_only_by_its_whole_range(self) -> None:
+        file = self.page_with_open_loop(
+            "| floor | 10 000 | 1 | 2 |",
+            "| Philadelphia | 10 000 | 3 (2 to 9) | 7 to 90 |",
+            "| Artio with its log | 10 000 | 6 (4 to 7) | 9 |",
+            "| portcullis, process | 10 000 | 5 | 6 to 8 |",
+            "| Philadelphia | 25 000 | 30 | 40 |",
+            "| portcullis, process | 25 000 (saturated, shadow engine behind) | 5 | 6 |",
+        )
+        table = standing.generate(file)
+        self.assertIn("10 000 requests/s, p50](#fix-servers) | Philadelphia | Artio with its log | – |", table)
+        self.assertIn("10 000 requests/s, p99](#fix-servers) | Philadelphia | – | Artio with its log |", table)
+        self.assertIn("25 000 requests/s, p50](#fix-servers) | Philadelphia | – | – |", table)
+        self.assertNotIn("floor", table)
+
+    def test_a_rival_with_a_higher_rate_is_ahead(self) -> None:
+        rows = [["a", "0.80 to 2.00"], ["b", "1.50 (0.90 to 3.00)"], ["c", "1.50 (1.10 to 3.00)"]]
+        table = standing.generate(self.page_with("engines", tables.table(["flow", "throughput ratio"], rows)))
+        self.assertIn("a](#matching-engines) | exchange-core | – | – |", table)
+        self.assertIn("b](#matching-engines) | – | exchange-core | – |", table)
+        self.assertIn("c](#matching-engines) | – | – | exchange-core |", table)
 
     def test_the_headline_takes_no_burst_rate_from_the_closed_loop(self) -> None:
         headline = readme.headline(ROOT / "docs/performance.md")
-        self.assertEqual(self.headline_with("fix-servers", "Not measured yet."), headline)
+        self.assertEqual(readme.headline(self.page_with("fix-servers", "Not measured yet.")), headline)
 
     def test_a_failed_block_is_listed_and_does_not_stop_the_next(self) -> None:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"

@@ -12,7 +12,7 @@ with a lighter flow. These run only with --only, and are printed unless the page
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 `fix-open-loop` has 20 rounds of 0.2 s for each of --rounds.
 Other rounds of latency last 10 s, or --seconds if that is longer.
-`readme` and `limits` are derived from the other blocks, and also run whenever one of their sources is measured.
+`readme`, `limits` and `standing` are derived from the other blocks, and run whenever one of their sources is measured.
 The plots go to images/ beside the page. The veth pairs of `curves` and `fix-open-loop` need root, ip and ethtool;
 without them, these use loopback and leave out xdp. `records` and `records-age` need PostgreSQL. `stores` needs
 redis-server, a JDK, Maven, and a recorder with its default features. `benchmark rival --help` lists what the
@@ -49,6 +49,7 @@ from .. import (
     realistic,
     records,
     records_age,
+    standing,
     stores,
     sustained,
     tables,
@@ -77,7 +78,7 @@ from ..rate_search import report as rate_report
 from ..rate_search.search import FLOWS, Plan
 
 README = "readme"
-DERIVED = (limits.BLOCK, README)
+DERIVED = (limits.BLOCK, standing.BLOCK, README)
 SITTING_MINUTES = 51
 STALE = "These figures are from an earlier build than the other tables."
 FAILED, NOT_STARTED = "failed", "not started"
@@ -281,6 +282,9 @@ def main() -> None:
     if limits.BLOCK in chosen or (page.has(args.page, limits.BLOCK) and limits.SOURCES.keys() & names):
         with isolated(limits.BLOCK, problems):
             limits.write(args.page)
+    if standing.BLOCK in chosen or (page.has(args.page, standing.BLOCK) and standing.SOURCES.intersection(names)):
+        with isolated(standing.BLOCK, problems):
+            standing.write(args.page)
     if has_readme:
         with isolated(README, problems):
             readme.write(readme_file, args.page)
