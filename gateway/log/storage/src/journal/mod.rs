@@ -54,6 +54,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use synced::{LogSyncer, SyncedPosition};
+use sys::checksum::crc32c_of;
 use sys::fs::budget::WriteBudget;
 use sys::fs::disk::DISK_BLOCK;
 use sys::threads::signal::Signal;
@@ -590,7 +591,8 @@ impl<D: Disk> Log for Journal<D> {
         }
         let term = self.end.term + 1;
         let out = &mut group.buffer[group.bytes..];
-        group.bytes += self.tail.encode(commands, term, time, self.durable_seq, out);
+        group.bytes +=
+            self.tail.encode_with(commands, term, time, self.durable_seq, out, crc32c_of);
         group.end_seq = self.tail.next_seq;
         if self.durability != Durability::Disk {
             self.write_through();
