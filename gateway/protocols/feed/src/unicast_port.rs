@@ -8,6 +8,7 @@ use net::multicast::unicast_batch::UnicastBatch;
 use net::multicast::xdp_unicast::XdpUnicast;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, SocketAddrV4};
+use std::os::fd::{AsFd, BorrowedFd};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -18,6 +19,7 @@ pub struct UnicastPort {
     xdp: Option<XdpUnicast>,
     batch: UnicastBatch,
     unsent: Arc<AtomicU64>,
+    has_received: bool,
 }
 
 impl UnicastPort {
@@ -33,6 +35,7 @@ impl UnicastPort {
             xdp: None,
             batch: UnicastBatch::default(),
             unsent: Arc::default(),
+            has_received: false,
         })
     }
 
@@ -66,15 +69,28 @@ impl UnicastPort {
         Arc::clone(&self.unsent)
     }
 
+    /// Whether a datagram was received since the last call.
+    pub fn take_has_received(&mut self) -> bool {
+        std::mem::take(&mut self.has_received)
+    }
+
     /// Number of packets that were not sent.
     pub fn dropped(&self) -> u64 {
         self.socket.dropped() + self.xdp.as_ref().map_or(0, XdpUnicast::dropped)
     }
 }
 
+impl AsFd for UnicastPort {
+    fn as_fd(&self) -> BorrowedFd<'_> {
+        self.socket.as_fd()
+    }
+}
+
 impl Datagrams for UnicastPort {
     fn receive(&mut self, buffer: &mut [u8]) -> Option<(usize, SocketAddr)> {
-        self.socket.receive(buffer)
+        let received = self.socket.receive(buffer);
+        self.has_received |= received.is_some();
+        received
     }
 
     fn send(&mut self, packet: &[u8], to: SocketAddr) {

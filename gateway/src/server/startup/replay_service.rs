@@ -18,27 +18,32 @@ use marketdata::snapshot::SnapshotCycle;
 use marketdata::views::Views;
 use problems::ProblemKind;
 use std::net::SocketAddr;
+use std::os::fd::AsFd;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 use storage::derived::feed_history as history;
 use sys::RealDisk;
+use sys::tcp::readiness::SocketWake;
 use sys::threads::clock;
 use sys::threads::thread::spawn;
 
 const PORT_RETRIES_MAX: usize = 16;
 
-/// Packets that may wait for this thread: a tenth of a second at a million messages per second.
-const TAP_PACKETS: usize = 1024;
+/// Packets that may wait for this thread: 40 ms at a million messages per second.
+const TAP_PACKETS: usize = 2048;
 /// Packets of the snapshot channel that may wait for this thread.
 const SNAPSHOT_TAP_PACKETS: usize = 256;
 /// Recent packets kept in memory.
 const WINDOW_PACKETS: usize = 4096;
 /// Messages that the views can keep until their books come from a shadow engine that lags.
 const WAITING_MESSAGES_MIN: usize = 1 << 20;
-/// Interval at which the idle thread polls for packets.
+/// Interval at which the idle thread polls for packets and UDP requests.
 const SERVICE_SLEEP: Duration = Duration::from_millis(1);
+/// Interval at which it only stores packets, while it has no client. A connection or a UDP request
+/// ends this sleep.
+const SLEEP_WITHOUT_CLIENTS: Duration = Duration::from_millis(5);
 /// A connection without a request is closed after this time.
 const REPLAY_IDLE_NS: u64 = 30_000_000_000;
 
@@ -152,11 +157,26 @@ pub(super) fn open_replay(
 /// Serves until `stop` is set.
 pub(super) fn spawn_service(mut service: Service, stop: Arc<AtomicBool>) -> JoinHandle<()> {
     let work = move || {
+        let bell = service.tcp.transport().doorbell();
+        let mut wake = SocketWake::new(&bell).expect("mio shares its epoll");
         while !stop.load(Ordering::Acquire) {
             if service.turn(clock::monotonic_ns(), clock::utc_now_ns()) == 0 {
-                service.tcp.transport().wait(SERVICE_SLEEP);
+                let timeout = prepare_sleep(&mut service, &mut wake);
+                service.tcp.transport().wait(timeout);
             }
         }
     };
     spawn("feed", work)
+}
+
+/// Returns how long the thread may sleep. After a UDP request it polls for the next one, so that a
+/// flood of them cannot keep it awake.
+fn prepare_sleep(service: &mut Service, wake: &mut SocketWake) -> Duration {
+    let has_clients = service.has_clients();
+    let port = service.udp.datagrams();
+    if port.take_has_received() || has_clients {
+        wake.switch_off(port.as_fd());
+        return SERVICE_SLEEP;
+    }
+    wake.switch_on(port.as_fd()).map_or(SERVICE_SLEEP, |()| SLEEP_WITHOUT_CLIENTS)
 }

@@ -9,7 +9,7 @@
 use std::io::{self, IoSlice};
 use std::mem::MaybeUninit;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
-use std::os::fd::AsRawFd;
+use std::os::fd::{AsFd, AsRawFd, BorrowedFd};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use sys::interrupts::uninterrupted;
@@ -276,6 +276,12 @@ pub struct UnicastSocket {
     dropped: AtomicU64,
 }
 
+impl AsFd for UnicastSocket {
+    fn as_fd(&self) -> BorrowedFd<'_> {
+        self.socket.as_fd()
+    }
+}
+
 impl UnicastSocket {
     /// Binds to `address`; port 0 selects a free port.
     ///
@@ -370,11 +376,11 @@ fn granted_send_buffer_bytes(socket: &Socket) -> Option<usize> {
 }
 
 /// Routers may fragment too. The default relies on their ICMP messages, which firewalls drop.
-fn allow_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {
+fn allow_fragments(socket: impl AsFd) -> io::Result<()> {
     socket_option::set(socket, libc::IPPROTO_IP, libc::IP_MTU_DISCOVER, libc::IP_PMTUDISC_DONT)
 }
 
-fn forbid_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {
+fn forbid_fragments(socket: impl AsFd) -> io::Result<()> {
     socket_option::set(socket, libc::IPPROTO_IP, libc::IP_MTU_DISCOVER, libc::IP_PMTUDISC_DO)
 }
 

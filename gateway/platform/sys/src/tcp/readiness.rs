@@ -119,6 +119,73 @@ impl SecondTransportWake {
     }
 }
 
+/// Lets a socket that belongs to no transport end the sleep of a transport's thread.
+pub struct SocketWake {
+    readiness: Readiness,
+    is_on: bool,
+}
+
+impl SocketWake {
+    /// Takes the doorbell of the transport. It begins switched off.
+    ///
+    /// # Errors
+    /// The process is out of descriptors.
+    pub fn new(bell: &Doorbell) -> io::Result<Self> {
+        Ok(Self { readiness: Readiness::new(bell)?, is_on: false })
+    }
+
+    /// From now on, the thread does not sleep while `socket` can be read. Every call must name the
+    /// same socket.
+    ///
+    /// # Errors
+    /// An error of the kernel. The socket then ends no sleep.
+    pub fn switch_on(&mut self, socket: BorrowedFd<'_>) -> io::Result<()> {
+        if !self.is_on {
+            self.readiness.add(socket, 0)?;
+            self.is_on = true;
+        }
+        Ok(())
+    }
+
+    /// From now on, `socket` ends no sleep.
+    pub fn switch_off(&mut self, socket: BorrowedFd<'_>) {
+        if std::mem::take(&mut self.is_on) {
+            self.readiness.remove(socket, 0);
+        }
+    }
+}
+
 fn checked(result: i32) -> io::Result<i32> {
     if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Sleeper;
+    use std::net::UdpSocket;
+    use std::time::Instant;
+
+    #[test]
+    fn a_datagram_ends_the_sleep_only_while_its_wake_is_on() {
+        let short = Duration::from_millis(20);
+        let long = Duration::from_secs(120);
+        let sleeper = Sleeper::with_epoll().unwrap();
+        let time_asleep = |timeout| {
+            let begun = Instant::now();
+            assert!(sleeper.announce());
+            sleeper.wait(timeout);
+            begun.elapsed()
+        };
+        let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
+        socket.send_to(b"request", socket.local_addr().unwrap()).unwrap();
+        let mut wake = SocketWake::new(&sleeper.doorbell()).unwrap();
+        for _ in 0..2 {
+            assert!(time_asleep(short) >= short);
+            wake.switch_on(socket.as_fd()).unwrap();
+            wake.switch_on(socket.as_fd()).unwrap();
+            assert!(time_asleep(long) < long);
+            wake.switch_off(socket.as_fd());
+        }
+    }
 }

@@ -76,6 +76,11 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
         done + tcp_done
     }
 
+    /// Whether a client is connected or has subscribed to unicast, and so waits for live packets.
+    pub fn has_clients(&self) -> bool {
+        self.tcp.has_peers() || self.fanout.subscribers() > 0
+    }
+
     fn wants_snapshots(&self) -> bool {
         self.fanout.subscribers() > 0
             || self.tcp.has_snapshot_readers()

@@ -226,6 +226,10 @@ impl<D: Disk> TcpReplay<D> {
     }
 
     /// Whether a connection has requested views.
+    pub(super) fn has_peers(&self) -> bool {
+        self.peers.iter().any(Option::is_some)
+    }
+
     pub(super) fn has_viewers(&self) -> bool {
         self.peers.iter().flatten().any(|peer| matches!(peer.state, State::Viewing(_)))
     }
