@@ -330,7 +330,7 @@ conditions! {
     /// After a loss of commands, OrderIDs are skipped too.
     skips_lost_order_ids: 19,
 
-    /// The response to any TestRequest counts for a dead-man timer as that to a probe does.
+    /// The response to any TestRequest restarts a dead-man timer only if heartbeats would.
     separates_all_responses: 20,
     /// A call in which nothing can trade publishes the surplus of its market orders.
     publishes_unmatched_surplus: 20,
