@@ -24,7 +24,7 @@ def write(readme: Path, source: Path) -> None:
 
 
 def headline(source: Path) -> str:
-    rows = [*compared_rows(source), *realistic_rows(source), saturation_row(source), *failover_rows(source)]
+    rows = [*compared_rows(source), *realistic_rows(source), *saturation_rows(source), *failover_rows(source)]
     return tables.table(["measurement", *COLUMNS.values()], rows)
 
 
@@ -75,16 +75,22 @@ def realistic_rows(source: Path) -> list[list[str]]:
     def row(title: str, heading: str) -> list[str]:
         return own_row(title, time_cell(column(source, realistic.BLOCK, heading)["portcullis"], "µs"))
 
-    return [row("Busy market: latency, median", realistic.P50), row("Busy market: 99th percentile", realistic.P99)]
+    title = "Busy market: latency"
+    return [row(f"{title}, median", realistic.P50), row(f"{title}, 99th percentile", realistic.P99)]
 
 
-def saturation_row(source: Path) -> list[str]:
+def saturation_rows(source: Path) -> list[list[str]]:
+    """Requests queue at that rate, so it is not shown without its latency."""
     rates = column(source, "realistic-rate", RATE) if page.has_table(source, "realistic-rate") else {}
     if MAIN_CASE not in rates:
         fail(f"{source} has no saturation rate for {MAIN_CASE}", "measure it with --only realistic-rate")
     lowest, *higher = median(rates[MAIN_CASE]).split(" to ")
     rate = f"at least {lowest}" if higher else lowest
-    return own_row("Busy market: highest sustained rate", f"{rate} requests/s")
+    p99_us = max(numbers(column(source, "realistic-rate", realistic.P99)[MAIN_CASE]))
+    return [
+        own_row("Busy market: saturation rate", f"{rate} requests/s"),
+        own_row("Saturated market: latency, 99th percentile", f"{tables.tenths(p99_us / 1000)} ms"),
+    ]
 
 
 def failover_rows(source: Path) -> list[list[str]]:

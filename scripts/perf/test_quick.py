@@ -103,7 +103,7 @@ class FirstFigure(Planted):
         page.replace(file, realistic.BLOCK, self.generate())
         headline = readme.headline(file)
         self.assertIn("| Busy market: latency, median | 40 µs | – | – |", headline)
-        self.assertIn("| Busy market: 99th percentile | 900 µs | – | – |", headline)
+        self.assertIn("| Busy market: latency, 99th percentile | 900 µs | – | – |", headline)
         text = " ".join((ROOT / "README.md").read_text().split())
         for setting in ("10 000 requests/s", "(docs/transports.md#pinning)", "(docs/installation.md#feed-routes)"):
             self.assertIn(setting, text)

@@ -541,7 +541,8 @@ class SustainedSearch(Planted):
         brackets[2].held.result["latency"] = times(900, 12_000)
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
         self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 12 000 |", file.read_text())
-        self.assertIn("highest sustained rate | 70 000 requests/s |", readme.headline(file))
+        self.assertIn("saturation rate | 70 000 requests/s |", readme.headline(file))
+        self.assertIn("Saturated market: latency, 99th percentile | 12 ms |", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held

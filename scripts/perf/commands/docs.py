@@ -7,8 +7,8 @@ The run continues in both cases, lists these blocks at its end, and exits with s
 Without --only, the run is a sitting: it tries failed blocks again if they fit in --minutes, and otherwise notes in them
 that their figures are older. With the default loads, --minutes is then 51.
 
-`disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is `realistic-rate`
-with a lighter flow. These run only with --only, and are printed unless the page has a block for them.
+`curves`, `disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is
+`realistic-rate` with a lighter flow. These run only with --only, and are printed unless the page has a block for them.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 `fix-open-loop` has 20 rounds of 0.2 s for each of --rounds.
 Other rounds of latency last 10 s, or --seconds if that is longer.
@@ -157,7 +157,7 @@ BLOCKS = {
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts", stores.BLOCK}
 NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", "fix-open-loop", "curves", stores.BLOCK}
-UNPUBLISHED = {"cluster", "disk", "sustained", "sustained-rate"}
+UNPUBLISHED = {"cluster", "curves", "disk", "sustained", "sustained-rate"}
 
 
 def page_of(name: str, main: Path) -> Path | None:
