@@ -1,9 +1,9 @@
 //! CRC-32C of short records. For those, the crate `crc32c` spends most of its time on alignment.
 
-/// From this length on, the crate is faster: it computes three streams at once.
+/// From this length on, the crate computes three streams at once.
 const LONG_BYTES_MIN: usize = 768;
 
-/// The same result as `crc32c::crc32c`, by the faster way for this length.
+/// The same result as `crc32c::crc32c`. Short input does not go through the crate.
 #[inline]
 pub fn crc32c_of(bytes: &[u8]) -> u32 {
     if bytes.len() < LONG_BYTES_MIN { short_crc32c(0, [bytes]) } else { crc32c::crc32c(bytes) }

@@ -169,8 +169,8 @@ pub(super) fn spawn_service(mut service: Service, stop: Arc<AtomicBool>) -> Join
     spawn("feed", work)
 }
 
-/// Returns how long the thread may sleep. After a UDP request it polls for the next one, so that a
-/// flood of them cannot keep it awake.
+/// Returns how long the thread may sleep. After a UDP request, further ones do not end the sleep,
+/// so that a flood cannot keep the thread awake.
 fn prepare_sleep(service: &mut Service, wake: &mut SocketWake) -> Duration {
     let has_clients = service.has_clients();
     let port = service.udp.datagrams();

@@ -225,11 +225,11 @@ impl<D: Disk> TcpReplay<D> {
         &mut self.transport
     }
 
-    /// Whether a connection has requested views.
     pub(super) fn has_peers(&self) -> bool {
         self.peers.iter().any(Option::is_some)
     }
 
+    /// Whether a connection has requested views.
     pub(super) fn has_viewers(&self) -> bool {
         self.peers.iter().flatten().any(|peer| matches!(peer.state, State::Viewing(_)))
     }
