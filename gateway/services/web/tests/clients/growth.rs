@@ -102,15 +102,20 @@ fn compare_rows_read(layout: &str) {
     let mut recorded = Recorded::with_tables(setup.start(), Some(&url), layout);
     create_admin_key(&recorded.venue);
     let mut members = ["CLIENT1", "CLIENT2"].map(|name| recorded.venue.log_on(name));
+    for (side, client) in (1..).zip(&mut members) {
+        order(client, "first", side, "1", "100");
+    }
     // An instrument that is traded once, and then never again.
     for (side, client) in (1..).zip(&mut members) {
         client.send("D", &format!("11=rare|55=ETH-USD|54={side}|60=NOW|38=1|40=2|44=100|59=1|"));
         client.expect_skipping("35=8 150=0");
     }
+    // Times are found to the second: a query may read all trades of the second of its bound. So the
+    // first and the last trades get seconds of their own.
+    await_next_second();
     let (mut counts, mut first) = (Vec::new(), None);
     for names in [0..TRADES, TRADES..10 * TRADES] {
         trade(&mut members, names.clone());
-        // Times are found to the second, so the last trades get one of their own.
         await_next_second();
         let late = now_ms();
         (1..).zip(&mut members).for_each(|(side, client)| {
