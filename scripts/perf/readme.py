@@ -75,8 +75,8 @@ def realistic_rows(source: Path) -> list[list[str]]:
     def row(title: str, heading: str) -> list[str]:
         return own_row(title, time_cell(column(source, realistic.BLOCK, heading)["portcullis"], "µs"))
 
-    title = "Busy market: latency"
-    return [row(f"{title}, median", realistic.P50), row(f"{title}, 99th percentile", realistic.P99)]
+    title = f"Busy market at {tables.figure(realistic.RATE)} requests/s"
+    return [row(f"{title}, median latency", realistic.P50), row(f"{title}, 99th percentile", realistic.P99)]
 
 
 def saturation_rows(source: Path) -> list[list[str]]:
@@ -87,9 +87,10 @@ def saturation_rows(source: Path) -> list[list[str]]:
     lowest, *higher = median(rates[MAIN_CASE]).split(" to ")
     rate = f"at least {lowest}" if higher else lowest
     p99_us = max(numbers(column(source, "realistic-rate", realistic.P99)[MAIN_CASE]))
+    p99 = f"{p99_us / 1e6:.1f} s" if p99_us >= 1e6 else f"{tables.tenths(p99_us / 1000)} ms"
     return [
-        own_row("Busy market: saturation rate", f"{rate} requests/s"),
-        own_row("Saturated market: latency, 99th percentile", f"{tables.tenths(p99_us / 1000)} ms"),
+        own_row("Busy market, saturation rate", f"{rate} requests/s"),
+        own_row("Busy market at that rate, 99th percentile", p99),
     ]
 
 

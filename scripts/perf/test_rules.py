@@ -542,7 +542,11 @@ class SustainedSearch(Planted):
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
         self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 12 000 |", file.read_text())
         self.assertIn("saturation rate | 70 000 requests/s |", readme.headline(file))
-        self.assertIn("Saturated market: latency, 99th percentile | 12 ms |", readme.headline(file))
+        self.assertIn("at that rate, 99th percentile | 12 ms |", readme.headline(file))
+
+        brackets[2].held.result["latency"] = times(900, 1_260_000)
+        page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
+        self.assertIn("at that rate, 99th percentile | 1.3 s |", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held
