@@ -1,9 +1,11 @@
 //! The demo of a cluster: three hosts, which are restarted as a service manager would.
 
 use super::files::{CLUSTER_HOSTS, Place, VenueFile};
-use super::{check_unused, operate, own_name, ports, serve, venue_options};
+use super::{check_unused, own_name, ports, serve, venue_options};
+use crate::cli::operate::print::print_cluster;
 use crate::server::supervisor::FIRST_START_OPTIONS;
 use crate::server::supervisor::process::{POLL, Supervised, stop_all};
+use admin::Fields;
 use anyhow::Context;
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -53,11 +55,14 @@ fn watch(
             host.keep_running(stop, || spawn_host(directory, name, &options))?;
         }
         if !is_ready
-            && let Some(leader) = leader_of_whole_cluster(&directory.join(CLUSTER_HOSTS[0]))
+            && let Some(cluster) = whole_cluster(&directory.join(CLUSTER_HOSTS[0]))
+            && let Some(leader) = cluster["leader"].as_str()
         {
             is_ready = true;
             options.retain(|option| !FIRST_START_OPTIONS.iter().any(|it| option == it));
-            print_next_steps(directory, fix_addresses, &leader)?;
+            // A second request could meet another election, and contradict the next steps.
+            print_cluster(&cluster);
+            print_next_steps(directory, fix_addresses, leader)?;
         }
         std::thread::sleep(5 * POLL);
     }
@@ -76,17 +81,16 @@ fn spawn_host(directory: &Path, name: &str, options: &[OsString]) -> io::Result<
     Ok(process)
 }
 
-/// `None`: not all hosts vote yet.
-fn leader_of_whole_cluster(data: &Path) -> Option<String> {
+/// The cluster as this host sees it. `None`: not all hosts vote yet.
+fn whole_cluster(data: &Path) -> Option<Fields> {
     let response = app::operator::request(data, "cluster").unwrap_or_default();
-    let cluster = &response["cluster"];
+    let cluster = response["cluster"].as_object()?;
     let hosts = cluster["hosts"].as_array().into_iter().flatten();
     let is_whole = hosts.filter(|host| host["part"] == "voter").count() == CLUSTER_HOSTS.len();
-    cluster["leader"].as_str().filter(|_| is_whole).map(Into::into)
+    is_whole.then(|| cluster.clone())
 }
 
 fn print_next_steps(directory: &Path, fix_addresses: &[String], leader: &str) -> io::Result<()> {
-    operate(&directory.join(CLUSTER_HOSTS[0])).arg("cluster").status()?;
     let directory = directory.display();
     let program = own_name();
     let named = fix_addresses

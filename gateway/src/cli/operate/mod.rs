@@ -4,7 +4,7 @@ mod export;
 mod import;
 mod input;
 mod parts;
-mod print;
+pub(super) mod print;
 pub(super) mod vocabulary;
 
 use crate::cli::end_with_reader;

@@ -258,7 +258,7 @@ fn print_table(columns: &[Value], response: &Value) {
     }
 }
 
-fn print_cluster(cluster: &Fields) {
+pub(crate) fn print_cluster(cluster: &Fields) {
     let leader = cluster["leader"].as_str().unwrap_or("nobody");
     println!("{leader} leads in term {}; {} batches", cluster["term"], cluster["committedBatches"]);
     for host in cluster["hosts"].as_array().into_iter().flatten() {
