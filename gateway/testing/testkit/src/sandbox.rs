@@ -18,8 +18,14 @@ pub struct Sandbox {
 impl Sandbox {
     /// Starts one with these options, which are separated by spaces.
     pub fn start(options: &str) -> Self {
+        Self::with_stderr(options, Stdio::inherit())
+    }
+
+    /// The same, with another standard error.
+    pub fn with_stderr(options: &str, stderr: Stdio) -> Self {
         let mut command = command(program());
-        command.arg("sandbox").args(options.split_whitespace()).stdout(Stdio::piped());
+        command.arg("sandbox").args(options.split_whitespace());
+        command.stdout(Stdio::piped()).stderr(stderr);
         let (mut process, mut line) = (command.spawn().unwrap(), String::new());
         let _deadline = Deadline::of(&process);
         BufReader::new(process.stdout.take().unwrap()).read_line(&mut line).unwrap();

@@ -1,6 +1,7 @@
 //! The simulated market, the clock, and the controls of orders and trades.
 
 use crate::sandbox::MANUAL;
+use std::process::Stdio;
 use testkit::rig::{Setup, URING};
 use testkit::sandbox::Sandbox;
 use testkit::{FixClient, program};
@@ -67,6 +68,18 @@ fn the_clock_leads_through_auctions_and_the_end_of_the_day() {
         let is_at_midnight = expiry.map(|expiry| expiry.contains("|60=20260106-00:00:00.000|"));
         assert_eq!(is_at_midnight, (day == "20260105").then_some(true));
     }
+}
+
+#[test]
+fn after_a_start_at_night_the_scheduled_instrument_trades_without_a_warning() {
+    let options = format!("{MANUAL} --start 2026-01-05T03:00:00Z");
+    let mut sandbox = Sandbox::with_stderr(&options, Stdio::piped());
+    let stderr = sandbox.process.stderr.take().unwrap();
+    let mut client = sandbox.log_on("FIRM");
+    order(&mut client, "night", "DAILY", "54=1|38=1|40=1");
+    client.expect_skipping("150=F");
+    drop(sandbox);
+    assert_eq!(std::io::read_to_string(stderr).unwrap(), "");
 }
 
 #[test]
