@@ -2,7 +2,7 @@
 
 use super::files::{CLUSTER_HOSTS, Place, VenueFile};
 use super::{check_unused, own_name, ports, serve, venue_options};
-use crate::cli::operate::print::print_cluster;
+use crate::cli::operate::print::cluster_table;
 use crate::server::supervisor::FIRST_START_OPTIONS;
 use crate::server::supervisor::process::{POLL, Supervised, stop_all};
 use admin::Fields;
@@ -60,8 +60,8 @@ fn watch(
         {
             is_ready = true;
             options.retain(|option| !FIRST_START_OPTIONS.iter().any(|it| option == it));
-            // A second request could meet another election, and contradict the next steps.
-            print_cluster(&cluster);
+            // The table and the steps come from one response, so they name the same leader.
+            io::stdout().write_all(cluster_table(&cluster).as_bytes())?;
             print_next_steps(directory, fix_addresses, leader)?;
         }
         std::thread::sleep(5 * POLL);

@@ -19,7 +19,7 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
     } else if let Some(stages) = response["timings"].as_object() {
         print_timings(stages);
     } else if let Some(cluster) = response["cluster"].as_object() {
-        print_cluster(cluster);
+        print!("{}", cluster_table(cluster));
     } else if let Some(columns) = response["columns"].as_array() {
         if let Some(problems) = response.get("current_problems") {
             venue_problems::print(&Vec::deserialize(problems)?);
@@ -258,9 +258,10 @@ fn print_table(columns: &[Value], response: &Value) {
     }
 }
 
-pub(crate) fn print_cluster(cluster: &Fields) {
+pub(crate) fn cluster_table(cluster: &Fields) -> String {
     let leader = cluster["leader"].as_str().unwrap_or("nobody");
-    println!("{leader} leads in term {}; {} batches", cluster["term"], cluster["committedBatches"]);
+    let batches = &cluster["committedBatches"];
+    let mut table = format!("{leader} leads in term {}; {batches} batches\n", cluster["term"]);
     for host in cluster["hosts"].as_array().into_iter().flatten() {
         let text = |key: &str| host[key].as_str().unwrap_or_default().to_owned();
         let behind = match host["batchesBehind"].as_u64() {
@@ -278,8 +279,9 @@ pub(crate) fn print_cluster(cluster: &Fields) {
         let part = text("part");
         let address = text("address");
         let version = text("version");
-        println!(
-            "  {name:<11} {part:<9}{address:<23} {behind:<20} {clock:<14} {version}{rules}{unfit}{disk}"
+        table += &format!(
+            "  {name:<11} {part:<9}{address:<23} {behind:<20} {clock:<14} {version}{rules}{unfit}{disk}\n"
         );
     }
+    table
 }

@@ -102,6 +102,7 @@ fn compare_rows_read(layout: &str) {
     let mut recorded = Recorded::with_tables(setup.start(), Some(&url), layout);
     create_admin_key(&recorded.venue);
     let mut members = ["CLIENT1", "CLIENT2"].map(|name| recorded.venue.log_on(name));
+    // The queries of the busy instrument that end at the earliest bound find this trade.
     for (side, client) in (1..).zip(&mut members) {
         order(client, "first", side, "1", "100");
     }
