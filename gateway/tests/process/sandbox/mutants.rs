@@ -120,6 +120,8 @@ const SBE_BOOK_TIMED_OUT: &[Mutant] = &[
     ("market-data", "elif template == ORDER_DELETE:", "elif False:", "reports bid=100."),
     ("market-data", "elif template == ORDER_EXECUTE and", "elif False and", "reports bid=100."),
     ("market-data", "\"<30xq\"", "\"<38xq\"", "the client reports bid="),
+    // The prices become wrong between the response about them and the one about their sizes.
+    ("market-data", "            case []:", "                if bid > 100: subscriber.books[subscriber.instruments[symbol]].orders[0] = Order(BUY, 200 * 10**8, 1)\n            case []:", "reports bid=200"),
     ("market-data-gap", "elif sequence > self.next_sequence:", "elif not self.next_sequence:", "reports bid=100."),
     ("market-data-gap", "self.books, self.buffered, self.snapshot, self.complete_from = {}, {},", "self.snapshot, self.complete_from =", "reports bid=100."),
 ];

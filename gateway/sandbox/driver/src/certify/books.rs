@@ -16,16 +16,19 @@ struct Level {
 }
 
 impl Runner<'_, '_> {
+    /// Each poll begins with the prices, because a wrong book can have the right ones for a moment.
     pub(super) fn book(&mut self, symbol: &str) -> anyhow::Result<()> {
         let prices =
             |runner: &mut Self| Ok(runner.best_levels(symbol)?.map(|level| Some(level.price)));
-        self.query(Question::book(symbol, ["bid", "ask"]), prices)?;
-        if self.can_check(Capability::Sizes)? {
-            let sizes =
-                |runner: &mut Self| Ok(runner.best_levels(symbol)?.map(|level| Some(level.size)));
-            self.query(Question::book(symbol, ["bid_size", "ask_size"]), sizes)?;
-        }
-        Ok(())
+        let sizes =
+            |runner: &mut Self| Ok(runner.best_levels(symbol)?.map(|level| Some(level.size)));
+        self.poll_until_right(|runner| {
+            let wrong_prices = runner.ask(Question::book(symbol, ["bid", "ask"]), prices)?;
+            if wrong_prices.is_some() || !runner.can_check(Capability::Sizes)? {
+                return Ok(wrong_prices);
+            }
+            runner.ask(Question::book(symbol, ["bid_size", "ask_size"]), sizes)
+        })
     }
 
     /// Both best levels grow by an order, and shrink by a trade. The order stays until the

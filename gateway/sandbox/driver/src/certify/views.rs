@@ -105,13 +105,48 @@ impl Runner<'_, '_> {
         self.sandbox.venue.traded(comp_id, cl_ord_ids)
     }
 
-    /// Polls until the client's values are the expected ones. It may still be reading its messages.
+    /// Polls until the client's values are the expected ones.
     pub(super) fn query(
         &mut self,
         question: Question<'_>,
         mut expected: impl FnMut(&mut Self) -> anyhow::Result<[Option<Decimal>; 2]>,
     ) -> anyhow::Result<()> {
-        let Question { verb, subject, names: [first, second], tolerance } = question;
+        self.poll_until_right(|runner| runner.ask(question, &mut expected))
+    }
+
+    /// Repeats `find_wrong` until it finds nothing. The client may still be reading its messages.
+    pub(super) fn poll_until_right(
+        &mut self,
+        mut find_wrong: impl FnMut(&mut Self) -> anyhow::Result<Option<WrongView>>,
+    ) -> anyhow::Result<()> {
+        let begun = Instant::now();
+        while let Some(view) = find_wrong(self)? {
+            if self.client.is_person() || begun.elapsed() >= self.timeout {
+                bail!(view);
+            }
+            self.pause(QUERY_INTERVAL)?;
+        }
+        Ok(())
+    }
+
+    /// Asks once, and returns the client's values unless they are the expected ones.
+    pub(super) fn ask(
+        &mut self,
+        question: Question<'_>,
+        expected: impl FnOnce(&mut Self) -> anyhow::Result<[Option<Decimal>; 2]>,
+    ) -> anyhow::Result<Option<WrongView>> {
+        let shown = self.shown_values(question)?;
+        let expected = expected(self)?;
+        let right = [0, 1].map(|at| expected[at].unwrap_or(shown[at]));
+        let hint = self.progress.conduct.hint();
+        let view = WrongView { names: question.names, shown, right, hint };
+        let is_too_large = |difference: i64| difference.saturating_abs() > question.tolerance.0;
+        Ok(view.differences().into_iter().any(is_too_large).then_some(view))
+    }
+
+    /// The client's response to a question. A person who mistypes it is asked again.
+    fn shown_values(&mut self, question: Question<'_>) -> anyhow::Result<[Decimal; 2]> {
+        let Question { verb, subject, names: [first, second], .. } = question;
         let description = match verb {
             "book" => "the best prices of",
             "position" => "its position in",
@@ -120,31 +155,13 @@ impl Runner<'_, '_> {
         let sentence =
             format!("Type what the client shows for {description} {subject}: {first}=N {second}=N");
         let missing = format!("the client has printed no `{verb} {subject} {first}=N {second}=N`");
-        let begun = Instant::now();
         loop {
             self.client.instruct(&format!("{verb} {subject}"), &sentence)?;
             let line = self.wait(&missing, |runner| runner.client.response([verb, subject]))?;
-            let shown = match values(&line.split_whitespace().collect::<Vec<_>>(), question.names) {
-                Err(_) if self.client.is_person() => continue,
-                read => {
-                    read.with_context(|| format!("the client has printed `{}`", line.trim()))?
-                }
-            };
-            let expected = expected(self)?;
-            let right = [0, 1].map(|at| expected[at].unwrap_or(shown[at]));
-            let hint = self.progress.conduct.hint();
-            let view = WrongView { names: question.names, shown, right, hint };
-            if view
-                .differences()
-                .iter()
-                .all(|difference| difference.saturating_abs() <= tolerance.0)
-            {
-                return Ok(());
+            let read = values(&line.split_whitespace().collect::<Vec<_>>(), question.names);
+            if read.is_ok() || !self.client.is_person() {
+                return read.with_context(|| format!("the client has printed `{}`", line.trim()));
             }
-            if self.client.is_person() || begun.elapsed() >= self.timeout {
-                bail!(view);
-            }
-            self.pause(QUERY_INTERVAL)?;
         }
     }
 
