@@ -12,7 +12,7 @@ from .processes import Command, Process, Servers, cpu_ns_by_thread_id, fail, fre
 class Postgres:
     """A server with default settings. It does not run as root."""
 
-    def __init__(self, servers: Servers) -> None:
+    def __init__(self, servers: Servers, *, own_session: bool = False) -> None:
         if not (versions := list(Path("/usr/lib/postgresql").glob("*/bin/initdb"))):
             fail("PostgreSQL is not installed", "apt-get install postgresql")
         self.programs, self.port, directory = max(versions).parent, free_port(), servers.directory
@@ -25,7 +25,8 @@ class Postgres:
         initdb: list[str | Path] = [*user, self.programs / "initdb", "-A", "trust", "-U", "postgres", "-N", data]
         subprocess.run(initdb, cwd=directory, check=True, stdout=subprocess.DEVNULL)
         options = ["-p", str(self.port), "-h", "127.0.0.1", "-k", ""]
-        self.server = Process(directory, *user, self.programs / "postgres", "-D", data, *options)
+        command: Command = [*user, self.programs / "postgres", "-D", data, *options]
+        self.server = Process(directory, *command, own_session=own_session)
         servers.callback(self.server.child.wait)
         servers.callback(self.server.child.terminate)
         wait_for(self.is_ready, self.server)

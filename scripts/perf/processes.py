@@ -147,15 +147,23 @@ def run(command: Command, stdin: str = "") -> str:
 
 
 class Process:
-    """A server that runs in `directory`, and appends its output to output.log there."""
+    """A server that runs in `directory`, and appends its output to output.log there.
 
-    def __init__(self, directory: Path, *command: str | Path) -> None:
-        self.directory, self.command = directory, command
+    Linux shares the cores among process sessions, so a server with its `own_session` is scheduled as a service is.
+    The terminal's signals do not reach it then: the script must turn them into an exit, as `open_bench` does.
+    """
+
+    def __init__(self, directory: Path, *command: str | Path, own_session: bool = False) -> None:
+        self.directory = directory
+        self.command = command
+        self.own_session = own_session
         self.start()
 
     def start(self) -> None:
         with (self.directory / "output.log").open("a") as log:
-            self.child = subprocess.Popen(self.command, cwd=self.directory, stdout=log, stderr=log)
+            self.child = subprocess.Popen(
+                self.command, cwd=self.directory, stdout=log, stderr=log, start_new_session=self.own_session
+            )
 
     def kill(self) -> None:
         self.child.kill()
@@ -201,8 +209,8 @@ class Servers(ExitStack):
         log = self.directory / "output.log"
         return log.read_text(errors="replace") if log.exists() else ""
 
-    def start(self, *command: str | Path) -> Process:
-        process = Process(self.directory, *command)
+    def start(self, *command: str | Path, own_session: bool = False) -> Process:
+        process = Process(self.directory, *command, own_session=own_session)
         self.callback(process.kill)
         return process
 

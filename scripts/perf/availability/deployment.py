@@ -50,14 +50,18 @@ class Server:
 
 
 class Deployment:
-    """`hosts` and `gateways` are those that have not been killed."""
+    """`hosts` and `gateways` are those that have not been killed. Each server has a process session of its own.
 
-    def __init__(self, servers: Servers, programs: Path) -> None:
+    `history_orders` replaces the web gateway's default. With a small number, the history comes from the database.
+    """
+
+    def __init__(self, servers: Servers, programs: Path, history_orders: int | None = None) -> None:
         haproxy = find_daemon("haproxy")
         pgbouncer = find_daemon("pgbouncer")
         self.servers = servers
         self.programs = programs
-        self.postgres = Postgres(servers)
+        self.history_orders = history_orders
+        self.postgres = Postgres(servers, own_session=True)
         self.pooler_port = self.start_pooler(pgbouncer)
 
         ports = free_ports(9, socket.SOCK_STREAM)
@@ -121,7 +125,7 @@ class Deployment:
             f"pool_mode = session\nauth_type = trust\nauth_file = {users}\nstats_users = postgres\n",
         )
         user = ["--user=postgres"] if os.getuid() == 0 else []
-        process = self.servers.start(program, *user, file)
+        process = self.start(program, *user, file)
         wait_for(lambda: is_listening(port), process)
         return port
 
@@ -131,7 +135,7 @@ class Deployment:
         members = ", ".join(f'{member.name} = "127.0.0.1:{member.stream}"' for member in self.members)
         file = self.write(f"{host.name}.toml", f'{text}[cluster]\nname = "{host.name}"\nhosts = {{ {members} }}\n')
         first = ["--first-host"] if host == self.members[0] else []
-        process = self.servers.start(self.programs / "portcullis", "serve", file, "--data", host.name, *first)
+        process = self.start(self.programs / "portcullis", "serve", file, "--data", host.name, *first)
         return Server(host.name, process, host.http)
 
     def start_recorder(self) -> Server:
@@ -157,8 +161,9 @@ class Deployment:
             f"--records={self.pooler_url('postgres')}",
             "--trusted-proxies=127.0.0.1",
             "--weight-limit=1000000000",
-            "--history-orders=100",  # So that the history comes from the database.
         ]
+        if self.history_orders is not None:
+            options.append(f"--history-orders={self.history_orders}")
         return self.start_until_ready(session, port, self.programs / "portcullis-web", *options)
 
     def start_proxy(self, program: str) -> Server:
@@ -173,9 +178,12 @@ class Deployment:
         return self.start_until_ready("haproxy", port, program, "-f", file)
 
     def start_until_ready(self, name: str, port: int, *command: str | Path) -> Server:
-        server = Server(name, self.servers.start(*command), port)
+        server = Server(name, self.start(*command), port)
         wait_for(server.is_ready, server.process)
         return server
+
+    def start(self, *command: str | Path) -> Process:
+        return self.servers.start(*command, own_session=True)
 
     def write(self, name: str, text: str) -> Path:
         file = self.servers.directory / name
