@@ -3,6 +3,7 @@
 deployment.py   starts the servers, and kills them
 mix.py          the requests
 load.py         the open loop, which never repeats a request
+connection.py   one of its HTTP connections
 audit.py        compares the responses with the journals and the records
 report.py       tables and targets
 """

@@ -1,5 +1,6 @@
 """The requests. Of twenty, eight are orders, two cancels, four of an account, two of history and four public."""
 
+import itertools
 from collections import deque
 from dataclasses import dataclass
 
@@ -27,6 +28,10 @@ class Mix:
 
     def __init__(self) -> None:
         self.resting: deque[Request] = deque()
+        self.numbers = itertools.count()
+
+    def create_next_request(self) -> Request:
+        return self.create_request(next(self.numbers))
 
     def create_request(self, number: int) -> Request:
         turn, step = divmod(number, 20)

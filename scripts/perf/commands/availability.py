@@ -6,7 +6,6 @@ pgbouncer and postgresql, and writes to $TMPDIR. docs/performance-services.md ha
 """
 
 import argparse
-import asyncio
 import resource
 import sys
 
@@ -32,7 +31,7 @@ def main() -> None:
 
         faults = [deployment.kill_leader, deployment.kill_gateway]
         with timed_progress("availability", args.seconds):
-            run = asyncio.run(Generator(deployment.proxy.http).play(args.rate, args.seconds, faults))
+            run = Generator(deployment.proxy.http).play(args.rate, args.seconds, faults)
         print(f"{args.rate} requests/s for {args.seconds:g} s on {bench.cores} cores:\n\n{report.render_load(run)}")
         print(f"PgBouncer passed on {deployment.count_pooled_queries()} queries.\n", flush=True)
         evidence = audit.collect_evidence(deployment)
