@@ -229,10 +229,10 @@ def wait_for(attempt: Callable[[], object], *needed: Process) -> None:
     fail(f"a server was not ready within {WAIT_TIMEOUT_S} s", "see its messages below")
 
 
-def http_get(port: int, path: str) -> bytes:
-    """The body of a response from loopback, never through a proxy. An error status raises OSError."""
+def http_get(port: int, path: str, address: str = "127.0.0.1") -> bytes:
+    """The body of a response, never through a proxy. An error status raises OSError."""
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    with opener.open(f"http://127.0.0.1:{port}{path}") as response:
+    with opener.open(f"http://{address}:{port}{path}") as response:
         return bytes(response.read())
 
 

@@ -74,7 +74,8 @@ def check_outcome(outcome: Outcome, evidence: Evidence) -> Iterator[str]:
     if outcome.status == 200:
         if any(outcome.cl_ord_id not in journal for journal in evidence.journals):
             yield "lost from a journal"
-        if all(order.web_order_id != outcome.web_order_id for order in recorded):
+        # A FIX client is not told the web's order id.
+        if not any(outcome.web_order_id in (None, order.web_order_id) for order in recorded):
             yield "lost from the records"
     elif recorded and outcome.status in range(400, 500):
         yield "rejected, but executed"

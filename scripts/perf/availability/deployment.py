@@ -1,4 +1,4 @@
-"""haproxy, two web gateways, three hosts with `disk`, the recorder, PostgreSQL and PgBouncer, on loopback."""
+"""haproxy, two web gateways, three hosts with `disk`, the recorder, PostgreSQL and PgBouncer."""
 
 import csv
 import json
@@ -14,18 +14,23 @@ from pathlib import Path
 from .. import demo
 from ..bench import ROOT
 from ..postgres import Postgres
-from ..processes import Process, Servers, fail, free_port, free_ports, http_get, run, wait_for
+from ..processes import Command, Process, Servers, fail, free_port, free_ports, http_get, run, wait_for
 from .load import CONNECTIONS_MAX
+from .machines import SERVICES, Loopback, Machines
 from .mix import KEYS
 
 POLL_INTERVAL_S = 0.1
+# In the order in which every consumer and client lists them.
+HOST_NAMES = ("a", "b", "c")
+GATEWAY_NAMES = ("WEB1", "WEB2")
 
 
 @dataclass(frozen=True)
 class Host:
-    """Its name, which is also that of its data directory, and its ports."""
+    """Its name, which is also that of its data directory, its address and its ports."""
 
     name: str
+    address: str
     fix: int
     stream: int
     http: int
@@ -36,16 +41,17 @@ class Server:
     name: str
     process: Process
     http: int
+    address: str = "127.0.0.1"
 
     def is_ready(self) -> bool:
         with suppress(OSError):
-            http_get(self.http, "/ready")
+            http_get(self.http, "/ready", self.address)
             return True
         return False
 
     def count_orders(self) -> int:
         """Of a web gateway."""
-        metrics = http_get(self.http, "/metrics").decode()
+        metrics = http_get(self.http, "/metrics", self.address).decode()
         return sum(map(int, re.findall(r'(?m)^portcullis_web_requests_total.*"POST".* (\d+)$', metrics)))
 
 
@@ -53,25 +59,39 @@ class Deployment:
     """`hosts` and `gateways` are those that have not been killed. Each server has a process session of its own.
 
     `history_orders` replaces the web gateway's default. With a small number, the history comes from the database.
+    `machines` is loopback by default. The `founder` starts the cluster, and so is its first leader.
     """
 
-    def __init__(self, servers: Servers, programs: Path, history_orders: int | None = None) -> None:
+    def __init__(
+        self,
+        servers: Servers,
+        programs: Path,
+        history_orders: int | None = None,
+        *,
+        machines: Machines | None = None,
+        founder: str = HOST_NAMES[0],
+    ) -> None:
         haproxy = find_daemon("haproxy")
         pgbouncer = find_daemon("pgbouncer")
         self.servers = servers
         self.programs = programs
         self.history_orders = history_orders
+        self.machines = machines or Loopback()
+        self.founder = founder
+        self.services_address = self.machines.address(SERVICES)
         self.postgres = Postgres(servers, own_session=True)
         self.pooler_port = self.start_pooler(pgbouncer)
 
         ports = free_ports(9, socket.SOCK_STREAM)
-        self.members = [Host(name, *ports[index::3]) for index, name in enumerate("abc")]
-        self.streams = [f"127.0.0.1:{host.stream}" for host in self.members]
+        self.members = [
+            Host(name, self.machines.address(name), *ports[index::3]) for index, name in enumerate(HOST_NAMES)
+        ]
+        self.streams = [f"{host.address}:{host.stream}" for host in self.members]
         self.hosts = [self.start_host(host) for host in self.members]
         wait_for(self.has_three_voters, *(host.process for host in self.hosts))
 
         self.recorder = self.start_recorder()
-        self.gateways = [self.start_gateway(name) for name in ("WEB1", "WEB2")]
+        self.gateways = [self.start_gateway(name) for name in GATEWAY_NAMES]
         self.proxy = self.start_proxy(haproxy)
 
     def kill_leader(self) -> str:
@@ -102,7 +122,7 @@ class Deployment:
         return sum(int(row["total_query_count"]) for row in rows if row["database"] == "postgres")
 
     def pooler_url(self, database: str) -> str:
-        return f"postgres://postgres@127.0.0.1:{self.pooler_port}/{database}"
+        return f"postgres://postgres@{self.services_address}:{self.pooler_port}/{database}"
 
     def find_leader(self) -> Server | None:
         return next(filter(Server.is_ready, self.hosts), None)
@@ -111,9 +131,11 @@ class Deployment:
         time.sleep(POLL_INTERVAL_S)
         if not (leader := self.find_leader()):
             return False
-        data = self.servers.directory / leader.name
-        status = json.loads(run([self.programs / "portcullis", "operate", "--data", data, "--json", "cluster"]))
+        status = json.loads(run(self.operate_command(leader.name, "cluster")))
         return [(host["part"], host["batchesBehind"]) for host in status["cluster"]["hosts"]] == [("voter", 0)] * 3
+
+    def operate_command(self, host: str, *words: str) -> Command:
+        return [self.programs / "portcullis", "operate", "--data", self.servers.directory / host, "--json", *words]
 
     def start_pooler(self, program: str) -> int:
         port = free_port()
@@ -121,22 +143,26 @@ class Deployment:
         file = self.write(
             "pgbouncer.ini",
             f"[databases]\npostgres = host=127.0.0.1 port={self.postgres.port}\n"
-            f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\n"
+            f"[pgbouncer]\nlisten_addr = {self.services_address}\nlisten_port = {port}\nunix_socket_dir =\n"
             f"pool_mode = session\nauth_type = trust\nauth_file = {users}\nstats_users = postgres\n",
         )
         user = ["--user=postgres"] if os.getuid() == 0 else []
         process = self.start(program, *user, file)
-        wait_for(lambda: is_listening(port), process)
+        wait_for(lambda: is_listening(self.services_address, port), process)
         return port
 
     def start_host(self, host: Host) -> Server:
         text = demo.configuration(self.programs, host.fix, host.stream, {"durability": '"disk"'})
         text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{host.http}"')
-        members = ", ".join(f'{member.name} = "127.0.0.1:{member.stream}"' for member in self.members)
+        text = text.replace('"127.0.0.1', f'"{host.address}')
+        if host.address != self.services_address:
+            text = re.sub(r"(?m)^ttl = 0", "ttl = 1", text)  # The feed must leave its machine.
+        members = ", ".join(f'{member.name} = "{member.address}:{member.stream}"' for member in self.members)
         file = self.write(f"{host.name}.toml", f'{text}[cluster]\nname = "{host.name}"\nhosts = {{ {members} }}\n')
-        first = ["--first-host"] if host == self.members[0] else []
-        process = self.start(self.programs / "portcullis", "serve", file, "--data", host.name, *first)
-        return Server(host.name, process, host.http)
+        first = ["--first-host"] if host.name == self.founder else []
+        with self.machines.enter(host.name):
+            process = self.start(self.programs / "portcullis", "serve", file, "--data", host.name, *first)
+        return Server(host.name, process, host.http, host.address)
 
     def start_recorder(self) -> Server:
         port = free_port()
@@ -145,42 +171,42 @@ class Deployment:
             f'data = "records"\nlisten = "127.0.0.1:{port}"\n[venue]\nhosts = {self.streams}\nkey = "{demo.KEY}"\n'
             f'[[store]]\nname = "postgres"\npostgres = "{self.postgres.url()}"\n',
         )
-        return self.start_until_ready("recorder", port, self.programs / "portcullis-records", "run", file)
+        process = self.start(self.programs / "portcullis-records", "run", file)
+        return wait_until_ready(Server("recorder", process, port))
 
     def start_gateway(self, session: str) -> Server:
         port = free_port()
-        hosts = [f"127.0.0.1:{host.fix}" for host in self.members]
+        address = self.machines.address(session)
+        hosts = [f"{host.address}:{host.fix}" for host in self.members]
         text = f'[venue]\nhosts = {hosts}\nsession = "{session}"\npassword = "text:{session.lower()}"\n'
         for key in KEYS:
             text += f'[[key]]\nkey = "{key}"\nsession = "{key}"\nsecret = "text:{key.lower()}"\n'
         options = [
-            f"--listen=127.0.0.1:{port}",
+            f"--listen={address}:{port}",
             f"--from={','.join(self.streams)}",
             f"--key={demo.KEY}",
             f"--accounts={self.write(f'{session}.toml', text)}",
             f"--records={self.pooler_url('postgres')}",
-            "--trusted-proxies=127.0.0.1",
+            f"--trusted-proxies={self.services_address}",
             "--weight-limit=1000000000",
         ]
         if self.history_orders is not None:
             options.append(f"--history-orders={self.history_orders}")
-        return self.start_until_ready(session, port, self.programs / "portcullis-web", *options)
+        with self.machines.enter(session):
+            process = self.start(self.programs / "portcullis-web", *options)
+        return wait_until_ready(Server(session, process, port, address))
 
     def start_proxy(self, program: str) -> Server:
         """With the manual's example. Only its addresses change."""
         port = free_port()
-        ports = [port, *(gateway.http for gateway in self.gateways)]
-        example = (ROOT / "docs/examples/haproxy.cfg").read_text()
-        text = re.sub(r"(?m)^( +(?:bind|server \w+)) \S+", lambda line: f"{line[1]} 127.0.0.1:{ports.pop(0)}", example)
-        assert not ports, "the example has one `bind` and two servers"
-        # By default, haproxy allocates memory for the whole limit of open files.
-        file = self.write("haproxy.cfg", f"global\n    maxconn {CONNECTIONS_MAX}\n{text}")
-        return self.start_until_ready("haproxy", port, program, "-f", file)
-
-    def start_until_ready(self, name: str, port: int, *command: str | Path) -> Server:
-        server = Server(name, self.start(*command), port)
-        wait_for(server.is_ready, server.process)
-        return server
+        one, two = (f"{gateway.address}:{gateway.http}" for gateway in self.gateways)
+        text = (ROOT / "docs/examples/haproxy.cfg").read_text()
+        for example, address in {"*:80": f"127.0.0.1:{port}", "10.0.0.5:8080": one, "10.0.0.6:8080": two}.items():
+            assert example in text, f"the example has no address {example}"
+            text = text.replace(example, address)
+        # By default, haproxy allocates memory for the whole limit of open files. A query takes two connections.
+        file = self.write("haproxy.cfg", f"global\n    maxconn {2 * CONNECTIONS_MAX}\n{text}")
+        return wait_until_ready(Server("haproxy", self.start(program, "-f", file), port))
 
     def start(self, *command: str | Path) -> Process:
         return self.servers.start(*command, own_session=True)
@@ -192,12 +218,17 @@ class Deployment:
         return file
 
 
+def wait_until_ready(server: Server) -> Server:
+    wait_for(server.is_ready, server.process)
+    return server
+
+
 def find_daemon(name: str) -> str:
     if not (program := shutil.which(name) or shutil.which(name, path="/usr/sbin")):
         fail(f"{name} is not installed", f"apt-get install {name}")
     return program
 
 
-def is_listening(port: int) -> bool:
+def is_listening(address: str, port: int) -> bool:
     with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
+        return probe.connect_ex((address, port)) == 0
