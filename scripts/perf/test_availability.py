@@ -3,8 +3,11 @@
 Run by `scripts/test benchmark-rules`.
 """
 
+import os
 import socket
 import socketserver
+import subprocess
+import sys
 import threading
 import time
 import unittest
@@ -13,9 +16,11 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from unittest.mock import patch
 
-from .availability import load, report
+from .availability import cpu_time, load, report, search, steal
 from .availability.audit import Evidence, RecordedOrder, find_violations
 from .availability.load import Generator, Outcome
+from .availability.search import Step
+from .processes import spawn
 
 ACKNOWLEDGED = Outcome("order", "a", 0, status=200, web_order_id=1)
 ORDER, OTHER_ORDER = RecordedOrder(1, "New"), RecordedOrder(2, "New")
@@ -205,3 +210,89 @@ class Loads(unittest.TestCase):
             generator = Generator(port)
             runs = [generator.play(100, 0.01, []) for _ in range(2)]
         self.assertEqual([run.outcomes[0].cl_ord_id for run in runs], ["o0", "o1"])
+
+
+def with_capacity(capacity: int) -> Callable[[int], Step]:
+    return lambda rate: Step(rate, 1, 5, 5) if rate <= capacity else Step(rate, 500, 900, 900)
+
+
+class Searches(unittest.TestCase):
+    def test_the_result_is_just_below_the_capacity(self) -> None:
+        for capacity in (200, 500, 1300, 3500, 19_000):
+            steps = search.search(with_capacity(capacity), 500)
+            self.assertLessEqual(search.highest_held_rate(steps), capacity)
+            self.assertGreater(search.highest_held_rate(steps), 0.93 * capacity)
+            self.assertIn("The deployment was the limit", search.render_result(steps, 0))
+
+    def test_the_search_ends_if_every_rate_holds_or_none(self) -> None:
+        self.assertIn("No higher rate", search.render_result(search.search(with_capacity(10**9), 500), 0))
+        self.assertIn("No step", search.render_result(search.search(with_capacity(0), 500), 0))
+        self.assertEqual(len(search.search(lambda rate: Step(rate, 1, 200), 20_000)), search.STEPS_MAX)
+
+    def test_a_step_that_may_have_stalled_is_repeated_once(self) -> None:
+        good = Step(500, 1, 5)
+        stalled = Step(1000, 1, 200)
+        self.assertEqual(search.choose_next_rate([good, stalled]), 1000)
+        self.assertEqual(search.choose_next_rate([good, stalled, stalled]), 750)
+        self.assertEqual(search.choose_next_rate([good, stalled, Step(1000, 1, 5)]), 2000)
+
+    def test_one_failed_request_is_a_miss(self) -> None:
+        self.assertFalse(Step(500, 1, 5, failures=["503"]).holds())
+
+    def test_a_late_or_saturated_generator_is_named_as_the_limit(self) -> None:
+        late = Step(500, 50, 200, p99_without_lag_ms=20)
+        half_busy = Step(500, 50, 200, p99_without_lag_ms=200, generator_cpu_share=0.48)
+        self.assertIn("GENERATOR", search.render_result([late], 0))
+        self.assertIn("GENERATOR", search.render_result([half_busy], 0.5))
+        self.assertNotIn("GENERATOR", search.render_result([half_busy], 0))
+
+
+# For each line, it spends 0.1 s of CPU time itself, and as much in a child that ends and in a child that stays.
+BUSY_SERVER = """
+import os, pathlib, signal, sys, time
+def work():
+    end_s = time.process_time() + 0.1
+    while time.process_time() < end_s:
+        pass
+pathlib.Path("/proc/self/comm").write_text("postgres")
+print("ready", flush=True)
+for _ in sys.stdin:
+    work()
+    if os.fork() == 0:
+        work()
+        os._exit(0)
+    os.wait()
+    if os.fork() == 0:
+        work()
+        print("done", flush=True)
+        signal.pause()
+"""
+
+
+class CpuTimes(unittest.TestCase):
+    def test_a_killed_server_counts_with_its_children_from_the_start_of_the_meter(self) -> None:
+        with spawn("server", [sys.executable, "-c", BUSY_SERVER]) as server:
+
+            def kill() -> str:
+                server.kill()
+                server.process.wait()
+                return "server"
+
+            server.wait_until_ready()
+            server.ask("work")
+            meter = cpu_time.CpuMeter()
+            server.ask("work")
+            meter.sample_before(kill)()
+        self.assertAlmostEqual(meter.read_cpu_s_by_group()["PostgreSQL"], 0.3, delta=0.07)
+
+    def test_a_spinner_ends_by_itself(self) -> None:
+        subprocess.run([sys.executable, steal.SPINNER, "0.5", "0.05"], check=True, capture_output=True, timeout=30)
+
+    def test_no_spinner_outlives_its_block(self) -> None:
+        def count_children() -> int:
+            return sum(process.parent_pid == os.getpid() for process in cpu_time.read_processes())
+
+        before = count_children()
+        with patch.object(os, "sched_setscheduler"), steal.steal_cores([min(os.sched_getaffinity(0))], 0.1, 30):
+            self.assertEqual(count_children(), before + 1)
+        self.assertEqual(count_children(), before)

@@ -5,5 +5,8 @@ mix.py          the requests
 load.py         the open loop, which never repeats a request
 connection.py   one of its HTTP connections
 audit.py        compares the responses with the journals and the records
+cpu_time.py     the CPU time of the servers
+search.py       finds the highest rate that holds the target for p99
+steal.py        takes a share of each core away, with spinner.py
 report.py       tables and targets
 """

@@ -27,6 +27,14 @@ def render_load(run: Run) -> str:
     return "\n\n".join(parts)
 
 
+def render_cpu_time(run: Run, cpu_s_by_group: dict[str, float]) -> str:
+    totals_s = {"whole deployment": sum(cpu_s_by_group.values()), "generator, not included": run.generator_cpu_s}
+    rows = []
+    for name, cpu_s in (cpu_s_by_group | totals_s).items():
+        rows.append([name, tables.whole(1e6 * cpu_s / len(run.outcomes))])
+    return tables.table(["processes", "CPU time for a request, µs"], rows)
+
+
 def render_audit(outcomes: Sequence[Outcome], evidence: Evidence, violations: dict[str, list[str]]) -> str:
     orders = [outcome for outcome in outcomes if outcome.kind == "order"]
     counts = {
