@@ -221,11 +221,11 @@ class Rig:
 
     def _configure_proxy(self, program: str) -> None:
         """The manual's example, with this rig's addresses."""
-        ports = [process.http for process in [self.proxy, *self.webs]]
-        example = (PROJECT / "docs/examples/haproxy.cfg").read_text()
-        text = re.sub(r"(?m)^( +(?:bind|server \w+)) \S+", lambda line: f"{line[1]} 127.0.0.1:{ports.pop(0)}", example)
-        require(not ports, "the example of haproxy must have one `bind` and two servers")
-        self.proxy.file.write_text(f"global\n    maxconn 256\n{text}")
+        text = (PROJECT / "docs/examples/haproxy.cfg").read_text()
+        for address, process in zip(["*:80", "10.0.0.5:8080", "10.0.0.6:8080"], [self.proxy, *self.webs], strict=True):
+            require(address in text, f"the example of haproxy must have the address {address}")
+            text = text.replace(address, f"127.0.0.1:{process.http}")
+        self.proxy.file.write_text(f"global\n    maxconn 512\n{text}")
         self.proxy.command = [program, "-f", self.proxy.file]
 
 
