@@ -66,7 +66,7 @@ check lint                 full     computing job scripts/lint
 check alert-rules          full     computing job_with promtool promtool test rules docs/examples/alerts_test.yml
 check inhibit-rules        full     computing job scripts/tools/test-inhibit-rules
 check benchmark-rules      full     computing job python3 -B -m unittest \
-    scripts.perf.test_{rules,quick,fan_out,availability}
+    scripts.perf.test_{rules,quick,fan_out,availability,faults}
 check test-runner          slow     computing job python3 -B -m unittest scripts.tools.test_runner
 check instructions-growth  full     computing job_with valgrind scripts/instructions-growth
 check instructions         full     computing instructions_job
@@ -92,6 +92,8 @@ check perf-hosts           slow     5a        job python3 -B -m scripts.perf.hos
 check aws                  slow     5b        aws_job
 check guests-oldest-kernel slow     6a        guests_job 6.1
 check guests               slow     6b        guests_job 6.12
+check perf-faults          slow     7a        job scripts/benchmark faults --bin "$programs" --rate 100 \
+    --only leader-freeze
 
 #          test binary              filter
 slow_tests perf-perf

@@ -16,7 +16,7 @@ REAL_PROGRAMS = """
 SILENT_STUBS = """
     apt-get c++ cc cmake curl dpkg-deb ethtool faketime git gzip haproxy ip jq kcat kill make micromamba
     mmdebstrap mount mvn nft nginx npm openssl pkg-config prlimit prometheus promtool psql redis-server setpriv sqlite3
-    strip systemd-nspawn tar tshark valgrind zstd chromium-headless-shell prometheus-alertmanager
+    strip systemd-nspawn tar tshark valgrind zstd chromium-headless-shell prometheus-alertmanager pgbouncer mkfs.ext4
 """.split()
 STUBS = {
     "id": "echo 0",

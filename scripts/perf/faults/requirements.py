@@ -1,0 +1,35 @@
+"""What the benchmark needs from its machine."""
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+# The Debian package of each program.
+PACKAGES = {
+    "ip": "iproute2",
+    "tc": "iproute2",
+    "ss": "iproute2",
+    "mkfs.ext4": "e2fsprogs",
+    "mount": "mount",
+    "fsfreeze": "util-linux",
+    "unshare": "util-linux",
+    "haproxy": "haproxy",
+    "pgbouncer": "pgbouncer",
+}
+
+
+def find_obstacle() -> str | None:
+    if os.geteuid() != 0:
+        return "network namespaces, loop devices and fsfreeze need root"
+    missing = {package for program, package in PACKAGES.items() if shutil.which(program) is None}
+    if not any(Path("/usr/lib/postgresql").glob("*/bin/initdb")):
+        missing.add("postgresql")
+    if missing:
+        return f"these packages are not installed, or not in PATH: {' '.join(sorted(missing))}"
+    probe = subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True, text=True, check=False)
+    if probe.returncode != 0:
+        return f"root may not create namespaces here ({probe.stderr.strip()})"
+    if not Path("/dev/loop-control").exists():
+        return "there are no loop devices here"
+    return None
