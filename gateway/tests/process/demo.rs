@@ -157,6 +157,11 @@ fn it_opens_the_two_partitions_of_release_0_5_0() {
     continue_released_demo("demo-56fe72d7");
 }
 
+#[test]
+fn it_opens_the_two_partitions_of_release_0_6_0() {
+    continue_released_demo("demo-17ce9a74");
+}
+
 fn continue_released_demo(fixture: &str) {
     let mut demo = with_services();
     unpack_fixture(fixture, ".", &demo.directory);

@@ -57,6 +57,15 @@ fn a_cluster_of_56fe72d7_keeps_the_same() {
     });
 }
 
+#[test]
+fn a_cluster_of_17ce9a74_keeps_the_same() {
+    continue_cluster("cluster-17ce9a74", "127.77.2.1:19000", |leader| {
+        trade_under_the_new_symbols(leader);
+        continue_reversals_and_approvals(leader, [402, 468], 1_799_681_200);
+        assert_eq!(waits_for_operator(leader), Value::Null);
+    });
+}
+
 fn waits_for_operator(host: &Venue) -> Value {
     host.operate_ok("get venue")["data"]["auctions_wait_for_operator"].take()
 }

@@ -1,4 +1,4 @@
-//! Continues the two partitions that releases 0.2.0 to 0.5.0 left with transfers in transit, and
+//! Continues the two partitions that releases 0.2.0 to 0.6.0 left with transfers in transit, and
 //! their databases and archives: `gateway/tests/fixtures/README.md`.
 
 use crate::books::Books;
@@ -12,6 +12,7 @@ const OF_0_2_0: &str = "partitions-caca6806";
 const OF_0_3_0: &str = "partitions-84a04c31";
 const OF_0_4_0: &str = "partitions-db69a91f";
 const OF_0_5_0: &str = "partitions-56fe72d7";
+const OF_0_6_0: &str = "partitions-17ce9a74";
 
 fn logs([one, two]: &[Venue; 2]) -> [PathBuf; 2] {
     [one.data(), two.data().join("partition-2")]
@@ -142,6 +143,11 @@ fn the_moved_funds_of_0_5_0_stay_too() {
     continue_with_moved_funds(OF_0_5_0, &start_venue(OF_0_5_0), ["99998998 0", "1002 200.4"]);
 }
 
+#[test]
+fn the_moved_funds_of_0_6_0_stay_too() {
+    continue_with_moved_funds(OF_0_6_0, &start_venue(OF_0_6_0), ["99998998 0", "1002 200.4"]);
+}
+
 /// `after_fetch` is the [`placed_usd`] of CLIENT6 in each partition.
 fn continue_with_moved_funds(fixture: &str, venues: &[Venue; 2], after_fetch: [&str; 2]) {
     let [one, two] = venues;
@@ -189,6 +195,12 @@ fn the_archives_of_0_4_0_restore_as_recorded_and_continue() {
 #[test]
 fn the_archives_of_0_5_0_restore_as_recorded_and_continue() {
     continue_archives(OF_0_5_0, "archive/partition-2", "archive-p2");
+}
+
+#[cfg(feature = "archive")]
+#[test]
+fn the_archives_of_0_6_0_restore_as_recorded_and_continue() {
+    continue_archives(OF_0_6_0, "archive/partition-2", "archive-p2");
 }
 
 /// Partition 2 must stay in `second_archive`, and not begin another one in `unused`.
