@@ -1,5 +1,5 @@
 //! Accounts behind API keys: who is authorised (`keys.rs`), how requests reach the venue
-//! (`entry.rs`), which reports respond to them (`requests.rs`), and what has become of them
+//! (`entry/`), which reports respond to them (`requests.rs`), and what has become of them
 //! (`reports.rs`, `orders.rs`). `keyring.rs` and `reload.rs` keep the keys current; `funds.rs`
 //! follows the ledger; `customers.rs` has the accounts that have keys instead of a session;
 //! `outcomes.rs` recognises a repeated request, with `notices.rs`; `diagnosis.rs` explains a

@@ -7,7 +7,7 @@
 //! later commands:   Resumed{S}  reports…  Postponed{S}
 //!                   Resumed{S}  reports…  Completed{S}
 //! ```
-//! Only reports that a response needs are kept. Next: `entry.rs`, where the clients wait.
+//! Only reports that a response needs are kept. Next: `entry/`, where the clients wait.
 
 use super::entry::{Logged, VenueResponse};
 use super::orders::{List, Order};

@@ -6,54 +6,42 @@
 //! knows what has arrived. So the next connection begins with a TestRequest of its own, the *mark*:
 //! what is not in the log before it will never be, and is sent again. A request that the engine has
 //! postponed is in the log, and is never sent again, even if it completes after the mark.
+//!
+//! `search.rs` finds the leader, and `connection.rs` speaks FIX with it.
+
+mod connection;
+mod search;
 
 use super::keys::Venue;
 use super::notices::Notice;
 use super::orders::Order;
 use super::outcomes::Tag;
-use codecs::fix::fields::Scanner;
-use codecs::fix::frame::{self, Frame};
-use codecs::fix::inbound::msg_type_of;
-use codecs::fix::outbound::{session, texts};
+use codecs::fix::outbound::session;
 use codecs::fix::tables::{msg_type, tag};
-use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
+use connection::{Connection, HEARTBEAT_S, TIMEOUT, now_ns};
 use engine::Event;
 use engine::log::Rules;
-use problems::ProblemKind;
-use std::collections::{BTreeMap, HashSet};
+use search::{LeaderSearch, Loss};
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 use sys::timeouts::with_slack;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::sync::{Notify, mpsc, oneshot};
-use tokio::time::{Instant, interval, timeout, timeout_at};
+use tokio::time::{Instant, interval, sleep_until, timeout_at};
 
 /// Requests that may wait for the connection.
 const WAITING_MAX: usize = 10_000;
 /// Places among them that only cancels get.
 const CANCEL_RESERVE: usize = 2000;
-/// Longest message in either direction.
-const MESSAGE_BYTES_MAX: usize = 8192;
-/// Pause before the next host is tried.
-const RETRY: Duration = Duration::from_millis(100);
-/// The same during a failover.
-const FAILOVER_RETRY: Duration = Duration::from_millis(10);
 /// For so long, a lost connection counts as a failover. Requests wait meanwhile.
 const FAILOVER_MAX: Duration = Duration::from_secs(3);
 /// Time for a host to close a connection that its log has ended.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(100);
-/// Time to connect, to log on, and for a response after a request's deadline.
-const TIMEOUT: Duration = Duration::from_secs(5);
-/// HeartBtInt (108).
-const HEARTBEAT_S: u32 = 10;
 /// Requests written together.
 const BATCH_REQUESTS_MAX: usize = 64;
-/// Marks the errors between a Logon and its response.
-const LOGON_REJECTED: io::ErrorKind = io::ErrorKind::InvalidData;
 
 /// A request to the venue.
 #[derive(Clone, Debug)]
@@ -298,91 +286,41 @@ impl Entry {
         read_password: impl Fn() -> anyhow::Result<String>,
         diagnose: impl Fn() -> &'static str,
     ) {
-        let mut venue = venue.clone();
-        // Each problem is logged once until a host has been reached.
-        let mut reported = HashSet::new();
-        let mut silent_host = None;
-        for host in venue.hosts.iter().cycle() {
-            // Its kernel may still accept a connection, whose Logon would wait for the timeout.
-            if silent_host == Some(host) && self.is_failing_over() {
-                tokio::time::sleep(FAILOVER_RETRY).await;
-                continue;
-            }
-            match read_password() {
-                Ok(password) => venue.password = password,
-                Err(error) => ProblemKind::ReloadFails.raise_briefly(
-                    "venue.password",
-                    format!("{error:#}. Using the previous password"),
-                ),
-            }
-            let mut connection = Connection { venue: &venue, number: 0, out: Vec::new() };
-            self.state().is_unbound = false;
-            let served = tokio::select! {
-                served = self.serve(host, &mut connection, &mut queue) => {
-                    // A working connection has ended, and the silent host may be the next leader.
-                    if self.is_ready() {
-                        silent_host = None;
-                    }
-                    served
+        if venue.hosts.is_empty() {
+            return;
+        }
+        let mut search = LeaderSearch::new(self, venue);
+        loop {
+            let mut connection = search.log_on(&read_password, &diagnose).await;
+            self.forget_mark();
+            let loss = tokio::select! {
+                served = self.serve(&mut connection, &mut queue) => {
+                    let Err(error) = served else { return };
+                    Loss::Failed(error)
                 }
-                () = self.await_silent_end() => {
-                    silent_host = Some(host);
-                    Err(io::Error::other("the log has ended the connection, but the host is silent"))
-                }
+                () = self.await_silent_end() => Loss::Silent,
             };
-            let Err(error) = served else { return };
-            let is_rejected = error.kind() == LOGON_REJECTED;
-            let error = match is_rejected {
-                true => {
-                    format!("orders to {host}: logon as {}: {error}; {}", venue.session, diagnose())
-                }
-                false => format!("orders to {host}: {error}"),
-            };
-            if self.is_ready() {
+            let has_worked = self.is_ready();
+            if has_worked {
                 let mut state = self.state();
                 state.is_marked = false;
                 state.lost_at = Some(Instant::now());
-                reported.clear();
             }
-            if !reported.contains(&error) {
-                tracing::warn!("{error}. Retrying");
-                reported.insert(error);
-            }
-            let is_urgent = self.is_failing_over() && !is_rejected;
-            tokio::time::sleep(if is_urgent { FAILOVER_RETRY } else { RETRY }).await;
+            search.on_lost(connection.host, &loss, has_worked);
         }
     }
 
     /// One connection, until it is lost. `Ok`: nobody sends requests any more.
     async fn serve(
         &self,
-        host: &str,
-        connection: &mut Connection<'_>,
+        connection: &mut Connection,
         Queue(requests): &mut Queue,
     ) -> io::Result<()> {
-        let mut socket = timeout(with_slack(TIMEOUT), TcpStream::connect(host)).await??;
-        socket.set_nodelay(true)?;
-        let mut received = Vec::new();
-        connection.log_on();
-        connection.flush(&mut socket).await?;
-        let logon =
-            timeout(with_slack(TIMEOUT), connection.read(&mut socket, &mut received)).await?;
-        if !logon.map_err(|error| io::Error::new(LOGON_REJECTED, error))?.contains(&Kind::Logon) {
-            return Err(io::Error::new(LOGON_REJECTED, "refused"));
-        }
-        self.forget_mark();
-        while !self.state().is_marked {
-            self.send_mark_if_none(connection);
-            connection.flush(&mut socket).await?;
-            tokio::select! {
-                () = self.marked.notified() => {}
-                read = connection.read(&mut socket, &mut received) => drop(read?),
-            }
-        }
-        tracing::info!("orders go to {host}");
+        self.await_mark(connection).await?;
+        tracing::info!("orders go to {}", connection.address());
         let unsure = std::mem::take(&mut self.state().sent);
         unsure.into_values().for_each(|sent| self.send(connection, sent));
-        connection.flush(&mut socket).await?;
+        connection.flush().await?;
         let mut heartbeat = interval(Duration::from_secs(HEARTBEAT_S.into()));
         loop {
             tokio::select! {
@@ -394,25 +332,52 @@ impl Entry {
                         self.send(connection, more);
                     }
                 }
-                read = connection.read(&mut socket, &mut received) => drop(read?),
+                read = connection.read() => drop(read?),
                 _ = heartbeat.tick() => {
                     connection.begin(msg_type::HEARTBEAT, |w| session::heartbeat(w, &[]));
                 }
             }
-            connection.flush(&mut socket).await?;
+            connection.flush().await?;
         }
     }
 
-    fn send_mark_if_none(&self, connection: &mut Connection<'_>) {
-        let mark = &mut self.state().mark;
-        if mark.is_empty() {
-            *mark = format!("{:016x}", RandomState::new().hash_one(now_ns()));
-            connection.begin(msg_type::TEST_REQUEST, |w| w.text(tag::TEST_REQ_ID, mark.as_bytes()));
+    /// The log may take long to show the mark, but the host must respond to it in time: the log
+    /// does not show the end of a connection without a mark.
+    async fn await_mark(&self, connection: &mut Connection) -> io::Result<()> {
+        let mut response_due = None;
+        while !self.state().is_marked {
+            if let Some(mark) = self.create_mark_if_none() {
+                let write_id = |w: &mut Writer<'_>| w.text(tag::TEST_REQ_ID, mark.as_bytes());
+                connection.begin(msg_type::TEST_REQUEST, write_id);
+                response_due = Some(Instant::now() + with_slack(TIMEOUT));
+            }
+            connection.flush().await?;
+            tokio::select! {
+                biased;
+                () = self.marked.notified() => {}
+                read = connection.read() => {
+                    read?;
+                    response_due = None;
+                }
+                () = sleep_until(response_due.unwrap_or_else(Instant::now)), if response_due.is_some() => {
+                    return Err(io::Error::other("the host has gone silent after the logon"));
+                }
+            }
         }
+        Ok(())
+    }
+
+    fn create_mark_if_none(&self) -> Option<String> {
+        let mark = &mut self.state().mark;
+        if !mark.is_empty() {
+            return None;
+        }
+        *mark = format!("{:016x}", RandomState::new().hash_one(now_ns()));
+        Some(mark.clone())
     }
 
     /// Writes a request, unless it is too late for it or its client has gone.
-    fn send(&self, connection: &mut Connection<'_>, sent: Sent) {
+    fn send(&self, connection: &mut Connection, sent: Sent) {
         if sent.request.until < Instant::now() || sent.response.is_closed() {
             return; // Dropping the sender tells the client.
         }
@@ -442,123 +407,6 @@ pub(crate) fn is_cancel(kind: &[u8]) -> bool {
 
 /// Requests on their way to the connection.
 pub struct Queue(mpsc::Receiver<Sent>);
-
-/// What the venue sends on this connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
-    Logon,
-    Other,
-}
-
-struct Connection<'a> {
-    venue: &'a Venue,
-    /// MsgSeqNum (34) of the last message.
-    number: u64,
-    out: Vec<u8>,
-}
-
-impl Connection<'_> {
-    fn begin(&mut self, kind: &[u8], fields: impl FnOnce(&mut Writer<'_>)) {
-        self.message(kind, "", fields);
-    }
-
-    fn message(&mut self, kind: &[u8], of: &str, fields: impl FnOnce(&mut Writer<'_>)) {
-        self.number += 1;
-        let mut buffer = [0; MESSAGE_BYTES_MAX];
-        let mut w = Writer::begin(&mut buffer, kind);
-        w.uint(tag::MSG_SEQ_NUM, self.number);
-        w.text(tag::SENDER_COMP_ID, self.venue.session.as_bytes());
-        w.text(tag::TARGET_COMP_ID, self.venue.comp_id.as_bytes());
-        w.text(tag::ON_BEHALF_OF_COMP_ID, of.as_bytes());
-        w.timestamp(tag::SENDING_TIME, now_ns(), Precision::Millis);
-        fields(&mut w);
-        self.out.extend_from_slice(w.finish().expect("requests have bounded fields"));
-    }
-
-    fn log_on(&mut self) {
-        let password = self.venue.password.clone();
-        self.begin(msg_type::LOGON, |w| {
-            session::logon(w, HEARTBEAT_S, true);
-            w.text(tag::PASSWORD, password.as_bytes());
-        });
-    }
-
-    fn request(&mut self, request: &Request) {
-        let is_own = request.kind == msg_type::HEARTBEAT;
-        self.message(request.kind, if is_own { "" } else { &request.session }, |w| {
-            // An order list has it in its orders.
-            if !is_own
-                && ![msg_type::NEW_ORDER_LIST, msg_type::TEST_REQUEST].contains(&request.kind)
-            {
-                w.timestamp(tag::TRANSACT_TIME, now_ns(), Precision::Millis);
-            }
-            request.fields.iter().for_each(|(tag, value)| w.text(*tag, value.as_bytes()));
-        });
-    }
-
-    async fn flush(&mut self, socket: &mut TcpStream) -> io::Result<()> {
-        let sent = socket.write_all(&self.out).await;
-        self.out.clear();
-        sent
-    }
-
-    /// Reads messages and responds to those that need it.
-    async fn read(
-        &mut self,
-        socket: &mut TcpStream,
-        received: &mut Vec<u8>,
-    ) -> io::Result<Vec<Kind>> {
-        // Dropped while it waits, this loses nothing.
-        let mut kinds = Vec::new();
-        while kinds.is_empty() {
-            received.reserve(MESSAGE_BYTES_MAX);
-            if socket.read_buf(received).await? == 0 {
-                return Err(io::Error::other("the venue has closed the connection"));
-            }
-            let mut used = 0;
-            let mut scanner = Scanner::new();
-            while let Some(rest) = received.get(used..).filter(|rest| !rest.is_empty()) {
-                match frame::next(rest, MESSAGE_BYTES_MAX) {
-                    Frame::Message { body, len } => {
-                        used += len;
-                        kinds.push(self.on_message(body, &mut scanner)?);
-                    }
-                    Frame::Incomplete { .. } => break,
-                    _ => return Err(io::Error::other("what it sends is not FIX 4.4")),
-                }
-            }
-            received.drain(..used);
-        }
-        Ok(kinds)
-    }
-
-    fn on_message(&mut self, body: &[u8], scanner: &mut Scanner) -> io::Result<Kind> {
-        let fields = scanner.scan(body);
-        let text = |tag| String::from_utf8_lossy(fields.get(tag).unwrap_or_default());
-        match msg_type_of(body) {
-            msg_type::LOGON => return Ok(Kind::Logon),
-            msg_type::LOGOUT => {
-                return Err(io::Error::other(format!("logged out: {}", text(tag::TEXT))));
-            }
-            msg_type::TEST_REQUEST => {
-                let id = fields.get(tag::TEST_REQ_ID).unwrap_or_default().to_vec();
-                self.begin(msg_type::HEARTBEAT, |w| session::heartbeat(w, &id));
-            }
-            // The client gets this one, and a busy one would fill the log.
-            msg_type::BUSINESS_MESSAGE_REJECT
-                if fields.get(tag::TEXT) == Some(texts::business_rejected(0, true)) => {}
-            msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT => {
-                tracing::warn!("the venue has rejected a request: {}", text(tag::TEXT));
-            }
-            _ => {}
-        }
-        Ok(Kind::Other)
-    }
-}
-
-fn now_ns() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_nanos() as u64)
-}
 
 #[doc(hidden)]
 pub use crate::compat::in_entry::*;
