@@ -383,3 +383,28 @@ fn a_required_column_that_a_user_adds_gets_its_default() {
     wait_for(port, "SELECT COUNT(*) FROM orders WHERE status = 'Filled' AND desk = 7", 4);
     assert_eq!(query(port, "SELECT COUNT(*) FROM set_aside"), Some(0));
 }
+
+/// The temporary tables are those whose files a commit truncates.
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn small_commits_use_no_temporary_table_and_keep_a_members_text() {
+    let Some(server) = postgres() else { return };
+    let port = server.port;
+    let venue = venue(URING);
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, &format!("postgres = \"{}\"", url(port, "postgres")));
+    recorder.start();
+    for trades in 1..=3 {
+        members.trade(&format!("n{trades}-"));
+        wait_for(port, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 2 * trades);
+    }
+
+    // The order is copied, and its replace is merged with the row.
+    let mut client = venue.log_on("CLIENT3");
+    client.order("plain", "1", "1", "1");
+    wait_for(port, "SELECT COUNT(*) FROM orders WHERE cl_ord_id = 'plain'", 1);
+    client.send("G", r"41=plain|11=a');--\'|55=ACME|54=1|38=2|40=2|44=1|60=NOW|");
+    client.expect_skipping("35=8 150=5");
+    wait_for(port, r"SELECT COUNT(*) FROM orders WHERE cl_ord_id = $$a');--\'$$", 1);
+    assert_eq!(query(port, "SELECT COUNT(*) FROM pg_class WHERE relpersistence = 't'"), Some(0));
+}

@@ -1,8 +1,10 @@
-//! PostgreSQL. Rows are sent by COPY; those that may exist go through a temporary table.
+//! PostgreSQL. Rows are sent by COPY. Those that may exist are merged by an INSERT, which has them
+//! in its text if they are few, and otherwise takes them from a temporary table.
 //!
 //! The asynchronous client runs on the calling thread, because the blocking one has no timeout for
 //! a server that stops responding. `tls.rs` and `options.rs` read an address as libpq does.
 
+mod literals;
 mod options;
 mod tls;
 
@@ -25,6 +27,9 @@ pub(crate) use tls::Address;
 const GRACE: Duration = Duration::from_secs(1);
 /// Rows that are sent at once, so that the server inserts them while the next are formatted.
 const COPY_ROWS: usize = 256;
+/// A commit that has used a temporary table truncates the files of all of them. That costs the
+/// server as much as to parse this many rows in the text of a statement.
+const INLINE_ROWS_MAX: usize = 256;
 /// More than a usual row has.
 const ROW_BYTES: usize = 320;
 /// Signature, flags and the length of an extension.
@@ -112,10 +117,16 @@ impl Postgres {
         }
     }
 
-    fn destination(&mut self, table: &Table, arrival: Arrival) -> Result<Destination, Failure> {
-        let merge = on_conflict(table, Dialect::Postgres, arrival);
+    fn destination(&mut self, table: &Table, merge: String) -> Result<Destination, Failure> {
         let into = if merge.is_empty() { table.name.to_owned() } else { self.stage(table.name)? };
         Ok(Destination { into, merge })
+    }
+
+    fn merge_inline(&mut self, table: &Table, rows: &[Row], merge: &str) -> Result<(), Failure> {
+        let mut sql = format!("INSERT INTO {} ({}) VALUES ", table.name, table.column_list());
+        literals::write_values(&mut sql, rows);
+        sql.push_str(merge);
+        self.execute(&sql)
     }
 
     /// Whether the columns have these types, until the transaction ends. Users may change them, and
@@ -141,7 +152,7 @@ impl Postgres {
     fn load_text(&mut self, table: &Table, to: Destination, rows: &[Row]) -> Result<(), Failure> {
         let chunks = rows.chunks(COPY_ROWS).map(|chunk| {
             let mut text = String::with_capacity(ROW_BYTES * chunk.len());
-            chunk.iter().for_each(|row| write_row(&mut text, row));
+            chunk.iter().for_each(|row| literals::write_copy_row(&mut text, row));
             text.into_bytes()
         });
         self.load(table, to, "text", chunks)
@@ -187,6 +198,11 @@ impl Postgres {
     }
 }
 
+/// `merge` is the INSERT's clause for rows that exist. It is empty if none can.
+fn is_merged_inline(merge: &str, row_count: usize) -> bool {
+    !merge.is_empty() && (1..=INLINE_ROWS_MAX).contains(&row_count)
+}
+
 async fn within<T>(timeout: Duration, future: impl Future<Output = T>) -> Option<T> {
     tokio::time::timeout(timeout, future).await.ok()
 }
@@ -213,35 +229,6 @@ impl From<tokio_postgres::Error> for Failure {
             _ => Self::Away(text),
         }
     }
-}
-
-/// A row in the text format of COPY.
-fn write_row(out: &mut String, row: &Row) {
-    let mut digits = itoa::Buffer::new();
-    for (at, cell) in row.iter().enumerate() {
-        if at > 0 {
-            out.push('\t');
-        }
-        match cell {
-            Value::Null => out.push_str("\\N"),
-            Value::Int(number) => out.push_str(match i64::try_from(*number) {
-                Ok(number) => digits.format(number),
-                Err(_) => digits.format(*number),
-            }),
-            Value::Text(text) if text.bytes().all(|byte| byte >= b' ' && byte != b'\\') => {
-                out.push_str(text);
-            }
-            Value::Text(text) => text.chars().for_each(|c| match c {
-                '\\' => out.push_str("\\\\"),
-                '\t' => out.push_str("\\t"),
-                '\n' => out.push_str("\\n"),
-                '\r' => out.push_str("\\r"),
-                '\0' => out.push('\u{fffd}'), // PostgreSQL has no such character.
-                other => out.push(other),
-            }),
-        }
-    }
-    out.push('\n');
 }
 
 impl Database for Postgres {
@@ -294,7 +281,11 @@ impl Database for Postgres {
     }
 
     fn insert(&mut self, table: &Table, rows: &[Row], arrival: Arrival) -> Result<(), Failure> {
-        let to = self.destination(table, arrival)?;
+        let merge = on_conflict(table, Dialect::Postgres, arrival);
+        if is_merged_inline(&merge, rows.len()) {
+            return self.merge_inline(table, rows, &merge);
+        }
+        let to = self.destination(table, merge)?;
         self.load_text(table, to, rows)
     }
 
@@ -305,9 +296,14 @@ impl Database for Postgres {
         arrival: Arrival,
     ) -> Result<(), Failure> {
         let Some(first) = rows.first() else { return Ok(()) };
-        let to = self.destination(table, arrival)?;
+        let untyped_rows = || Vec::from_iter(rows.iter().map(|it| it.row()));
+        let merge = on_conflict(table, Dialect::Postgres, arrival);
+        if is_merged_inline(&merge, rows.len()) {
+            return self.merge_inline(table, &untyped_rows(), &merge);
+        }
+        let to = self.destination(table, merge)?;
         if !self.has_types(table, &to, first.types())? {
-            return self.load_text(table, to, &Vec::from_iter(rows.iter().map(|it| it.row())));
+            return self.load_text(table, to, &untyped_rows());
         }
         let chunks = rows.chunks(COPY_ROWS).map(|chunk| {
             let mut bytes = Vec::with_capacity(ROW_BYTES * chunk.len());
