@@ -462,6 +462,17 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Wait until it has caught up. Otherwise its log says what it waits for."
+      - alert: HostIsBehind
+        expr: >-
+          count by (job, partition, host) (label_replace(portcullis_problem{kind="HostIsBehind"}, "host", "$1", "subject", "(.*?)"))
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A voter lacks batches that were committed more than two seconds ago.
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with $labels.host }} Host: {{ . }}.{{ end }}
+          remedy: "Check its link to the leader, its disk and its CPU. If the other follower fails, orders wait for this one."
       - alert: HostUnfitToLead
         expr: >-
           count by (job, partition, host, reason) (label_replace(label_replace(portcullis_problem{kind="HostUnfitToLead"}, "host", "$1", "subject", "(.*?): (.*?)"), "reason", "$2", "subject", "(.*?): (.*?)"))

@@ -373,6 +373,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="HostIsDown",kind="HostIsDown",severity="page",subject="x"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="RedundancyLost",kind="RedundancyLost",severity="page",subject="x"}', values: 1x3 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="HostNotParticipating",kind="HostNotParticipating",severity="warning",subject="x"}', values: 1x6 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="HostIsBehind",kind="HostIsBehind",severity="warning",subject="host 1"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="HostUnfitToLead",kind="HostUnfitToLead",severity="page",subject="host 1: reason 1"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ClockSkew",kind="ClockSkew",severity="warning",subject="host 1"}', values: 1x3 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="HostCannotServe",kind="HostCannotServe",severity="warning",subject="x"}', values: 1x6 stale }
@@ -507,6 +508,10 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="HostNotParticipating"}', eval_time: 6m,
           exp_samples: [{ labels: 'ALERTS{alertname="HostNotParticipating",job="j",instance="a",partition="HostNotParticipating",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="HostNotParticipating"}', eval_time: 7m }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostIsBehind"}', eval_time: 59s }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostIsBehind"}', eval_time: 2m,
+          exp_samples: [{ labels: 'ALERTS{alertname="HostIsBehind",job="j",partition="HostIsBehind",host="host 1",severity="warning",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="HostIsBehind"}', eval_time: 3m }
       - { expr: 'ALERTS{alertstate="firing",partition="HostUnfitToLead"}', eval_time: 59s }
       - { expr: 'ALERTS{alertstate="firing",partition="HostUnfitToLead"}', eval_time: 2m,
           exp_samples: [{ labels: 'ALERTS{alertname="HostUnfitToLead",job="j",partition="HostUnfitToLead",host="host 1",reason="reason 1",severity="page",alertstate="firing"}', value: 1 }] }

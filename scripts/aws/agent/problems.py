@@ -37,6 +37,7 @@ DELAYS_S: dict[str, int | None] = {
     "HostIsDown": None,
     "RedundancyLost": None,  # The alarm RedundancyLost.
     "HostNotParticipating": 300,
+    "HostIsBehind": 60,
     "HostUnfitToLead": None,  # The alarm HostUnfitToLead.
     "ClockSkew": 120,
     "HostCannotServe": 300,

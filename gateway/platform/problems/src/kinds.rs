@@ -209,6 +209,10 @@ kinds! {
     HostNotParticipating: Warning, EachProcess after 300, [],
         meaning "The host runs, but does not count towards the quorum.",
         remedy "Wait until it has caught up. Otherwise its log says what it waits for.";
+    HostIsBehind: Warning, AnyHost after 60, ["host"],
+        meaning "A voter lacks batches that were committed more than two seconds ago.",
+        remedy "Check its link to the leader, its disk and its CPU. If the other follower fails, \
+            orders wait for this one.";
     HostUnfitToLead: Page, AnyHost after 60, ["host", "reason"],
         meaning "A member's disk or engine has stalled, or its clock is wrong.",
         remedy "Repair that host.";

@@ -13,5 +13,6 @@ pub(crate) mod ready;
 pub(crate) mod shadow_lag;
 pub mod systemd;
 pub(crate) mod traces;
+mod voter_lag;
 pub(crate) mod watchdog;
 mod xdp_metrics;

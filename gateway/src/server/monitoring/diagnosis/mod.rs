@@ -2,6 +2,7 @@
 
 use super::cluster_metrics::{failure_tolerance, is_up, participates};
 use super::shadow_lag::Lag;
+use super::voter_lag::VoterLag;
 use admin::current_problems::{TradingHealth, is_nearly_full};
 use problems::{Increase, Problem, ProblemKind as Kind};
 use sbe_schemas::internal::NS_PER_MS;
@@ -58,6 +59,8 @@ pub(super) struct ClusterView {
     own: Option<usize>,
     has_leader: bool,
     leads: bool,
+    /// The number of the last batch that this host knows to be committed.
+    committed: u64,
 }
 
 #[derive(Default)]
@@ -69,6 +72,7 @@ pub(super) struct Diagnosis {
     /// Counts the observations of an order interface that is down.
     down_observations: u64,
     interface_down: Increase,
+    voter_lag: VoterLag,
 }
 
 impl Diagnosis {
@@ -109,7 +113,12 @@ impl Diagnosis {
             );
         }
         seen.consumers.iter().for_each(|consumer| check_consumer(consumer, &mut found));
-        seen.cluster.iter().for_each(|cluster| cluster.check(&mut found));
+        if let Some(cluster) = &seen.cluster {
+            cluster.check(&mut found);
+            // Only the leader knows both positions at the same moment.
+            let followers = if cluster.leads { &cluster.members[..] } else { &[] };
+            found.extend(self.voter_lag.problems(followers, cluster.committed, now));
+        }
         seen.serving.iter().for_each(|serving| self.check_serving(serving, now, &mut found));
         found
     }
@@ -158,6 +167,7 @@ impl ClusterView {
             own: status.members.iter().position(|member| member.id == status.id),
             has_leader: status.leader != 0,
             leads: status.leader != 0 && status.leader == status.id,
+            committed: status.committed,
         }
     }
 

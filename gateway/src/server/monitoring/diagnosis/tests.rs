@@ -135,3 +135,37 @@ fn each_problem_of_a_cluster_is_raised_and_clears() {
         seen.members[1..].iter_mut().for_each(|member| member.clock_offset_ms = Some(300))
     });
 }
+
+/// The problems of a leader that commits 1000 batches a second, after ten seconds.
+fn problems_with_follower(batches_behind: impl Fn(u64) -> Option<u64>) -> Vec<Problem> {
+    let start = Instant::now();
+    let mut diagnosis = Diagnosis::default();
+    let mut found = Vec::new();
+    for second in 0..=10 {
+        let mut seen = healthy();
+        let cluster = seen.cluster.as_mut().unwrap();
+        cluster.committed = 1000 * second;
+        cluster.members[2].batches_behind = batches_behind(second);
+        found = diagnosis.problems(&seen, start + Duration::from_secs(second));
+    }
+    found
+}
+
+#[test]
+fn a_voter_that_advances_at_half_the_rate_is_behind() {
+    let found = problems_with_follower(|second| Some(500 * second));
+    assert_eq!(found, [Kind::HostIsBehind.of("c", "host c is 5 s behind the leader")]);
+    assert_eq!(Kind::HostIsBehind.severity(), problems::Severity::Warning);
+}
+
+#[test]
+fn a_slow_voter_stays_behind_while_the_leader_does_not_hear_it() {
+    let found = problems_with_follower(|second| (second < 10).then_some(500 * second));
+    assert_eq!(found, [Kind::HostIsBehind.of("c", "host c is 6 s behind the leader")]);
+}
+
+#[test]
+fn a_voter_that_lacks_only_recent_batches_or_has_caught_up_is_not_behind() {
+    assert_eq!(problems_with_follower(|_| Some(900)), []);
+    assert_eq!(problems_with_follower(|second| Some(1000 * (second % 10))), []);
+}
