@@ -8,7 +8,7 @@
 //! | `journal` | Writes and syncs the log with durability `disk`, unless the gateway's io_uring does so. |
 //! | `publisher` | Sends the packets of lines A and B, which it takes from a ring. |
 //! | `segments` | Preallocates and recycles log segments (`journal/segments/allocator.rs`). By default, a new standalone log starts with 8 MiB and grows in steps (docs/wire/journal.md#reused-files). |
-//! | `log pages` | Maps the log's segments and prepares their next pages, unless the durability is `disk` (`journal/segments/preparer.rs`). |
+//! | `log pages` | Maps the log's segments and prepares their next pages, on a single host with durability `process` (`journal/segments/preparer.rs`). |
 //! | `writeback` | Has the kernel write the log to the device in small steps, unless the durability is `disk`. |
 //! | `populate` | Takes the page faults (docs/memory.md) of the hot threads in advance. |
 //! | `consumers` | Saves the positions of named log consumers, and shares them with the other hosts. |

@@ -140,6 +140,9 @@ impl Standby {
         )?;
         let (entrance, cluster) = cluster.map(|links| (links.entrance, links.shared)).unzip();
         let (server, stream) = open_log_stream(config, readers.clone(), limits, entrance)?.unzip();
+        if let Some(address) = stream {
+            let _ = process.flags.log_stream_port.set(address.port());
+        }
 
         let reports = Arc::new(Reports::open(&config.host.data)?);
         let this_host = ThisHost {
@@ -235,8 +238,8 @@ impl Standby {
         process.serve_operators(admin)?;
         let flags = &process.flags;
         let stall = Duration::from_millis(config.host.stall_ms);
-        let ports = Arc::clone(&flags.client_ports);
-        cluster::fence::start(Arc::clone(shared), Arc::clone(&process.health), ports, stall);
+        let health = Arc::clone(&process.health);
+        cluster::fence::start(Arc::clone(shared), health, Arc::clone(flags), stall);
         if config.host.lock_memory {
             lock_memory(config)?;
         }
@@ -394,7 +397,11 @@ fn recover(
     let Start { outboxes: message_stores, snapshots, history, .. } = begun;
     let budget = WriteBudget::new(u64::from(config.host.background_mib_per_s) << 20);
     journal.limit_zeros(budget.clone());
-    if let Some(preparer) = journal.page_preparer() {
+    // On a frozen disk, a page fault in the mapping can stop every thread of the process, also the
+    // one that disconnects the clients of a replaced leader.
+    if cluster.is_none()
+        && let Some(preparer) = journal.page_preparer()
+    {
         spawn("log pages", move || preparer.run());
     }
     journal.allocate_segments_on_thread(cluster.is_some());

@@ -1,33 +1,42 @@
-//! Disconnects the clients of a leader that was replaced, even if its hot thread is stuck.
+//! Disconnects the clients and the log consumers of a leader that was replaced, even if its hot
+//! thread is stuck.
 //!
 //! A deposed leader restarts its process, but that needs its disk. Until then its clients would wait
 //! on open connections, and not look for the new leader. This thread uses no disk. It also
 //! transfers leadership when clients cannot reach the order interface.
 
+use crate::server::threads::Flags;
 use acceptors::back_pressure::Health;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use storage::membership::status::MembershipRequest;
 use storage::membership::{Part, Shared};
-use sys::tcp::fence::shut_down_ports;
 use sys::threads::thread::spawn;
 
 const INTERVAL: Duration = Duration::from_millis(20);
 /// Longer than a driver takes to reset its link. Also the time between two attempts.
 const OUTAGE_MAX: Duration = Duration::from_secs(3);
 
-/// Watches for the life of the process. `ports` is set when this host begins to serve clients.
+/// What has been closed. Each step is final.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Closed {
+    Nothing,
+    ClientPorts,
+    LogStreamToo,
+}
+
+/// Watches for the life of the process.
 pub(in crate::server) fn start(
     shared: Arc<Shared>,
     health: Arc<Health>,
-    ports: Arc<OnceLock<Vec<u16>>>,
+    flags: Arc<Flags>,
     stall: Duration,
 ) {
     spawn("fence", move || {
         let mut turned = 0;
         let mut since = Instant::now();
-        let mut is_fenced = false;
+        let mut closed = Closed::Nothing;
         let mut attempts = 0;
         loop {
             std::thread::sleep(INTERVAL);
@@ -36,8 +45,13 @@ pub(in crate::server) fn start(
                 since = Instant::now();
             }
             shared.is_stuck.store(since.elapsed() > stall, Ordering::Relaxed);
-            let Some(ports) = ports.get() else { continue };
-            if is_fenced {
+            // The response to a hand-over may still have to leave through the log stream's port.
+            let is_responding = shared.pending_responses.load(Ordering::Acquire) != 0;
+            if closed == Closed::ClientPorts && !is_responding {
+                flags.close_log_stream();
+                closed = Closed::LogStreamToo;
+            }
+            if flags.client_ports.get().is_none() || closed != Closed::Nothing {
                 continue;
             }
             match net::stream::xdp::status::xdp_outage() {
@@ -52,9 +66,8 @@ pub(in crate::server) fn start(
                 || since.elapsed() > 2 * INTERVAL && is_replaced(&shared)
             {
                 shared.has_lost_lead.store(true, Ordering::Release);
-                shut_down_ports(ports);
-                net::stream::xdp::disconnect_all();
-                is_fenced = true;
+                flags.close_client_ports();
+                closed = Closed::ClientPorts;
             }
         }
     });

@@ -19,7 +19,7 @@ use std::sync::{Arc, Mutex};
 use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
-use storage::internal::{EndRules, PagePreparer, start_by_rules};
+use storage::internal::{EndRules, start_by_rules};
 use storage::journal::{Durability, JournalReader, JournalReaders, SegmentAllocator, Settings};
 use storage::membership::vote_file::HostState;
 use storage::membership::{Member, Part, Shared, Status, StoredVote};
@@ -208,7 +208,6 @@ pub struct Life {
     /// Reads what is committed, like a follower of the log stream.
     reader: JournalReader<SimDisk>,
     segment_allocator: SegmentAllocator<SimDisk>,
-    page_preparer: Option<PagePreparer<SimDisk>>,
     writing: Option<(SimWrite, u64)>,
     checkpoints: rtrb::Producer<(u64, u64)>,
     released: Arc<AtomicU64>,
@@ -290,7 +289,6 @@ impl Life {
         let end = EndRules { expected: None, synced_before_power_loss, on_accepted: &|| Ok(()) };
         let begun = start_by_rules(of.disk, &data(), limits(), settings, of_feed, end);
         let mut begun = begun.map_err(|error| printed(&error))?;
-        let page_preparer = begun.journal.page_preparer();
         let segment_allocator = begun.journal.segment_allocator();
         let vote = StoredVote::open(of.disk, &data()).map_err(|error| printed(&error))?;
         let before = vote.as_ref().map(|vote| &vote.state);
@@ -354,7 +352,6 @@ impl Life {
             shadow,
             reader,
             segment_allocator,
-            page_preparer,
             writing: None,
             checkpoints,
             released,
@@ -368,9 +365,6 @@ impl Life {
     pub fn turn(&mut self, now: u64, write_turns: u64, dice: &mut Dice) -> Result<(), String> {
         if dice.hits(300) {
             let _ = self.segment_allocator.turn();
-            if let Some(page_preparer) = &mut self.page_preparer {
-                let _ = page_preparer.turn();
-            }
         }
         self.carry_writes(write_turns, dice);
         self.partition.turn(now, &mut self.offers, &mut self.answers);
