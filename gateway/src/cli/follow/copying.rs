@@ -22,7 +22,7 @@ use sys::timeouts::with_slack;
 
 /// Longest wait for the next batch; bounds how late a signal is noticed.
 const WAIT: Duration = Duration::from_millis(100);
-/// Pause before the next attempt to connect.
+/// Shortest time between two attempts to connect.
 const RETRY: Duration = Duration::from_secs(1);
 /// With `--once`. A backup that is slower than the venue would never end.
 const REPLACEMENTS_MAX: u32 = 3;
@@ -101,10 +101,11 @@ impl<'a> Copying<'a> {
 
     fn copy_until_end(&mut self) -> anyhow::Result<End> {
         while !self.is_stopped() {
+            let retry_at = Instant::now() + RETRY;
             let mut subscription = match self.connect() {
                 Ok(subscription) => subscription,
                 Err(error) => {
-                    self.await_retry(error)?;
+                    self.await_retry(error, retry_at)?;
                     continue;
                 }
             };
@@ -113,7 +114,11 @@ impl<'a> Copying<'a> {
                 Ok(End::Left | End::Stopped) => {}
                 // Another host may have the batches. Otherwise `connect` replaces the copy.
                 Err(error) if host_ahead(&error).is_some() => {}
-                Err(error) => self.await_retry(error)?,
+                Err(error) if self.backup_can_move(&error) => {
+                    eprintln!("portcullis: {error:#}. Trying the other hosts");
+                    self.sleep_until(retry_at);
+                }
+                Err(error) => self.await_retry(error, retry_at)?,
             }
         }
         Ok(End::Stopped)
@@ -123,8 +128,16 @@ impl<'a> Copying<'a> {
         self.stop.load(Ordering::Relaxed)
     }
 
+    /// With `--once`, a lost connection is a failure only if no other host continues the copy.
+    fn backup_can_move(&self, error: &anyhow::Error) -> bool {
+        self.args.once
+            && self.source.hosts.len() > 1
+            && StreamError::is_passing(error)
+            && self.advanced_at.elapsed() < with_slack(STALL_MAX)
+    }
+
     /// Returns the error if only a person can correct it.
-    fn await_retry(&mut self, error: anyhow::Error) -> anyhow::Result<()> {
+    fn await_retry(&mut self, error: anyhow::Error, until: Instant) -> anyhow::Result<()> {
         if error.downcast_ref().is_some_and(has_diverged) {
             self.heartbeat.report_rejection(self.source);
         }
@@ -137,19 +150,22 @@ impl<'a> Copying<'a> {
             eprintln!("portcullis: {failure}. Retrying");
             self.failure = failure;
         }
-        let until = Instant::now() + RETRY;
+        self.sleep_until(until);
+        Ok(())
+    }
+
+    fn sleep_until(&self, until: Instant) {
         while Instant::now() < until && !self.is_stopped() {
             std::thread::sleep(WAIT);
         }
-        Ok(())
     }
 
     /// Afterwards there is a copy, which the subscription continues.
     fn connect(&mut self) -> anyhow::Result<Subscription> {
         let FollowArgs { data, durability, .. } = self.args;
         let source = match &self.at_start {
-            Some(ranking) if !self.watch.must_leave() => ranking.source().clone(),
-            _ => self.watch.source(),
+            Some(ranking) if !self.was_accepted => ranking.source().clone(),
+            _ => self.watch.search(),
         };
         let Some(copy) = &self.copy else {
             let open = |source: &Source| Subscription::open(source, StartAt::Newest, true);
@@ -210,7 +226,6 @@ impl<'a> Copying<'a> {
         let needed_seq = self.at_start.as_ref().map_or(0, Ranking::committed_seq);
         let mut was_current = false;
         let mut named = Vec::new();
-        let mut report = copy.last_report();
         while !self.stop.load(Ordering::Relaxed) {
             if self.watch.must_leave() {
                 eprintln!("portcullis: {host}: this host lags, or is cut off from its cluster");
@@ -218,12 +233,7 @@ impl<'a> Copying<'a> {
             }
             let seq = copy.seq();
             copy.turn(subscription, WAIT)?;
-            let earlier_report = std::mem::replace(&mut report, copy.last_report());
-            if report != earlier_report
-                && let Some(new) = report
-            {
-                self.watch.on_report(new.seq, copy.seq());
-            }
+            self.watch.after_message(subscription);
             let is_behind = self.watch.verdict() == Verdict::Behind;
             if !is_behind {
                 self.heartbeat.beat();

@@ -44,16 +44,25 @@ impl Copy {
     }
 
     pub fn from_hosts(hosts: &str, data: &Path, key: &str, arguments: &[&str]) -> Self {
+        Self::with_program(Command::new(program()), hosts, data, key, arguments)
+    }
+
+    pub fn with_program(
+        mut command: Command,
+        hosts: &str,
+        data: &Path,
+        key: &str,
+        arguments: &[&str],
+    ) -> Self {
         let output = data.with_file_name("follow.txt");
         let file = File::create(&output).unwrap();
-        let mut command = Command::new(program());
         command.args(["follow", "--from", hosts, "--key", key, "--data"]).arg(data);
         let both = (Stdio::from(file.try_clone().unwrap()), Stdio::from(file));
         let child = command.args(arguments).stdout(both.0).stderr(both.1).spawn().unwrap();
         Self { child, output }
     }
 
-    fn said(&self) -> String {
+    pub fn said(&self) -> String {
         let mut text = String::new();
         File::open(&self.output).unwrap().read_to_string(&mut text).unwrap();
         text

@@ -3,11 +3,14 @@
 //! `copy.rs` has the second program, `portcullis follow`.
 
 pub mod copy;
+mod failing_hosts;
 pub mod identity;
 mod isolation;
 mod keys;
+mod ordinary_day;
 mod sparse_files;
 mod unattended;
+mod watched;
 
 use copy::{Copy, KEY, end_of_log, hashes, same_batches, venue, venue_at};
 use marketdata::{Assembled, EventAssembler};

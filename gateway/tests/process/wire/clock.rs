@@ -11,7 +11,7 @@ use testkit::{FixClient, Venue, wait_until};
 
 const NS_PER_S: i64 = 1_000_000_000;
 
-fn library() -> Option<PathBuf> {
+pub fn faketime_library() -> Option<PathBuf> {
     let architectures = std::fs::read_dir("/usr/lib").ok()?;
     let below = |folder: PathBuf| folder.join("faketime/libfaketimeMT.so.1");
     let mut candidates = architectures.filter_map(|entry| Some(below(entry.ok()?.path())));
@@ -76,7 +76,7 @@ impl Stepped {
 #[test]
 #[ignore = "full tier: libfaketime"]
 fn a_step_of_the_clock_locks_nobody_out_and_stops_no_timer() {
-    let Some(library) = library() else {
+    let Some(library) = faketime_library() else {
         return testkit::tier::skip("no libfaketime (Debian package faketime)");
     };
     for (on, step_s) in [(URING, -3600), (MIO_SPLIT, 3600)] {
@@ -112,7 +112,7 @@ fn a_step_of_the_clock_locks_nobody_out_and_stops_no_timer() {
 #[test]
 #[ignore = "full tier: libfaketime"]
 fn a_start_with_a_clock_far_ahead_warns_and_is_undone_by_a_truncation() {
-    let Some(library) = library() else {
+    let Some(library) = faketime_library() else {
         return testkit::tier::skip("no libfaketime (Debian package faketime)");
     };
     let mut venue = Setup::on(URING).prepare();

@@ -2,7 +2,7 @@
 //! described in docs/wire, and a misbehaving client disturbs no other.
 
 mod admission;
-mod clock;
+pub mod clock;
 mod dbn;
 mod direct_feed;
 mod extremes;

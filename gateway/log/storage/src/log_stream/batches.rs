@@ -118,9 +118,8 @@ impl Batches {
         let start = self.tail.map_or(self.start, |tail| StartAt::Position(tail.into()));
         let open = |source: &Source| Subscription::open(source, start, false);
         let mut subscription = match self.tail {
-            None => subscribe_to_current_host(&self.watch.source(), open)?,
-            // During a failover, the check would wait for the silent leader.
-            Some(_) => open(&self.watch.source())?,
+            None => subscribe_to_current_host(&self.watch.search(), open)?,
+            Some(_) => open(&self.watch.search())?,
         };
         let mut update = Update::Nothing;
         if self.tail.is_none() {
@@ -129,7 +128,8 @@ impl Batches {
             update = Update::Restored;
             take(Next::Begin(Box::new(engine)));
         }
-        self.watch.on_connected(&subscription);
+        self.watch.on_connected(&mut subscription);
+        self.committed = None;
         self.subscription = Some(subscription);
         self.retry = Retry::new();
         self.denied_since = None;
@@ -172,7 +172,7 @@ impl Batches {
             }
             Some(Message::Committed(committed)) => {
                 self.committed = Some(committed);
-                self.watch.on_report(committed.seq, tail.next_seq - 1);
+                self.watch.after_message(subscription);
                 Ok(Update::Nothing)
             }
             _ => Ok(Update::Nothing),

@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use sys::RealDisk;
-use sys::tcp::encrypted::{SharedKey, connect};
+use sys::tcp::encrypted::{SharedKey, Timeouts, connect_within};
 use sys::threads::clock::utc_now_ns;
 use sys::timeouts::with_slack;
 
@@ -28,6 +28,7 @@ const NAME_BYTES_MAX: usize = 64;
 const OWN_SNAPSHOTS: usize = 2;
 /// A consumer acknowledges every second, and counts as disconnected after this time.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
+/// Time for one round trip to a host.
 const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What a consumer reports to the venue.
@@ -341,7 +342,8 @@ pub(super) fn call<Response: DeserializeOwned>(
     kind: Kind,
     request: &impl Serialize,
 ) -> io::Result<Response> {
-    let (mut sender, mut receiver) = connect(host, key, with_slack(TIMEOUT))?;
+    let timeouts = Timeouts { tcp: with_slack(TIMEOUT), total: with_slack(2 * TIMEOUT) };
+    let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
     sender.put(&[&[kind as u8], &serde_json::to_vec(request)?])?;
     sender.flush()?;
     match receiver.receive(with_slack(TIMEOUT))? {

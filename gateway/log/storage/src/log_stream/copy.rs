@@ -13,7 +13,7 @@ use crate::derived::snapshot_interval::SnapshotInterval;
 use crate::derived::snapshots::Snapshots;
 use crate::feed_epoch::feed_epoch;
 use crate::journal::{self, Durability, JournalReader, JournalReaders};
-use crate::log_stream::messages::{Committed, File, Message, StartAt};
+use crate::log_stream::messages::{File, Message, StartAt};
 use crate::log_stream::mirror::Mirror;
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use crate::lost_end::LossMarks;
@@ -198,12 +198,6 @@ impl LogCopy {
     /// Committed commands that are not in the copy; `None`: not known yet.
     pub fn lag(&self) -> Option<u64> {
         self.mirror.committed().map(|committed| committed.seq.saturating_sub(self.seq()))
-    }
-
-    /// How far the venue was when it last said so.
-    #[doc(hidden)]
-    pub fn last_report(&self) -> Option<Committed> {
-        self.mirror.committed()
     }
 
     /// Waits for the next batch and writes it.

@@ -4,13 +4,16 @@ use crate::log_stream::messages::{
     Begin, Kind, Message, Rejection, Request, SentRequest, StartAt, VERSION, hole_in,
 };
 use crate::membership::status::Status;
+use engine::log::Tail;
 use std::io;
 use std::time::{Duration, Instant};
-use sys::tcp::encrypted::{Receiver, Sender, SharedKey, connect};
+use sys::tcp::encrypted::{Receiver, Sender, SharedKey, Timeouts, connect_within};
 use sys::timeouts::with_slack;
 
+/// Time for the connection and its handshake.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
+/// Time for a whole probe, which takes three round trips: connection, handshake and status.
+const STATUS_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Reading a large snapshot can keep a venue busy before it responds.
 const BEGIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long the hosts of a cluster may lack what a follower has already. After a change of the
@@ -140,7 +143,8 @@ pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
 }
 
 pub(crate) mod internal {
-    use super::{Kind, Message, STATUS_TIMEOUT, SharedKey, Status, connect, io, with_slack};
+    use super::{Instant, Kind, Message, STATUS_TIMEOUT, SharedKey, Status, Timeouts};
+    use super::{connect_within, io, with_slack};
     use crate::membership::disks::{DiskSpace, Report};
 
     /// A host's status, and its disk if it reports one.
@@ -151,11 +155,14 @@ pub(crate) mod internal {
         host: &str,
         key: &SharedKey,
     ) -> io::Result<(Option<Status>, Option<DiskSpace>)> {
-        let (mut sender, mut receiver) = connect(host, key, with_slack(STATUS_TIMEOUT))?;
+        let began = Instant::now();
+        let total = with_slack(STATUS_TIMEOUT);
+        let timeouts = Timeouts { tcp: with_slack(STATUS_TIMEOUT / 3), total };
+        let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
         sender.put(&[&[Kind::Status as u8]])?;
         sender.flush()?;
-        let message =
-            receiver.receive(with_slack(STATUS_TIMEOUT))?.ok_or(io::ErrorKind::TimedOut)?;
+        let rest = total.saturating_sub(began.elapsed());
+        let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
         match Message::parse(message) {
             Some(Message::Status(status)) => Ok((status, Report::disk_in(&message[1..]))),
             _ => Err(io::ErrorKind::TimedOut.into()),
@@ -170,9 +177,23 @@ pub struct Subscription {
     _sender: Sender,
     receiver: Receiver,
     begin: Begin,
-    last_received: Instant,
+    /// When bytes last arrived. They need not have completed a message.
+    heard_at: Instant,
+    silence_max: Duration,
+    received: Received,
+    /// The end of the host's log in a report that nobody has taken.
+    reported_seq: Option<u64>,
     /// The rest of a hole in the current file.
     zeros_left: u64,
+}
+
+/// The end of what a subscription has delivered.
+#[derive(Clone, Copy)]
+pub(super) struct Received {
+    /// The last command.
+    pub(super) seq: u64,
+    /// The time of its batch, nanoseconds since 1970.
+    pub(super) time: u64,
 }
 
 impl Subscription {
@@ -205,8 +226,8 @@ impl Subscription {
 
     fn request_from(host: &str, key: &SharedKey, request: &Request) -> Result<Self, StreamError> {
         let at_host = |error| StreamError::Io { host: host.to_owned(), error };
-        let (mut sender, mut receiver) =
-            connect(host, key, with_slack(CONNECT_TIMEOUT)).map_err(at_host)?;
+        let timeouts = Timeouts::total(with_slack(CONNECT_TIMEOUT));
+        let (mut sender, mut receiver) = connect_within(host, key, timeouts).map_err(at_host)?;
         let sent = SentRequest { request: request.clone(), holes: true };
         let json = serde_json::to_vec(&sent).map_err(io::Error::from).map_err(at_host)?;
         sender.put(&[&[Kind::Request as u8], &json]).map_err(at_host)?;
@@ -219,9 +240,18 @@ impl Subscription {
             }
             _ => return Err(at_host(io::ErrorKind::TimedOut.into())),
         };
-        let host = host.to_owned();
-        let received = Instant::now();
-        Ok(Self { host, _sender: sender, receiver, begin, last_received: received, zeros_left: 0 })
+        let tail = Tail::from(begin.tail);
+        Ok(Self {
+            host: host.to_owned(),
+            _sender: sender,
+            receiver,
+            begin,
+            heard_at: Instant::now(),
+            silence_max: SILENCE_MAX,
+            received: Received { seq: tail.next_seq.saturating_sub(1), time: tail.time },
+            reported_seq: None,
+            zeros_left: 0,
+        })
     }
 
     /// The host that serves it.
@@ -243,17 +273,24 @@ impl Subscription {
             return Ok(Some(take_zeros(&mut self.zeros_left)));
         }
         let host = &self.host;
-        let receiver = &mut self.receiver;
         let at_host = |error| StreamError::Io { host: host.clone(), error };
-        let Some(bytes) = receiver.receive(wait).map_err(at_host)? else {
-            return match self.last_received.elapsed() > with_slack(SILENCE_MAX).max(wait) {
-                true => {
-                    Err(at_host(io::Error::new(io::ErrorKind::TimedOut, "the venue is silent")))
-                }
-                false => Ok(None),
-            };
-        };
-        self.last_received = Instant::now();
+        let began = Instant::now();
+        let read_bytes = self.receiver.read_bytes();
+        if !self.receiver.await_message(wait).map_err(at_host)? {
+            // The clock is not read again: if this process was paused since, the host was not silent.
+            let silence = began.duration_since(self.heard_at) + wait;
+            if self.receiver.read_bytes() != read_bytes {
+                self.heard_at = Instant::now();
+            } else if silence >= with_slack(self.silence_max) {
+                return Err(at_host(io::Error::new(
+                    io::ErrorKind::TimedOut,
+                    "the venue is silent",
+                )));
+            }
+            return Ok(None);
+        }
+        self.heard_at = Instant::now();
+        let bytes = self.receiver.message();
         if let Some(zeros) = hole_in(bytes) {
             self.zeros_left = zeros;
             return Ok(Some(take_zeros(&mut self.zeros_left)));
@@ -263,8 +300,36 @@ impl Subscription {
                 Err(StreamError::Refused { host: host.clone(), refusal: rejection })
             }
             None => Err(StreamError::damaged(host, "it sent a message that cannot be decoded")),
+            Some(Message::Batch(batch)) => {
+                let seq = batch.end_seq().saturating_sub(1);
+                self.received = Received { seq, time: batch.header.time.get() };
+                Ok(Some(Message::Batch(batch)))
+            }
+            Some(Message::Committed(committed)) => {
+                self.reported_seq = Some(committed.seq);
+                Ok(Some(Message::Committed(committed)))
+            }
             message => Ok(message),
         }
+    }
+
+    /// Replaces [`SILENCE_MAX`].
+    pub(super) const fn end_after_silence(&mut self, silence_max: Duration) {
+        self.silence_max = silence_max;
+    }
+
+    pub(super) const fn received(&self) -> Received {
+        self.received
+    }
+
+    /// The end of the host's log, once for each of its reports.
+    pub(super) const fn take_report(&mut self) -> Option<u64> {
+        self.reported_seq.take()
+    }
+
+    /// Whether anything has arrived behind the last message.
+    pub(super) fn has_unread(&self) -> bool {
+        self.receiver.has_unread()
     }
 
     /// Passes over the pieces of zeros that are known to follow, and returns their length.

@@ -22,7 +22,7 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Handshakes, the fastest cipher first. Earlier programs, and other clients of the log stream, may
 /// know only the last one. AES-GCM becomes weaker the more one connection carries: after a year at
@@ -40,6 +40,8 @@ pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 const ACCEPT_RETRY: Duration = Duration::from_millis(10);
 /// Time in which a peer must prove the key.
 pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The kernel takes a timeout of zero for none.
+const READ_TIMEOUT_MIN: Duration = Duration::from_micros(1);
 /// A peer that does not read for so long is disconnected.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -146,7 +148,7 @@ impl Unproven {
     ) -> io::Result<(&'k SharedKey, (Sender, Receiver))> {
         let Self(stream, mut step) = self;
         stream.set_nonblocking(false)?;
-        prepare(&stream)?;
+        prepare(&stream, with_slack(HANDSHAKE_TIMEOUT))?;
         let step = step.read(&stream)?;
         for key in keys {
             for builder in key.secrets().flat_map(|secret| PATTERNS.map(|p| builder(p, secret))) {
@@ -161,17 +163,50 @@ impl Unproven {
     }
 }
 
-/// Connects to `host`, a name or an address with a port.
+/// How long [`connect_within`] waits for each address of a host.
+#[derive(Clone, Copy, Debug)]
+pub struct Timeouts {
+    /// For the TCP connection. A host that is switched off uses this up.
+    pub tcp: Duration,
+    /// For that and the handshake together. A host that hangs uses this up.
+    pub total: Duration,
+}
+
+impl Timeouts {
+    /// The TCP connection may take all of it.
+    pub const fn total(total: Duration) -> Self {
+        Self { tcp: total, total }
+    }
+}
+
+/// Connects to `host`, a name or an address with a port. The handshake has five seconds more.
 ///
 /// # Errors
 /// `PermissionDenied`: the peer has another key, or speaks another protocol. Others: there is no
 /// such host, or no connection within `timeout`.
 pub fn connect(host: &str, key: &SharedKey, timeout: Duration) -> io::Result<(Sender, Receiver)> {
+    let total = timeout.saturating_add(with_slack(HANDSHAKE_TIMEOUT));
+    connect_within(host, key, Timeouts { tcp: timeout, total })
+}
+
+/// The same with a limit for the handshake.
+///
+/// # Errors
+/// See [`connect`].
+pub fn connect_within(
+    host: &str,
+    key: &SharedKey,
+    timeouts: Timeouts,
+) -> io::Result<(Sender, Receiver)> {
     let mut failed = io::Error::new(ErrorKind::NotFound, "this name has no address");
     for address in host.to_socket_addrs()? {
         for pattern in PATTERNS {
-            let shaken = match TcpStream::connect_timeout(&address, timeout) {
-                Ok(stream) => handshake(stream, key, pattern),
+            let began = Instant::now();
+            let shaken = match TcpStream::connect_timeout(&address, timeouts.tcp) {
+                Ok(stream) => {
+                    let rest = timeouts.total.saturating_sub(began.elapsed());
+                    handshake(stream, key, pattern, rest)
+                }
                 Err(error) => {
                     failed = error;
                     break; // Another address may respond.
@@ -187,23 +222,29 @@ pub fn connect(host: &str, key: &SharedKey, timeout: Duration) -> io::Result<(Se
 }
 
 /// Two messages, one in each direction: `psk, e` and `e, ee`.
-fn handshake(stream: TcpStream, key: &SharedKey, pattern: &str) -> io::Result<(Sender, Receiver)> {
-    prepare(&stream)?;
+fn handshake(
+    stream: TcpStream,
+    key: &SharedKey,
+    pattern: &str,
+    timeout: Duration,
+) -> io::Result<(Sender, Receiver)> {
+    prepare(&stream, timeout)?;
     let mut noise = builder(pattern, &key.own)?.build_initiator().map_err(io::Error::other)?;
     write_step(&stream, &mut noise)?;
     let mut step = Step::default();
     let step = step.read(&stream).map_err(|error| match error.kind() {
         // A peer that cannot read the first step hangs up.
         ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset => other_key(),
+        ErrorKind::WouldBlock => io::Error::new(ErrorKind::TimedOut, "the handshake timed out"),
         _ => error,
     })?;
     noise.read_message(step, &mut []).map_err(|_| other_key())?;
     ends(stream, noise)
 }
 
-fn prepare(stream: &TcpStream) -> io::Result<()> {
+fn prepare(stream: &TcpStream, handshake_timeout: Duration) -> io::Result<()> {
     stream.set_nodelay(true)?;
-    stream.set_read_timeout(Some(with_slack(HANDSHAKE_TIMEOUT)))?;
+    stream.set_read_timeout(Some(handshake_timeout.max(READ_TIMEOUT_MIN)))?;
     stream.set_write_timeout(Some(WRITE_TIMEOUT))
 }
 
@@ -408,6 +449,7 @@ pub struct Receiver {
     message: Vec<u8>,
     /// The message was returned and can be dropped.
     is_complete: bool,
+    read_bytes: u64,
     timeout: Duration,
 }
 
@@ -422,6 +464,7 @@ impl Receiver {
             end: 0,
             message: Vec::new(),
             is_complete: false,
+            read_bytes: 0,
             timeout: Duration::ZERO,
         }
     }
@@ -456,14 +499,36 @@ impl Receiver {
     /// # Errors
     /// The connection has ended, or somebody has changed what was sent.
     pub fn receive(&mut self, timeout: Duration) -> io::Result<Option<&[u8]>> {
-        loop {
-            if self.open_record()? {
-                return Ok(Some(&self.message));
-            }
-            if !self.read(timeout.max(Duration::from_micros(1)))? {
-                return Ok(None);
+        Ok(self.await_message(timeout)?.then(|| self.message()))
+    }
+
+    /// Like [`Self::receive`]. If this returns `true`, [`Self::message`] has the message.
+    ///
+    /// # Errors
+    /// See [`Self::receive`].
+    pub fn await_message(&mut self, timeout: Duration) -> io::Result<bool> {
+        while !self.open_record()? {
+            if !self.read(timeout.max(READ_TIMEOUT_MIN))? {
+                return Ok(false);
             }
         }
+        Ok(true)
+    }
+
+    /// The message that [`Self::await_message`] has just completed.
+    pub fn message(&self) -> &[u8] {
+        &self.message
+    }
+
+    /// All bytes since the handshake, also those of an incomplete message.
+    pub const fn read_bytes(&self) -> u64 {
+        self.read_bytes
+    }
+
+    /// Whether anything has arrived behind the last message.
+    pub fn has_unread(&self) -> bool {
+        let mut connection = [poll::readable(&self.stream)];
+        self.begin < self.end || !matches!(poll::wait(&mut connection, Some(Duration::ZERO)), Ok(0))
     }
 
     /// Opens whole records until one completes the message.
@@ -500,6 +565,7 @@ impl Receiver {
             Ok(0) => Err(ErrorKind::UnexpectedEof.into()),
             Ok(bytes) => {
                 self.end += bytes;
+                self.read_bytes += bytes as u64;
                 Ok(true)
             }
             Err(error) => match error.kind() {
@@ -568,7 +634,7 @@ mod tests {
         let client = std::thread::spawn(move || {
             let stream = TcpStream::connect(address).unwrap();
             let (mut sender, _) =
-                handshake(stream, &SharedKey::new(b"secret"), PATTERNS[1]).unwrap();
+                handshake(stream, &SharedKey::new(b"secret"), PATTERNS[1], TIMEOUT).unwrap();
             sender.put(&[b"buy 100"]).unwrap();
             sender.flush().unwrap();
         });
@@ -596,6 +662,33 @@ mod tests {
         noise.read_message(Step::default().read(&second).unwrap(), &mut []).unwrap();
         write_step(&second, &mut noise).unwrap();
         client.join().unwrap();
+    }
+
+    #[test]
+    fn the_total_timeout_ends_the_handshake_with_a_host_that_hangs() {
+        let (_never_accepts, address) = listener();
+        let timeouts = Timeouts { tcp: TIMEOUT, total: Duration::from_millis(20) };
+        let error = connect_within(&address, &SharedKey::new(b"secret"), timeouts).err().unwrap();
+        assert_eq!(error.kind(), ErrorKind::TimedOut);
+    }
+
+    #[test]
+    fn a_receiver_knows_whether_more_has_arrived() {
+        let (listener, address) = listener();
+        let server = std::thread::spawn(move || {
+            accept(&listener).prove(&SharedKey::new(b"secret")).unwrap().0
+        });
+        let (_sender, mut receiver) =
+            connect(&address, &SharedKey::new(b"secret"), TIMEOUT).unwrap();
+        let mut sender = server.join().unwrap();
+        sender.put(&[b"first"]).unwrap();
+        sender.put(&[b"second"]).unwrap();
+        sender.flush().unwrap();
+        for has_more in [true, false] {
+            receiver.receive(TIMEOUT).unwrap().unwrap();
+            assert_eq!(receiver.has_unread(), has_more);
+        }
+        assert_eq!(receiver.read_bytes(), 11 + 2 * RECORD_OVERHEAD_BYTES as u64);
     }
 
     #[test]

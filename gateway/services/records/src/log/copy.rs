@@ -85,7 +85,7 @@ impl<'a> Copier<'a> {
         let mut subscription = self.subscribe()?;
         *lock(&log.identity) = Identity::read(&RealDisk, &log.data)?;
         log.venue.on_connected(subscription.host());
-        log.venue.watch.on_connected(&subscription);
+        log.venue.watch.on_connected(&mut subscription);
         let mut trimmed = Instant::now();
         let mut received = self.mirror().committed();
         while !is_done(self.mirror()) {
@@ -93,15 +93,15 @@ impl<'a> Copier<'a> {
             let committed = self.mirror().committed();
             if let Some(committed) = committed.filter(|_| committed != received) {
                 log.venue.on_committed(committed);
-                log.venue.watch.on_report(committed.seq, self.mirror().tail().next_seq - 1);
+                log.venue.watch.after_message(&mut subscription);
+                if log.venue.watch.must_leave() {
+                    bail!("{} lags, or has lost its cluster", subscription.host());
+                }
             }
             received = committed;
             if trimmed.elapsed() > TRIM_INTERVAL {
                 trimmed = Instant::now();
                 self.trim()?;
-                if log.venue.watch.must_leave() {
-                    bail!("{} lags, or has lost its cluster", subscription.host());
-                }
             }
         }
         Ok(())
@@ -116,7 +116,7 @@ impl<'a> Copier<'a> {
         let log = self.log;
         let venue = &self.log.venue;
         let mut hosts: Vec<_> =
-            venue.watch.source().hosts.into_iter().map(|host| (None, host)).collect();
+            venue.watch.search().hosts.into_iter().map(|host| (None, host)).collect();
         if self.mirror.is_none() {
             // The stores may need all that any host has.
             for (oldest_seq, host) in &mut hosts {

@@ -1,12 +1,14 @@
-//! Three hosts, of which the leader is killed: orders and a book that a client keeps go on.
+//! Three hosts, of which one is killed or hangs: orders and a book that a client keeps go on.
 
+use crate::request::signed;
 use crate::socket::{Socket, next, subscribe};
-use crate::trading::{assert_all, place_until_answered, trade_during};
-use crate::web::Web;
+use crate::trading::{LIMIT, assert_all, place_until_answered, trade_during};
+use crate::web::{Web, accounts, accounts_file};
 use crate::workload::UNLIMITED;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use testkit::rig::{Cluster, Setup, Transport, URING};
+use std::net::TcpListener;
+use testkit::rig::{Cluster, Setup, Transport, URING, real_timeouts};
 
 pub(crate) fn cluster_setup(transport: Transport) -> Setup {
     crate::load::setup(transport).set("limits.orders_max", 20_000)
@@ -93,4 +95,49 @@ fn orders_go_on_when_the_leader_hangs_without_closing_its_connections() {
     cluster.hosts[2].pause();
     (1..20).for_each(|number| place_until_answered(&web.address, "CLIENT1", number));
     assert_all(&web, "CLIENT1", 20);
+}
+
+/// A wait for the hung host would outlast the order's `recvWindow`.
+#[test]
+fn no_order_fails_in_a_hand_over_while_the_next_host_of_the_list_hangs() {
+    let mut cluster = Cluster::start(cluster_setup(URING));
+    cluster.hand_over("a");
+    cluster.await_redundancy();
+    // The kernel accepts its connections, and nobody reads them.
+    let hung = TcpListener::bind("127.0.0.1:0").unwrap();
+    let with_hung_host = |key| {
+        let mut hosts = cluster.each(key);
+        hosts.insert(1, hung.local_addr().unwrap().to_string());
+        hosts
+    };
+    let mut web = Web::beside_cluster(&cluster, &UNLIMITED);
+    let file = accounts_file(&cluster["a"], "WEB1");
+    accounts(&cluster["a"], "WEB1").set("venue.hosts", with_hung_host("fix.listen")).write(&file);
+    web.respawn_from(&with_hung_host("log_stream.listen").join(","));
+    web.await_ready();
+    place_until_answered(&web.address, "CLIENT1", 0);
+
+    cluster.hand_over("b");
+    let order = format!("{LIMIT}&side=BUY&quantity=1&price=100&newClientOrderId=CLIENT1-1");
+    let (status, response) =
+        signed("POST", "CLIENT1", "order", &order).try_send(&web.address, "").unwrap();
+    assert_eq!(status, 200, "{response}");
+    (2..20).for_each(|number| place_until_answered(&web.address, "CLIENT1", number));
+    assert_all(&web, "CLIENT1", 20);
+}
+
+#[test]
+fn orders_go_on_when_the_leader_hangs_whose_log_the_instance_reads() {
+    let mut cluster = Cluster::start(cluster_setup(URING).set("cluster.election_ms", 1500));
+    cluster.hand_over("a");
+    cluster.await_redundancy();
+    let mut web = Web::beside_cluster(&cluster, &UNLIMITED);
+    let (variable, no_slack) = real_timeouts();
+    web.command.env(variable, no_slack);
+    web.restart_with(&[]);
+    place_until_answered(&web.address, "CLIENT1", 0);
+    cluster["a"].pause();
+    (1..20).for_each(|number| place_until_answered(&web.address, "CLIENT1", number));
+    assert_all(&web, "CLIENT1", 20);
+    assert!(web.log().contains("the venue is silent"), "{}", web.log());
 }

@@ -1,12 +1,30 @@
-//! A consumer of the log stream, with the real detector. It must leave a host that serves an old
-//! log, and no other.
+//! A consumer of the log stream, with the real detector and probes that take time. It must leave a
+//! host that serves an old log, and no other. Times are steps of a millisecond.
 
-use storage::internal::currency::{CHECKS_MIN, Detector, Probe};
+use engine::log::simulated::Dice;
+use std::time::Duration;
+use storage::internal::currency::{AfterCheck, Detector, Probe, Response, Verdict};
 
-/// Steps between two checks. An election takes up to 200.
-const CHECK_STEPS: u64 = 100;
+/// An idle host's interval between two reports.
+const REPORT_STEPS: u64 = 250;
+const SILENCE_STEPS_MAX: u64 = 1000;
+const PROBE_TIMEOUT_STEPS: u64 = 1500;
+/// A host that lacks only newer commands must not be called behind.
+const LAG_STEPS_MIN: u64 = 400;
+/// With instant probes, a host that lacks older commands must be: an interval of the probes, and
+/// five reports.
+const LAG_STEPS_MAX: u64 = 1000 + 5 * REPORT_STEPS;
 
-/// A host that runs, as consumers see it.
+/// A host as consumers see it.
+#[derive(Clone, Copy)]
+pub enum Seen {
+    /// It refuses connections.
+    Down,
+    /// It accepts them, and sends nothing.
+    Paused,
+    Running(Served),
+}
+
 #[derive(Clone, Copy)]
 pub struct Served {
     /// The last sequence that its log stream has.
@@ -14,65 +32,184 @@ pub struct Served {
     pub(crate) probe: Probe,
 }
 
-#[derive(Default)]
+impl Seen {
+    const fn served(self) -> Option<Served> {
+        match self {
+            Self::Running(served) => Some(served),
+            Self::Down | Self::Paused => None,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct RunningProbe {
+    asked_at: u64,
+    responds_at: u64,
+}
+
+/// How far the log was committed at one time.
+struct Commit {
+    at: u64,
+    seq: u64,
+}
+
 pub struct Consumer {
     detector: Detector,
-    host: usize,
+    /// Its own, so that the consumer does not change what happens to the hosts.
+    dice: Dice,
+    probe_steps_max: u64,
+    /// By host.
+    probes: Vec<Option<RunningProbe>>,
+    /// `None`: it searches a host.
+    host: Option<usize>,
     seq: u64,
-    /// When it last got a batch or a connection.
-    advanced_at: u64,
-    /// Since when another host could have served more.
-    behind_since: Option<u64>,
+    reported_at: u64,
+    /// The history of all hosts together, which the detector does not see.
+    commits: Vec<Commit>,
+    /// Since when every host has run, and the consumer has had its connection.
+    undisturbed_since: u64,
     /// Changes of host that the detector has demanded.
     pub moves: u64,
+    /// A planted fault: it never probes.
+    pub is_blind: bool,
 }
 
 impl Consumer {
-    /// `hosts` has `None` for each that is down or paused.
-    pub fn step(&mut self, now: u64, hosts: &[Option<Served>]) -> Result<(), String> {
-        let Some(followed) = hosts[self.host].filter(|it| it.seq >= self.seq) else {
-            let can_continue = |it: &Option<Served>| it.is_some_and(|it| it.seq >= self.seq);
-            hosts.iter().position(can_continue).into_iter().for_each(|it| self.connect(now, it));
+    pub fn new(seed: u64, host_count: usize, probe_steps_max: u64) -> Self {
+        Self {
+            detector: Detector::new(host_count),
+            dice: Dice(seed),
+            probe_steps_max,
+            probes: vec![None; host_count],
+            host: None,
+            seq: 0,
+            reported_at: 0,
+            commits: Vec::new(),
+            undisturbed_since: 0,
+            moves: 0,
+            is_blind: false,
+        }
+    }
+
+    /// The host that it follows.
+    pub const fn host(&self) -> Option<usize> {
+        self.host
+    }
+
+    pub fn step(&mut self, now: u64, hosts: &[Seen]) -> Result<(), String> {
+        self.observe(now, hosts);
+        self.end_probes(now, hosts);
+        let Some(host) = self.host else {
+            self.connect(now, hosts);
             return Ok(());
         };
-        if followed.seq > self.seq {
-            self.seq = followed.seq;
-            self.advanced_at = now;
-            self.behind_since = None;
-        }
-        self.detector.on_report(followed.seq, self.seq);
-        let others = hosts.iter().enumerate().filter(|(n, _)| *n != self.host);
-        let others = Vec::from_iter(others.filter_map(|(n, it)| Some((n, it.as_ref()?.probe))));
-        let best = others.iter().max_by_key(|(_, probe)| probe.rank());
-        let best = best.filter(|(_, probe)| probe.committed_seq > self.seq && !probe.is_stalled);
-        self.behind_since = best.map(|_| self.behind_since.unwrap_or(now));
-        if now.is_multiple_of(CHECK_STEPS)
-            && let Some(seq) = self.detector.begin_check()
-        {
-            let probes = Vec::from_iter(others.iter().map(|(_, probe)| *probe));
-            self.detector.end_check(seq, Some(followed.probe), &probes);
-        }
-
-        let checks = u64::from(CHECKS_MIN);
-        if self.behind_since.is_some_and(|since| now - since > (checks + 2) * CHECK_STEPS) {
-            return Err(format!("the consumer stays on host {} at {}", self.host + 1, self.seq));
-        }
-        if self.detector.must_leave()
-            && let Some((better, _)) = best
-        {
-            if now - self.advanced_at < (checks - 1) * CHECK_STEPS {
-                return Err(format!("the consumer leaves host {}, whose log moves", self.host + 1));
+        match hosts[host] {
+            Seen::Running(served) if served.seq >= self.seq => {
+                self.receive(now, served);
+                self.judge(now, host)?;
             }
+            Seen::Paused if now - self.reported_at < SILENCE_STEPS_MAX => {}
+            _ => self.begin_search(now),
+        }
+        if self.host.is_some() && self.detector.must_leave() {
             self.moves += 1;
-            self.connect(now, *better);
+            self.begin_search(now);
         }
         Ok(())
     }
 
-    fn connect(&mut self, now: u64, host: usize) {
-        self.host = host;
-        self.advanced_at = now;
-        self.behind_since = None;
-        self.detector.on_connected();
+    fn observe(&mut self, now: u64, hosts: &[Seen]) {
+        let running = hosts.iter().filter_map(|host| host.served());
+        let seq = running.map(|served| served.probe.committed_seq).max().unwrap_or(0);
+        if self.commits.last().is_none_or(|last| seq > last.seq) {
+            self.commits.push(Commit { at: now, seq });
+        }
+        if hosts.iter().any(|host| host.served().is_none()) {
+            self.undisturbed_since = now;
+        }
     }
+
+    /// Steps since the command `seq` was committed; 0: no host has said so yet.
+    fn age_of(&self, now: u64, seq: u64) -> u64 {
+        let first = self.commits.partition_point(|commit| commit.seq < seq);
+        self.commits.get(first).map_or(0, |commit| now - commit.at)
+    }
+
+    fn receive(&mut self, now: u64, served: Served) {
+        if served.seq == self.seq && now - self.reported_at < REPORT_STEPS {
+            return;
+        }
+        self.seq = served.seq;
+        self.reported_at = now;
+        self.detector.on_report(served.seq, self.seq);
+        if !self.detector.is_check_due(time(now)) {
+            return;
+        }
+        let age = time(self.age_of(now, self.seq));
+        if self.detector.check(time(now), age) == AfterCheck::ProbeHosts && !self.is_blind {
+            self.begin_probes(now);
+        }
+    }
+
+    /// Compares the verdict with the history.
+    fn judge(&self, now: u64, host: usize) -> Result<(), String> {
+        let lag = self.age_of(now, self.seq + 1);
+        let is_behind = self.detector.verdict() == Verdict::Behind;
+        if is_behind && lag < LAG_STEPS_MIN {
+            return Err(format!("host {} is called behind after {lag} ms", host + 1));
+        }
+        // A commit may take three times as long as the probe that has found it.
+        let lag_max = LAG_STEPS_MAX + 5 * self.probe_steps_max;
+        if !is_behind && lag.min(now - self.undisturbed_since) > lag_max {
+            return Err(format!("host {} is called current after {lag} ms", host + 1));
+        }
+        Ok(())
+    }
+
+    fn begin_probes(&mut self, now: u64) {
+        for probe in &mut self.probes {
+            let responds_at = now + self.dice.below(self.probe_steps_max + 1);
+            probe.get_or_insert(RunningProbe { asked_at: now, responds_at });
+        }
+    }
+
+    fn end_probes(&mut self, now: u64, hosts: &[Seen]) {
+        for (host, running) in self.probes.iter_mut().enumerate() {
+            let Some(probe) = running.filter(|probe| now >= probe.responds_at) else { continue };
+            let response = match hosts[host] {
+                Seen::Running(served) => Response::Member(served.probe),
+                Seen::Paused if now - probe.asked_at < PROBE_TIMEOUT_STEPS => continue,
+                Seen::Paused | Seen::Down => Response::Failed,
+            };
+            self.detector.on_response(host, response, time(probe.asked_at), time(now));
+            *running = None;
+        }
+    }
+
+    fn begin_search(&mut self, now: u64) {
+        self.host = None;
+        self.detector.begin_search();
+        self.begin_probes(now);
+    }
+
+    fn connect(&mut self, now: u64, hosts: &[Seen]) {
+        let responses = self.detector.responses();
+        let has_result =
+            |lost| responses.has_alternative_to(lost) || responses.is_complete_without(lost);
+        if !self.detector.followed().is_none_or(has_result) {
+            return;
+        }
+        let can_continue =
+            |host: &usize| hosts[*host].served().is_some_and(|it| it.seq >= self.seq);
+        self.host = self.detector.hosts_to_try().into_iter().find(can_continue);
+        if let Some(host) = self.host {
+            self.detector.on_connected(host, self.seq);
+            self.reported_at = now;
+            self.undisturbed_since = now;
+        }
+    }
+}
+
+const fn time(steps: u64) -> Duration {
+    Duration::from_millis(steps)
 }

@@ -13,11 +13,34 @@ pub struct Faults {
     pub delay_max: u64,
 }
 
+/// The link to one host, on which messages queue.
+pub struct NarrowLink {
+    to: u64,
+    /// Steps for each entry of the log.
+    entry_steps: u64,
+    /// When the last message in the queue has passed.
+    free_at: u64,
+}
+
+impl NarrowLink {
+    pub const fn new(to: u64, entry_steps: u64) -> Self {
+        Self { to, entry_steps, free_at: 0 }
+    }
+
+    /// Returns when the message has passed.
+    fn pass(&mut self, now: u64, message: &Message) -> u64 {
+        self.free_at =
+            self.free_at.max(now) + self.entry_steps * message.get_entries().len() as u64;
+        self.free_at
+    }
+}
+
 #[derive(Default)]
 pub struct Network {
     pub faults: Faults,
     /// From whom to whom nothing passes.
     pub cuts: Vec<(u64, u64)>,
+    pub narrow_link: Option<NarrowLink>,
     /// By time of arrival, in the order of sending.
     under_way: BTreeMap<(u64, u64), Message>,
     sent: u64,
@@ -33,8 +56,10 @@ impl Network {
             return;
         }
         let copies = 1 + u64::from(dice.hits(self.faults.repeat));
+        let narrow_link = self.narrow_link.as_mut().filter(|link| link.to == message.to);
+        let leaves = narrow_link.map_or(now, |link| link.pass(now, &message));
         for _ in 0..copies {
-            let arrives = now + 1 + dice.below(self.faults.delay_max + 1);
+            let arrives = leaves + 1 + dice.below(self.faults.delay_max + 1);
             self.sent += 1;
             self.under_way.insert((arrives, self.sent), message.clone());
         }

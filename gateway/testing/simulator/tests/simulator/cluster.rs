@@ -49,6 +49,35 @@ fn a_consumer_leaves_a_host_that_is_cut_off_and_stays_through_pauses() {
     assert_eq!(consumer_moves(|_| Plan::QUIET, 2), 0);
 }
 
+/// The incident begins at step 1300, and the consumer must have left by the last step.
+fn followed_host_meets(incident: Incident, seed: u64, steps: u64) -> Plan {
+    Plan { durability: durability(seed), incident: Some(incident), steps, ..Plan::QUIET }
+}
+
+#[test]
+fn a_consumer_leaves_a_slow_host_and_a_hung_one_once_and_within_one_and_a_half_seconds() {
+    let slow = |seed| followed_host_meets(Incident::SlowHost, seed, 2800);
+    assert_eq!(consumer_moves(slow, 6), 6);
+    let hung = |seed| followed_host_meets(Incident::HungHost, 2 * seed, 2800);
+    assert_eq!(consumer_moves(hung, 4), 4);
+}
+
+#[test]
+fn a_consumer_whose_probes_take_long_leaves_a_slow_host_and_no_other() {
+    let slow =
+        |seed| Plan { probe_steps: 900, ..followed_host_meets(Incident::SlowHost, seed, 7000) };
+    assert_eq!(consumer_moves(slow, 2), 2);
+    assert_eq!(consumer_moves(|_| Plan { probe_steps: 900, pause: 100, ..Plan::QUIET }, 2), 0);
+}
+
+#[test]
+fn a_consumer_that_takes_a_slow_host_for_current_is_found() {
+    let plan = followed_host_meets(Incident::SlowHost, 1, 7000);
+    let plan = Plan { planted: Some(Planted::BlindConsumer), ..plan };
+    let error = World::new(1, plan).run().unwrap_err();
+    assert!(error.contains("is called current"), "{error}");
+}
+
 #[test]
 fn hosts_that_join_and_are_silent_cost_nobody_the_lead() {
     let joins = |seed| Plan { durability: durability(seed), begun_by_one: true, ..Plan::QUIET };

@@ -1,29 +1,35 @@
-//! Decides whether the host that a consumer follows is current.
+//! Decides whether the host that a consumer follows is current, and when to leave it.
 //!
-//! A host whose disk hangs, or that is cut off, keeps serving its log, which then looks like that of
-//! a quiet venue. In both cases its log does not advance while a host has committed more.
-//! The detector has no clock and no connection: `watch.rs` and the simulator step it.
+//! A host that is slow, is cut off or has a hanging disk keeps serving its log, which then looks
+//! like that of a quieter venue. One rule covers all three: **a host is behind if it does not serve
+//! what any host had committed three checks earlier.**
+//!
+//! A check is a report of the followed host that finds the consumer waiting for more. A consumer
+//! that is slow, paused or catching up therefore makes no checks, and blames no host.
+//!
+//! The detector has no clock and no connection: `watch.rs` and the simulator step it. Its times
+//! count from any fixed moment.
 
-/// Consecutive checks for a verdict, so that an election or a short pause moves nobody.
+use super::responses::{Probe, Response, Responses};
+use std::collections::VecDeque;
+use std::time::Duration;
+
+/// Checks for a verdict, so that an election or a short pause moves nobody.
 pub const CHECKS_MIN: u32 = 3;
-
-/// What a host of a cluster says about itself.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Probe {
-    /// The last sequence that it knows to be committed. It may be unable to serve that.
-    pub committed_seq: u64,
-    /// It knows a leader.
-    pub has_leader: bool,
-    /// Its disk or its engine has stalled.
-    pub is_stalled: bool,
-}
-
-impl Probe {
-    /// The host with the greatest rank is the best to follow.
-    pub const fn rank(self) -> (bool, u64, bool) {
-        (!self.is_stalled, self.committed_seq, self.has_leader)
-    }
-}
+/// Shortest time between two checks. An idle host reports every 250 ms.
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
+/// Shortest time between two probes of a host.
+const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// A newer batch proves that its host is current, which spares a busy venue the probes.
+const RECENT_AGE_MAX: Duration = Duration::from_millis(200);
+/// A batch may take this many times as long as a probe to reach the consumer. So a long path or an
+/// overloaded machine gets more time.
+const DELIVERY_PROBES: u32 = 3;
+/// Time after a move in which a host that still advances is not left. If the consumer's own link
+/// is narrow, or all hosts are slow, the consumer would otherwise circle between them.
+const MOVE_INTERVAL: Duration = Duration::from_secs(30);
+/// The same for a single address, where a load balancer may have chosen the slow host again.
+const RECONNECT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// What is known about the followed host.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,159 +43,222 @@ pub enum Verdict {
     Behind,
 }
 
+/// What a check demands of its caller.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[must_use]
+pub enum AfterCheck {
+    /// Nothing.
+    Continue,
+    /// Probe every host, and pass the results to [`Detector::on_response`].
+    ProbeHosts,
+}
+
 /// See the top of this file.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Detector {
+    responses: Responses,
+    /// `None`: there has been no connection.
+    connection: Option<Connection>,
     /// The end of the log, as the followed host has last reported it.
-    served_seq: Option<u64>,
-    /// Since the last check: that end has moved.
-    has_moved: bool,
-    /// Since the last check: the host has reported an end that the consumer has reached. A consumer
-    /// that is itself slow, or paused, has no such report.
-    is_confirmed: bool,
-    behind_checks: u32,
-    leaderless_checks: u32,
-    verdict: Verdict,
+    served_seq: u64,
+    /// The consumer's position at that report.
+    own_seq: u64,
+    /// What hosts have committed, and the followed one need not serve yet.
+    pending: VecDeque<Commit>,
+    /// A current host serves the log up to here.
+    due_seq: u64,
+    /// Consecutive probes in which the followed host has known no leader.
+    leaderless_probes: u32,
+    /// When the consumer last had to leave a host.
+    left_at: Option<Duration>,
+}
+
+#[derive(Debug, Default)]
+struct Connection {
+    /// The position of the followed host among all.
+    host: usize,
+    checks: u32,
+    /// Checks since its log has last advanced.
+    standing_checks: u32,
+    checked_at: Option<Duration>,
+    probed_at: Option<Duration>,
     must_leave: bool,
 }
 
+#[derive(Debug)]
+struct Commit {
+    seq: u64,
+    /// Earlier checks do not count.
+    expected_at: Duration,
+    checks: u32,
+}
+
 impl Detector {
-    /// The consumer follows a host anew. It stays behind until a host serves more.
-    pub const fn on_connected(&mut self) {
-        self.is_confirmed = false;
-        self.behind_checks = 0;
-        self.must_leave = false;
+    /// For a consumer that knows this many addresses.
+    pub fn new(host_count: usize) -> Self {
+        Self {
+            responses: Responses::none(host_count),
+            connection: None,
+            served_seq: 0,
+            own_seq: 0,
+            pending: VecDeque::new(),
+            due_seq: 0,
+            leaderless_probes: 0,
+            left_at: None,
+        }
+    }
+
+    /// The consumer follows `host` after `own_seq`. Its verdict stays until that host disproves it.
+    pub fn on_connected(&mut self, host: usize, own_seq: u64) {
+        // The consumer has started again, because the log no longer has what it had.
+        if own_seq < self.own_seq {
+            *self = Self::new(self.responses.host_count());
+        }
+        self.responses.forget();
+        self.connection = Some(Connection { host, ..Connection::default() });
     }
 
     /// The followed host says that its log ends at `served_seq`. The consumer has it up to `own_seq`.
     pub fn on_report(&mut self, served_seq: u64, own_seq: u64) {
-        let before = self.served_seq.replace(served_seq);
-        if before < Some(served_seq) {
-            *self = Self { served_seq: Some(served_seq), has_moved: true, ..Self::default() };
+        if served_seq > self.served_seq {
+            self.leaderless_probes = 0;
+            if let Some(connection) = &mut self.connection {
+                connection.standing_checks = 0;
+            }
         }
-        self.is_confirmed |= own_seq >= served_seq;
+        self.served_seq = served_seq;
+        self.own_seq = own_seq;
     }
 
-    /// Begins a check. Returns the position at which the log has stayed since the last one;
-    /// [`Self::end_check`] must follow then.
-    pub fn begin_check(&mut self) -> Option<u64> {
-        let has_moved = std::mem::take(&mut self.has_moved);
-        let is_confirmed = std::mem::take(&mut self.is_confirmed);
-        if is_confirmed && !has_moved { self.served_seq } else { None }
+    /// Whether [`Self::check`] must follow the last report, if nothing has arrived behind it.
+    pub fn is_check_due(&self, now: Duration) -> bool {
+        let is_due = |it: &Connection| has_passed(CHECK_INTERVAL, it.checked_at, now);
+        self.own_seq >= self.served_seq && self.connection.as_ref().is_some_and(is_due)
     }
 
-    /// Takes the responses of the hosts: the followed one, and the others of its cluster.
-    pub fn end_check(&mut self, stayed_seq: u64, followed: Option<Probe>, others: &[Probe]) {
-        if self.served_seq != Some(stayed_seq) {
-            return;
+    /// `age` is the distance between the time of the consumer's newest batch and its own clock, in
+    /// either direction. A wrong clock then only causes probes.
+    pub fn check(&mut self, now: Duration, age: Duration) -> AfterCheck {
+        self.count_check(now);
+        let Some(mut connection) = self.connection.take() else { return AfterCheck::Continue };
+        connection.checks = connection.checks.saturating_add(1);
+        connection.standing_checks = connection.standing_checks.saturating_add(1);
+        connection.checked_at = Some(now);
+
+        if !connection.must_leave && self.should_leave(&connection, now) {
+            connection.must_leave = true;
+            self.left_at = Some(now);
         }
-        let has_more = |probe: &Probe| probe.committed_seq > stayed_seq;
-        let is_behind = followed.iter().chain(others).any(has_more);
-        let is_leaderless = followed.is_some_and(|probe| !probe.has_leader);
-        self.behind_checks = if is_behind { self.behind_checks + 1 } else { 0 };
-        self.leaderless_checks = if is_leaderless { self.leaderless_checks + 1 } else { 0 };
-        if self.behind_checks >= CHECKS_MIN {
-            self.verdict = Verdict::Behind;
-            self.must_leave = others.iter().any(|probe| has_more(probe) && !probe.is_stalled);
-        } else if self.verdict != Verdict::Behind {
-            let has_lasted = self.leaderless_checks >= CHECKS_MIN;
-            self.verdict = if has_lasted { Verdict::Leaderless } else { Verdict::Current };
+
+        let is_alone = self.responses.of(connection.host) == Some(Response::Alone);
+        let is_doubtful = age > RECENT_AGE_MAX || self.verdict() != Verdict::Current;
+        let mut after = AfterCheck::Continue;
+        if is_doubtful && !is_alone && has_passed(PROBE_INTERVAL, connection.probed_at, now) {
+            connection.probed_at = Some(now);
+            after = AfterCheck::ProbeHosts;
+        }
+        self.connection = Some(connection);
+        after
+    }
+
+    /// Makes the commits due that have had their checks.
+    fn count_check(&mut self, now: Duration) {
+        for commit in &mut self.pending {
+            commit.checks += u32::from(now >= commit.expected_at);
+            if commit.checks >= CHECKS_MIN {
+                self.due_seq = self.due_seq.max(commit.seq);
+            }
+        }
+        self.pending.retain(|commit| commit.seq > self.due_seq);
+    }
+
+    fn should_leave(&self, connection: &Connection, now: Duration) -> bool {
+        let verdict = self.verdict();
+        if verdict == Verdict::Current || connection.checks < CHECKS_MIN {
+            return false;
+        }
+        if self.responses.host_count() == 1 {
+            return verdict == Verdict::Behind && has_passed(RECONNECT_INTERVAL, self.left_at, now);
+        }
+        let is_standing = connection.standing_checks > CHECKS_MIN;
+        let may_move = is_standing || has_passed(MOVE_INTERVAL, self.left_at, now);
+        let followed = Probe {
+            committed_seq: self.served_seq,
+            has_leader: verdict != Verdict::Leaderless,
+            is_stalled: false,
+        };
+        may_move && self.responses.has_better_than(connection.host, followed)
+    }
+
+    /// A probe of `host` that began at `asked_at` has ended.
+    pub fn on_response(
+        &mut self,
+        host: usize,
+        response: Response,
+        asked_at: Duration,
+        now: Duration,
+    ) {
+        self.responses.set(host, response);
+        let probe = response.probe();
+        if self.followed() == Some(host) {
+            let is_leaderless = probe.is_some_and(|probe| !probe.has_leader);
+            self.leaderless_probes = if is_leaderless { self.leaderless_probes + 1 } else { 0 };
+        }
+        let Some(probe) = probe else { return };
+        let expected_at = now + DELIVERY_PROBES * now.saturating_sub(asked_at);
+        let is_known = |it: &Commit| it.seq >= probe.committed_seq && it.expected_at <= expected_at;
+        if probe.committed_seq > self.served_seq && !self.pending.iter().any(is_known) {
+            self.pending.push_back(Commit { seq: probe.committed_seq, expected_at, checks: 0 });
         }
     }
 
-    /// As of the last check.
+    /// As of the last report.
     pub const fn verdict(&self) -> Verdict {
-        self.verdict
+        if self.served_seq < self.due_seq {
+            Verdict::Behind
+        } else if self.leaderless_probes >= CHECKS_MIN {
+            Verdict::Leaderless
+        } else {
+            Verdict::Current
+        }
     }
 
-    /// The followed host is behind, and another one can serve more.
-    pub const fn must_leave(&self) -> bool {
-        self.must_leave
+    /// The consumer must end its connection, and make a new one.
+    pub fn must_leave(&self) -> bool {
+        self.connection.as_ref().is_some_and(|connection| connection.must_leave)
     }
+
+    /// The host of the last connection.
+    pub fn followed(&self) -> Option<usize> {
+        self.connection.as_ref().map(|connection| connection.host)
+    }
+
+    /// The connection has ended. The caller probes every host, and connects in the order of
+    /// [`Self::hosts_to_try`].
+    pub fn begin_search(&mut self) {
+        self.responses.forget();
+    }
+
+    /// What the probes have shown so far.
+    pub const fn responses(&self) -> &Responses {
+        &self.responses
+    }
+
+    /// All hosts, in the order in which the next connection tries them.
+    pub fn hosts_to_try(&self) -> Vec<usize> {
+        let mut hosts = Vec::from_iter(0..self.responses.host_count());
+        // Otherwise the operator's order counts, or every consumer would end up on the leader.
+        if self.must_leave() {
+            self.responses.sort_by_rank(&mut hosts);
+        }
+        self.responses.move_failed_to_end(&mut hosts, self.followed());
+        hosts
+    }
+}
+
+fn has_passed(interval: Duration, since: Option<Duration>, now: Duration) -> bool {
+    since.is_none_or(|since| now >= since + interval)
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const fn at(committed_seq: u64) -> Probe {
-        Probe { committed_seq, has_leader: true, is_stalled: false }
-    }
-
-    /// A consumer that has just got the log up to 10.
-    fn at_ten() -> Detector {
-        let mut detector = Detector::default();
-        detector.on_report(10, 10);
-        assert_eq!(detector.begin_check(), None);
-        detector
-    }
-
-    /// Checks while the host reports 10.
-    fn stay(detector: &mut Detector, checks: u32, followed: Probe, others: &[Probe]) {
-        for _ in 0..checks {
-            detector.on_report(10, 10);
-            let seq = detector.begin_check().unwrap();
-            detector.end_check(seq, Some(followed), others);
-        }
-    }
-
-    #[test]
-    fn a_host_is_left_after_three_checks_behind_another_and_stays_behind_until_the_log_moves() {
-        let detector = &mut at_ten();
-        stay(detector, CHECKS_MIN - 1, at(10), &[at(10), at(11)]);
-        assert_eq!((detector.verdict(), detector.must_leave()), (Verdict::Current, false));
-        stay(detector, 1, at(10), &[at(11)]);
-        assert_eq!((detector.verdict(), detector.must_leave()), (Verdict::Behind, true));
-        detector.on_connected();
-        stay(detector, 9, at(10), &[]);
-        assert_eq!((detector.verdict(), detector.must_leave()), (Verdict::Behind, false));
-        detector.on_report(11, 10);
-        assert_eq!(detector.verdict(), Verdict::Current);
-    }
-
-    #[test]
-    fn a_host_that_is_further_behind_does_not_make_a_consumer_current() {
-        let detector = &mut at_ten();
-        stay(detector, CHECKS_MIN, at(10), &[at(11)]);
-        detector.on_connected();
-        detector.on_report(8, 10);
-        assert_eq!(detector.verdict(), Verdict::Behind);
-    }
-
-    #[test]
-    fn a_host_that_cannot_serve_what_it_knows_is_behind_even_without_a_better_one() {
-        let detector = &mut at_ten();
-        stay(detector, CHECKS_MIN, at(11), &[Probe { is_stalled: true, ..at(11) }]);
-        assert_eq!((detector.verdict(), detector.must_leave()), (Verdict::Behind, false));
-    }
-
-    #[test]
-    fn neither_a_quiet_venue_nor_a_lost_quorum_moves_a_consumer() {
-        let detector = &mut at_ten();
-        stay(detector, 9, at(10), &[at(10), at(9)]);
-        assert_eq!(detector.verdict(), Verdict::Current);
-        stay(detector, CHECKS_MIN, Probe { has_leader: false, ..at(10) }, &[at(10)]);
-        assert_eq!((detector.verdict(), detector.must_leave()), (Verdict::Leaderless, false));
-        stay(detector, 1, at(10), &[]);
-        assert_eq!(detector.verdict(), Verdict::Current);
-    }
-
-    #[test]
-    fn a_slow_or_paused_consumer_does_not_blame_its_host() {
-        let detector = &mut at_ten();
-        assert_eq!(detector.begin_check(), None);
-        for own_seq in 11..20 {
-            detector.on_report(99, own_seq);
-            assert_eq!(detector.begin_check(), None);
-        }
-    }
-
-    #[test]
-    fn a_log_that_moves_during_a_check_voids_it() {
-        let detector = &mut at_ten();
-        stay(detector, CHECKS_MIN - 1, at(10), &[at(11)]);
-        detector.on_report(11, 11);
-        detector.end_check(10, Some(at(10)), &[at(11)]);
-        assert_eq!(detector.verdict(), Verdict::Current);
-    }
-}
+mod tests;

@@ -1,10 +1,11 @@
 //! Asks the hosts of a source how far they are.
 
-use super::Probe;
+use super::{Probe, Response};
 use crate::identity::Identity;
 use crate::log_stream::subscription::{Source, Subscription, status_of};
 use crate::membership::status::{Status, Unfit};
 use std::cmp::Reverse;
+use std::io;
 
 impl From<&Status> for Probe {
     fn from(status: &Status) -> Self {
@@ -24,12 +25,16 @@ pub struct Ranking {
 }
 
 impl Ranking {
-    /// Asks every host. Only those with `log` count, if that is known.
+    /// Asks all hosts at once. Only those with `log` count, if that is known.
     pub fn of(source: &Source, log: Option<Identity>) -> Self {
-        let mut hosts = Vec::from_iter(source.hosts.iter().map(|it| (probe(source, it, log), it)));
+        let mut hosts: Vec<_> = std::thread::scope(|scope| {
+            let ask = |host| scope.spawn(move || (probe(source, host, log), host));
+            let threads = Vec::from_iter(source.hosts.iter().map(String::as_str).map(ask));
+            threads.into_iter().map(|it| it.join().expect("a probe does not panic")).collect()
+        });
         hosts.sort_by_key(|(probe, _)| Reverse(probe.map(Probe::rank)));
         let probes = hosts.iter().map(|(probe, _)| *probe).collect();
-        let hosts = hosts.into_iter().map(|(_, host)| host.clone()).collect();
+        let hosts = hosts.into_iter().map(|(_, host)| host.to_owned()).collect();
         Self { source: Source { hosts, key: source.key.clone() }, probes }
     }
 
@@ -52,7 +57,7 @@ impl Ranking {
     }
 
     /// The responses of one host, and of the others.
-    pub(super) fn split(&self, host: &str) -> (Option<Probe>, Vec<Probe>) {
+    fn split(&self, host: &str) -> (Option<Probe>, Vec<Probe>) {
         let all = || self.source.hosts.iter().zip(&self.probes);
         let own = all().find(|(name, _)| *name == host).and_then(|(_, probe)| *probe);
         (own, all().filter(|(name, _)| *name != host).filter_map(|(_, probe)| *probe).collect())
@@ -60,11 +65,24 @@ impl Ranking {
 }
 
 fn probe(source: &Source, host: &str, log: Option<Identity>) -> Option<Probe> {
-    let status = status_of(host, &source.key).ok()??;
+    response_to(status_of(host, &source.key), log).probe()
+}
+
+/// What a host's status means to a consumer of `log`.
+pub(super) fn response_to(status: io::Result<Option<Status>>, log: Option<Identity>) -> Response {
+    let status = match status {
+        Ok(Some(status)) => status,
+        Ok(None) => return Response::Alone,
+        Err(_) => return Response::Failed,
+    };
     let its_log = status.hello.as_ref().and_then(|hello| hello.log);
     let is_related =
         log.zip(its_log).is_none_or(|(own, its)| own.id == its.id && own.timeline <= its.timeline);
-    (is_related && status.founder.is_none()).then(|| Probe::from(&status))
+    if is_related && status.founder.is_none() {
+        Response::Member(Probe::from(&status))
+    } else {
+        Response::Failed
+    }
 }
 
 /// Whether the host responds, belongs to a cluster, and knows no leader.

@@ -1,65 +1,82 @@
-//! Steps a detector on a thread of its own, so that a silent host delays no consumer.
+//! Steps a detector with a consumer's subscription, and runs its probes.
+//!
+//! Each probe has a thread, so that a silent host delays neither the consumer nor another probe.
 
-use super::{Detector, Ranking, Verdict};
+use super::probes::response_to;
+use super::{AfterCheck, Detector, Verdict};
 use crate::identity::Identity;
 use crate::log_stream::subscription::{Source, Subscription, status_of};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
-use std::time::Duration;
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+use sys::threads::clock::utc_now_ns;
 use sys::threads::thread::spawn;
 
-const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Four missed reports. A consumer without another host waits longer.
+const SILENCE_MAX: Duration = Duration::from_secs(1);
+/// Once a host is known to serve, the search waits so long for the probes of the others.
+const SEARCH_GRACE: Duration = Duration::from_millis(100);
 
-/// Watches the hosts that one consumer follows, from its first connection until it is dropped.
+/// Watches the hosts that one consumer follows.
 pub struct HostWatch(Arc<Shared>);
 
 struct Shared {
     source: Source,
+    /// The detector's times count from here.
+    started: Instant,
     state: Mutex<State>,
+    probe_ended: Condvar,
 }
 
-#[derive(Default)]
 struct State {
     detector: Detector,
-    /// `None`: there has been no connection, so no thread runs.
-    followed: Option<Followed>,
-    /// The order for the next connection, once the followed host must be left.
-    better: Option<Source>,
-    /// Whether the followed host is a venue by itself; `None`: it has not been asked yet.
-    is_alone: Option<bool>,
-}
-
-#[derive(Clone, PartialEq, Eq)]
-struct Followed {
-    host: String,
+    /// The log of the last connection, if its host has named it.
     log: Option<Identity>,
-    /// Counts the connections.
-    number: u64,
+    /// By host.
+    is_probing: Vec<bool>,
 }
 
 impl HostWatch {
     /// Connects to nobody yet.
     pub fn new(source: Source) -> Self {
-        Self(Arc::new(Shared { source, state: Mutex::default() }))
+        let host_count = source.hosts.len();
+        let detector = Detector::new(host_count);
+        let state = Mutex::new(State { detector, log: None, is_probing: vec![false; host_count] });
+        let started = Instant::now();
+        Self(Arc::new(Shared { source, started, state, probe_ended: Condvar::new() }))
     }
 
-    /// The consumer has a new subscription.
-    pub fn on_connected(&self, subscription: &Subscription) {
-        let mut state = self.0.lock();
-        let number = state.followed.as_ref().map_or(0, |earlier| earlier.number + 1);
-        let host = subscription.host().into();
-        state.followed = Some(Followed { host, log: subscription.begin().log, number });
-        state.better = None;
-        state.is_alone = None;
-        state.detector.on_connected();
-        if number == 0 {
-            let shared = Arc::downgrade(&self.0);
-            spawn("host watch", move || run(&shared));
+    /// The consumer has a new subscription to one of the hosts, and has received its files.
+    pub fn on_connected(&self, subscription: &mut Subscription) {
+        let hosts = &self.0.source.hosts;
+        if hosts.len() > 1 {
+            subscription.end_after_silence(SILENCE_MAX);
         }
+        let host = hosts.iter().position(|host| host == subscription.host());
+        let host = host.expect("a consumer follows one of its hosts");
+        let log = subscription.begin().log;
+        let mut state = self.0.lock();
+        // A position of another timeline says nothing about this one.
+        if state.log != log {
+            state.log = log;
+            state.detector = Detector::new(hosts.len());
+        }
+        state.detector.on_connected(host, subscription.received().seq);
     }
 
-    /// See [`Detector::on_report`].
-    pub fn on_report(&self, served_seq: u64, own_seq: u64) {
-        self.0.lock().detector.on_report(served_seq, own_seq);
+    /// The consumer has taken a message of the subscription.
+    pub fn after_message(&self, subscription: &mut Subscription) {
+        let Some(served_seq) = subscription.take_report() else { return };
+        let received = subscription.received();
+        let now = self.0.started.elapsed();
+        let mut state = self.0.lock();
+        state.detector.on_report(served_seq, received.seq);
+        if !state.detector.is_check_due(now) || subscription.has_unread() {
+            return;
+        }
+        let age = Duration::from_nanos(utc_now_ns().abs_diff(received.time));
+        if state.detector.check(now, age) == AfterCheck::ProbeHosts {
+            self.probe_hosts(&mut state);
+        }
     }
 
     /// See [`Detector::verdict`].
@@ -72,9 +89,40 @@ impl HostWatch {
         self.0.lock().detector.must_leave()
     }
 
-    /// The hosts in the order in which the next connection should try them.
-    pub fn source(&self) -> Source {
-        self.0.lock().better.clone().unwrap_or_else(|| self.0.source.clone())
+    /// The hosts in the order in which the next connection should try them. Except for the first
+    /// connection, this probes them, so that the connection waits for no silent host.
+    pub fn search(&self) -> Source {
+        let Shared { source, probe_ended, .. } = &*self.0;
+        let mut state = self.0.lock();
+        let Some(followed) = state.detector.followed().filter(|_| source.hosts.len() > 1) else {
+            return source.clone();
+        };
+        state.detector.begin_search();
+        self.probe_hosts(&mut state);
+
+        let is_open = |state: &mut State| !state.detector.responses().is_complete_without(followed);
+        let has_no_choice = |state: &mut State| {
+            is_open(state) && !state.detector.responses().has_alternative_to(followed)
+        };
+        let waited = probe_ended.wait_while(state, has_no_choice);
+        let state = waited.unwrap_or_else(PoisonError::into_inner);
+        let waited = probe_ended.wait_timeout_while(state, SEARCH_GRACE, is_open);
+        let (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+
+        let hosts = state.detector.hosts_to_try().into_iter();
+        let hosts = hosts.map(|host| source.hosts[host].clone()).collect();
+        Source { hosts, key: source.key.clone() }
+    }
+
+    /// Leaves out the hosts whose last probe has not ended.
+    fn probe_hosts(&self, state: &mut State) {
+        for (host, is_probing) in state.is_probing.iter_mut().enumerate() {
+            if !*is_probing {
+                *is_probing = true;
+                let shared = Arc::clone(&self.0);
+                spawn("host probe", move || shared.probe(host));
+            }
+        }
     }
 }
 
@@ -83,39 +131,13 @@ impl Shared {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Asks the hosts only while the log does not move.
-    fn check(&self) {
+    fn probe(&self, host: usize) {
+        let asked_at = self.started.elapsed();
+        let status = status_of(&self.source.hosts[host], &self.source.key);
         let mut state = self.lock();
-        let stayed_seq = state.detector.begin_check();
-        let Some((stayed_seq, followed)) = stayed_seq.zip(state.followed.clone()) else { return };
-        let is_alone = state.is_alone;
-        drop(state);
-        let ask = || Some(status_of(&followed.host, &self.source.key).ok()?.is_none());
-        let is_alone = is_alone.or_else(ask);
-        if is_alone == Some(true) {
-            self.lock().is_alone = is_alone;
-            return;
-        }
-        let ranking = Ranking::of(&self.source, followed.log);
-        let (own, others) = ranking.split(&followed.host);
-        let mut state = self.lock();
-        if state.followed.as_ref() != Some(&followed) {
-            return;
-        }
-        state.is_alone = is_alone;
-        state.detector.end_check(stayed_seq, own, &others);
-        if state.detector.must_leave() {
-            let mut better = ranking.source().clone();
-            better.hosts.sort_by_key(|host| *host == followed.host);
-            state.better = Some(better);
-        }
-    }
-}
-
-fn run(shared: &Weak<Shared>) {
-    loop {
-        std::thread::sleep(CHECK_INTERVAL);
-        let Some(shared) = shared.upgrade() else { return };
-        shared.check();
+        let response = response_to(status, state.log);
+        state.detector.on_response(host, response, asked_at, self.started.elapsed());
+        state.is_probing[host] = false;
+        self.probe_ended.notify_all();
     }
 }

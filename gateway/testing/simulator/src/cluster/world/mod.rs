@@ -8,7 +8,7 @@ pub use incidents::Incident;
 use self::admin::Administration;
 use crate::administration::operator::Operator;
 use crate::administration::{AdminFault, Summary};
-use crate::cluster::consumer::{Consumer, Served};
+use crate::cluster::consumer::{Consumer, Seen, Served};
 use crate::cluster::host::{Begin, Journals, Life, copy, data};
 use crate::cluster::network::{Faults, Network};
 use crate::cluster::truth::Truth;
@@ -58,6 +58,8 @@ pub enum Planted {
     ForgetsPower,
     /// Hosts do not compare their clocks.
     IgnoresClocks,
+    /// The consumer does not ask the other hosts how far they are.
+    BlindConsumer,
 }
 
 /// What happens in a run. Chances are per step, out of 100 000.
@@ -79,6 +81,8 @@ pub struct Plan {
     pub pause: u64,
     /// A write to a disk takes fewer steps than this.
     pub write_steps: u64,
+    /// A probe of the consumer takes up to this many steps.
+    pub probe_steps: u64,
     /// Largest difference between two clocks, milliseconds.
     pub clocks_apart: u64,
     /// One host begins the cluster. The others join at once and are silent for a while after that,
@@ -99,6 +103,7 @@ impl Plan {
         crash: 0,
         pause: 0,
         write_steps: 2,
+        probe_steps: 5,
         loses_disk: false,
         damage: false,
         clocks_apart: 0,
@@ -122,6 +127,7 @@ impl Plan {
             crash: dice.below(3) * 60,
             pause: dice.below(2) * 60,
             write_steps: if seed.is_multiple_of(7) { 400 } else { 2 },
+            probe_steps: if seed.is_multiple_of(5) { 900 } else { 5 },
             loses_disk: seed.is_multiple_of(3),
             damage: seed % 3 == 1,
             clocks_apart: dice.below(2) * 3_000,
@@ -217,6 +223,8 @@ impl World {
         if plan.planted == Some(Planted::DisksLie) {
             hosts.iter().for_each(|host| host.disk.lie(Lie::Sync));
         }
+        let mut consumer = Consumer::new(seed, HOSTS, plan.probe_steps);
+        consumer.is_blind = plan.planted == Some(Planted::BlindConsumer);
         Self {
             seed,
             plan,
@@ -232,7 +240,7 @@ impl World {
             answers: Vec::new(),
             ended: Ended::default(),
             incident: incidents::Course::default(),
-            consumer: Consumer::default(),
+            consumer,
         }
     }
 
@@ -452,12 +460,17 @@ impl World {
             return Ok(());
         }
         let journals = self.journals.lock().unwrap();
-        let served = |(host, journal): (&Host, &Option<JournalReaders<SimDisk>>)| {
-            let life = host.life.as_ref().filter(|_| host.resumes <= self.now)?;
-            let seq = journal.as_ref()?.committed_seq() - 1;
-            Some(Served { seq, probe: (&life.shared.status()).into() })
+        let see = |(host, journal): (&Host, &Option<JournalReaders<SimDisk>>)| {
+            let Some((life, journal)) = host.life.as_ref().zip(journal.as_ref()) else {
+                return Seen::Down;
+            };
+            if host.resumes > self.now {
+                return Seen::Paused;
+            }
+            let seq = journal.committed_seq() - 1;
+            Seen::Running(Served { seq, probe: (&life.shared.status()).into() })
         };
-        let hosts = Vec::from_iter(self.hosts.iter().zip(&*journals).map(served));
+        let hosts = Vec::from_iter(self.hosts.iter().zip(&*journals).map(see));
         self.consumer.step(self.now, &hosts)
     }
 
@@ -563,6 +576,7 @@ impl World {
     fn settle(&mut self, admin: &mut Administration) -> Result<(), String> {
         self.network.faults = Faults::default();
         self.network.cuts.clear();
+        self.network.narrow_link = None;
         for host in &mut self.hosts {
             host.disk.forget_plans();
             host.resumes = 0;
