@@ -1,14 +1,14 @@
 //! A standby's host is silent, slow, cut off or frozen, and closes no connection by itself.
 
 use super::copy::{Copy, end_of_log};
-use super::watched::{Watched, rest_orders};
+use super::watched::{Standby, Watched, rest_orders};
 use crate::kill::venue::small;
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::rig::{Cable, Cluster, LOG_KEY, URING};
-use testkit::{Venue, scratch, wait_until};
+use testkit::{Venue, program, scratch, wait_until};
 
 /// A hundredth of what [`leave_behind`] needs to keep up.
 const NARROW_BYTES_PER_S: u32 = 5000;
@@ -20,10 +20,11 @@ fn leave_behind(venue: &Watched) {
 }
 
 #[test]
+#[ignore = "full tier: real timers"]
 fn a_standby_leaves_a_silent_host_and_does_not_wait_for_another_one() {
     let venue = Watched::start();
     let [a, b, c] = venue.streams().map(Cable::to);
-    let standby = venue.standby(&[&a.address, &b.address, &c.address]);
+    let standby = Standby::start(&[&a.address, &b.address, &c.address], Command::new(program()));
     a.silence();
     b.silence();
     standby.await_command(venue.halt());
@@ -32,6 +33,7 @@ fn a_standby_leaves_a_silent_host_and_does_not_wait_for_another_one() {
 }
 
 #[test]
+#[ignore = "full tier: real timers"]
 fn a_backup_continues_on_another_host_if_its_own_goes_silent() {
     let venue = Watched::start();
     rest_orders(&mut venue.cluster["a"].log_on("CLIENT1"), "kept", 200);
@@ -72,6 +74,35 @@ fn a_standby_leaves_a_host_that_advances_far_behind_and_the_leader_lists_that_ho
 }
 
 #[test]
+fn a_standby_leaves_a_host_whose_path_to_it_is_narrower_than_the_log() {
+    let venue = Watched::start();
+    let [a, b, c] = venue.streams();
+    let path = Cable::to(c);
+    let standby = venue.standby(&[&path.address, a, b]);
+    path.set_bytes_per_s(Some(NARROW_BYTES_PER_S));
+    rest_orders(&mut venue.cluster["a"].log_on("CLIENT1"), "behind", 1000);
+    wait_until("it has moved", || standby.followed_hosts().len() > 1);
+    standby.await_command(venue.halt());
+}
+
+#[test]
+#[ignore = "full tier: real timers"]
+fn a_standby_survives_a_host_that_goes_silent_within_a_snapshot() {
+    let mut source = super::copy::venue("process", 500);
+    source.launch();
+    rest_orders(&mut source.log_on("CLIENT1"), "kept", 1000);
+    wait_until("there is a snapshot", || source.has_snapshot());
+    let path = Cable::to(source.log_stream());
+    path.set_bytes_per_s(Some(NARROW_BYTES_PER_S));
+    let data = scratch("standby").join("data");
+    let hosts = format!("{},{}", path.address, source.log_stream());
+    let standby = Copy::from_hosts(&hosts, &data, LOG_KEY, &[]);
+    standby.wait_for("receiving a snapshot");
+    path.silence();
+    standby.wait_for("current at");
+}
+
+#[test]
 fn behind_a_load_balancer_a_standby_connects_again_while_its_host_is_behind() {
     let venue = Watched::start();
     let [a, b, c] = venue.streams();
@@ -91,7 +122,7 @@ fn a_standby_leaves_a_host_that_is_cut_off_while_the_venue_is_quiet() {
     let standby = venue.standby(&[c, a, b]);
     let seq = end_of_log(&venue.cluster["a"].data());
     venue.link_to_c.cut();
-    wait_until("it has moved", || standby.followed_hosts() == [c, a]);
+    wait_until("it has moved", || standby.followed_hosts().last().is_some_and(|host| host != c));
     assert_eq!(end_of_log(&venue.cluster["a"].data()), seq, "the venue was not quiet");
 }
 

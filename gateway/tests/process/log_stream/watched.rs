@@ -4,7 +4,7 @@ use super::copy::{Copy, end_of_log};
 use crate::kill::venue::small;
 use std::path::PathBuf;
 use std::process::Command;
-use testkit::rig::{Cable, Cluster, LOG_KEY, Setup, URING};
+use testkit::rig::{Cable, Cluster, LOG_KEY, Setup, URING, command};
 use testkit::{FixClient, program, scratch, wait_until};
 
 pub struct Watched {
@@ -50,11 +50,11 @@ impl Watched {
 
     /// A standby that is current on the first of these hosts.
     pub fn standby(&self, hosts: &[&str]) -> Standby {
-        Standby::start(hosts, Command::new(program()))
+        Standby::start(hosts, command(program()))
     }
 }
 
-/// `portcullis follow`, with its real timeouts.
+/// `portcullis follow`.
 pub struct Standby {
     pub copy: Copy,
     data: PathBuf,

@@ -161,7 +161,8 @@ pub(crate) mod internal {
         let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
         sender.put(&[&[Kind::Status as u8]])?;
         sender.flush()?;
-        let rest = total.saturating_sub(began.elapsed());
+        // A slow name lookup must not make the host look dead.
+        let rest = total.saturating_sub(began.elapsed()).max(timeouts.tcp);
         let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
         match Message::parse(message) {
             Some(Message::Status(status)) => Ok((status, Report::disk_in(&message[1..]))),
@@ -180,6 +181,9 @@ pub struct Subscription {
     /// When bytes last arrived. They need not have completed a message.
     heard_at: Instant,
     silence_max: Duration,
+    /// The time in reads of the socket, since [`Self::restart_wait_meter`] at `metered_since`.
+    waited: Duration,
+    metered_since: Instant,
     received: Received,
     /// The end of the host's log in a report that nobody has taken.
     reported_seq: Option<u64>,
@@ -248,6 +252,8 @@ impl Subscription {
             begin,
             heard_at: Instant::now(),
             silence_max: SILENCE_MAX,
+            waited: Duration::ZERO,
+            metered_since: Instant::now(),
             received: Received { seq: tail.next_seq.saturating_sub(1), time: tail.time },
             reported_seq: None,
             zeros_left: 0,
@@ -276,20 +282,27 @@ impl Subscription {
         let at_host = |error| StreamError::Io { host: host.clone(), error };
         let began = Instant::now();
         let read_bytes = self.receiver.read_bytes();
-        if !self.receiver.await_message(wait).map_err(at_host)? {
-            // The clock is not read again: if this process was paused since, the host was not silent.
-            let silence = began.duration_since(self.heard_at) + wait;
-            if self.receiver.read_bytes() != read_bytes {
-                self.heard_at = Instant::now();
-            } else if silence >= with_slack(self.silence_max) {
+        let has_message = self.receiver.await_message(wait).map_err(at_host)?;
+        let has_heard = self.receiver.read_bytes() != read_bytes;
+        let ended = Instant::now();
+        if has_heard || !has_message {
+            self.waited += ended - began;
+        }
+        if !has_message {
+            // The last `wait` has brought nothing. A pause of this process after it does not count.
+            let silence = if has_heard { wait } else { began.duration_since(self.heard_at) + wait };
+            if silence >= with_slack(self.silence_max) {
                 return Err(at_host(io::Error::new(
                     io::ErrorKind::TimedOut,
                     "the venue is silent",
                 )));
             }
+            if has_heard {
+                self.heard_at = ended;
+            }
             return Ok(None);
         }
-        self.heard_at = Instant::now();
+        self.heard_at = ended;
         let bytes = self.receiver.message();
         if let Some(zeros) = hole_in(bytes) {
             self.zeros_left = zeros;
@@ -327,9 +340,16 @@ impl Subscription {
         self.reported_seq.take()
     }
 
-    /// Whether anything has arrived behind the last message.
-    pub(super) fn has_unread(&self) -> bool {
-        self.receiver.has_unread()
+    /// Whether the host or the path to it sets the pace, and not the consumer: nothing has arrived
+    /// behind the last message, or the consumer has spent most of its time waiting.
+    pub(super) fn is_waiting_for_host(&self) -> bool {
+        2 * self.waited > self.metered_since.elapsed() || !self.receiver.has_unread()
+    }
+
+    /// Makes [`Self::is_waiting_for_host`] forget the time before now.
+    pub(super) fn restart_wait_meter(&mut self) {
+        self.waited = Duration::ZERO;
+        self.metered_since = Instant::now();
     }
 
     /// Passes over the pieces of zeros that are known to follow, and returns their length.

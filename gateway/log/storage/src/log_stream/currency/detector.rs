@@ -130,7 +130,7 @@ impl Detector {
         self.own_seq = own_seq;
     }
 
-    /// Whether [`Self::check`] must follow the last report, if nothing has arrived behind it.
+    /// Whether [`Self::check`] must follow the last report, if the consumer is waiting for more.
     pub fn is_check_due(&self, now: Duration) -> bool {
         let is_due = |it: &Connection| has_passed(CHECK_INTERVAL, it.checked_at, now);
         self.own_seq >= self.served_seq && self.connection.as_ref().is_some_and(is_due)
@@ -236,7 +236,10 @@ impl Detector {
     /// The connection has ended. The caller probes every host, and connects in the order of
     /// [`Self::hosts_to_try`].
     pub fn begin_search(&mut self) {
-        self.responses.forget();
+        // The responses that have shown a better host are recent.
+        if !self.must_leave() {
+            self.responses.forget();
+        }
     }
 
     /// What the probes have shown so far.

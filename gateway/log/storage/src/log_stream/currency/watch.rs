@@ -70,9 +70,10 @@ impl HostWatch {
         let now = self.0.started.elapsed();
         let mut state = self.0.lock();
         state.detector.on_report(served_seq, received.seq);
-        if !state.detector.is_check_due(now) || subscription.has_unread() {
+        if !state.detector.is_check_due(now) || !subscription.is_waiting_for_host() {
             return;
         }
+        subscription.restart_wait_meter();
         let age = Duration::from_nanos(utc_now_ns().abs_diff(received.time));
         if state.detector.check(now, age) == AfterCheck::ProbeHosts {
             self.probe_hosts(&mut state);

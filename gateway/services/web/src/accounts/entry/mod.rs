@@ -210,7 +210,7 @@ impl Entry {
         self.state().has_web_notices = rules.has_web_notices();
     }
 
-    /// Makes the connection send a new mark. Called after each logon, and when the state starts
+    /// Makes the connection send a new mark. Called after each connection, and when the state starts
     /// from a snapshot: a mark that was logged before the snapshot would never be seen.
     pub(crate) fn forget_mark(&self) {
         let mut state = self.state();
@@ -292,7 +292,6 @@ impl Entry {
         let mut search = LeaderSearch::new(self, venue);
         loop {
             let mut connection = search.log_on(&read_password, &diagnose).await;
-            self.forget_mark();
             let loss = tokio::select! {
                 served = self.serve(&mut connection, &mut queue) => {
                     let Err(error) = served else { return };
@@ -302,10 +301,10 @@ impl Entry {
             };
             let has_worked = self.is_ready();
             if has_worked {
-                let mut state = self.state();
-                state.is_marked = false;
-                state.lost_at = Some(Instant::now());
+                self.state().lost_at = Some(Instant::now());
             }
+            // The log may still show the mark of this connection.
+            self.forget_mark();
             search.on_lost(connection.host, &loss, has_worked);
         }
     }
