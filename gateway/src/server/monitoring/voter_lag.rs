@@ -13,6 +13,8 @@ use sys::threads::lag::LagMeter;
 
 /// Several intervals of the observer, which are the error of the measurement.
 const LAG_MAX: Duration = Duration::from_secs(2);
+/// A narrow link also delays the probes, so a voter that is behind can look unreachable for a while.
+const UNREACHABLE_MAX: Duration = Duration::from_secs(10);
 
 /// The lag of each voter, by its name.
 #[derive(Default)]
@@ -27,6 +29,8 @@ struct Voter {
     meter: LagMeter,
     /// Its last batch. The leader reports none while the voter is down, or a large batch is on its way.
     position: Option<u64>,
+    /// When it was last behind and reachable.
+    seen_behind_at: Option<Instant>,
 }
 
 impl VoterLag {
@@ -50,7 +54,10 @@ impl VoterLag {
             let Some(position) = voter.position else { continue };
             let lag_ns = now_ns - voter.meter.current_at(now_ns, position, committed);
             let lag = Duration::from_nanos(lag_ns);
-            if lag > LAG_MAX && is_up(member) {
+            if is_up(member) {
+                voter.seen_behind_at = (lag > LAG_MAX).then_some(now);
+            }
+            if voter.seen_behind_at.is_some_and(|at| now - at < UNREACHABLE_MAX) {
                 let text = format!("host {name} is {} s behind the leader", lag.as_secs());
                 found.push(ProblemKind::HostIsBehind.of(name, text));
             }

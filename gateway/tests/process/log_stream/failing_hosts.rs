@@ -126,6 +126,21 @@ fn a_standby_leaves_a_host_that_is_cut_off_while_the_venue_is_quiet() {
     assert_eq!(end_of_log(&venue.cluster["a"].data()), seq, "the venue was not quiet");
 }
 
+#[test]
+fn a_host_that_only_lags_is_not_taken_for_another_log() {
+    let venue = Watched::start();
+    let [a, _, c] = venue.streams();
+    venue.link_to_c.cut();
+    let seq = venue.halt();
+    let data = scratch("standby").join("data");
+    Copy::from_hosts(a, &data, LOG_KEY, &["--once"]).wait();
+    let standby = Copy::from_hosts(c, &data, LOG_KEY, &[]);
+    standby.wait_for("this host lags: its log ends at");
+    venue.link_to_c.mend();
+    standby.wait_for("current at");
+    assert!(end_of_log(&data) >= seq);
+}
+
 fn prepares_mapped_pages(host: &Venue) -> bool {
     let threads = std::fs::read_dir(format!("/proc/{}/task", host.pid())).unwrap().flatten();
     let mut names = threads.filter_map(|it| std::fs::read_to_string(it.path().join("comm")).ok());

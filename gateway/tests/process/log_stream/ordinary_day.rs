@@ -186,6 +186,7 @@ fn a_consumer_does_not_circle_between_hosts_whose_cores_are_overloaded_tenfold()
         }
         for round in (0..).take_while(|_| Instant::now() < end) {
             burst(&mut client, &format!("load{round}-"), 100);
+            sleep(5 * TURN); // The orders must fit the venue's table.
         }
     });
     standby.await_command(end_of_log(&cluster["a"].data()));

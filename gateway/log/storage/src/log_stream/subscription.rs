@@ -116,6 +116,26 @@ impl StreamError {
         }
     }
 
+    /// A member of a cluster whose log ends before the consumer's has not diverged from it, unless
+    /// that is the leader's log. Behind a load balancer, any member may respond to the probe.
+    fn unless_lagging(self, host: &str, key: &SharedKey, start: &StartAt) -> Self {
+        let (
+            Self::Refused { refusal: Rejection::OtherLog { seq }, .. },
+            StartAt::Position(position),
+        ) = (&self, start)
+        else {
+            return self;
+        };
+        let may_be_lagging =
+            |status: Status| status.leader != status.id || status.chain.0 + 1 >= position.next_seq;
+        if !self.lacks(start) || !status_of(host, key).ok().flatten().is_some_and(may_be_lagging) {
+            return self;
+        }
+        let own_seq = position.next_seq - 1;
+        let cause = format!("this host lags: its log ends at sequence {seq}, before {own_seq}");
+        Self::Io { host: host.to_owned(), error: io::Error::other(cause) }
+    }
+
     /// An error for something that a venue should not have sent.
     pub(super) fn damaged(host: &str, subject: &str) -> Self {
         Self::Damaged { host: host.to_owned(), what: subject.to_owned() }
@@ -220,8 +240,10 @@ impl Subscription {
                 }
             }
             let failed = StreamError::most_relevant(errors);
-            let may_catch_up = source.hosts.len() > 1 && failed.lacks(&request.start);
-            if !may_catch_up || begun.elapsed() > CATCH_UP_MAX {
+            if let [host] = source.hosts.as_slice() {
+                return Err(failed.unless_lagging(host, &source.key, &request.start));
+            }
+            if !failed.lacks(&request.start) || begun.elapsed() > CATCH_UP_MAX {
                 return Err(failed);
             }
             std::thread::sleep(CATCH_UP_MAX / 200);

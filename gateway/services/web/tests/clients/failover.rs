@@ -7,8 +7,10 @@ use crate::web::{Web, accounts, accounts_file};
 use crate::workload::UNLIMITED;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use std::net::TcpListener;
+use std::net::{TcpListener, TcpStream};
+use std::time::Duration;
 use testkit::rig::{Cluster, Setup, Transport, URING, real_timeouts};
+use testkit::wait_until;
 
 pub(crate) fn cluster_setup(transport: Transport) -> Setup {
     crate::load::setup(transport).set("limits.orders_max", 20_000)
@@ -140,4 +142,23 @@ fn orders_go_on_when_the_leader_hangs_whose_log_the_instance_reads() {
     (1..20).for_each(|number| place_until_answered(&web.address, "CLIENT1", number));
     assert_all(&web, "CLIENT1", 20);
     assert!(web.log().contains("the venue is silent"), "{}", web.log());
+}
+
+/// A listener whose queue is full drops new connections silently, as a cut network does.
+#[test]
+#[ignore = "full tier: real timers"]
+fn the_order_connection_ends_when_only_the_network_to_the_leader_fails() {
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let _context = runtime.enter();
+    let socket = tokio::net::TcpSocket::new_v4().unwrap();
+    socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    let listener = socket.listen(1).unwrap().into_std().unwrap();
+    listener.set_nonblocking(false).unwrap();
+    let address = listener.local_addr().unwrap();
+    let (entry, _connection) = crate::postponed::connected_entry(&runtime, &listener);
+    let fill = || TcpStream::connect_timeout(&address, Duration::from_millis(200)).ok();
+    let _queued = Vec::from_iter(std::iter::from_fn(fill));
+
+    let _order = crate::postponed::send_order(&runtime, &entry, "unheard");
+    wait_until("the connection is given up", || !entry.is_ready());
 }

@@ -9,7 +9,9 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
 use testkit::{WAIT_TIMEOUT, fix};
-use web::accounts::entry::{Entry, Logged, Request, VenueResponse};
+use tokio::runtime::Runtime;
+use tokio::task::JoinHandle;
+use web::accounts::entry::{Entry, Logged, NoResponse, Request, VenueResponse};
 use web::accounts::keys::Venue;
 use web::accounts::orders::History;
 use web::accounts::requests::Requests;
@@ -149,24 +151,41 @@ fn accept(listener: &TcpListener, entry: &Entry) -> BufReader<TcpStream> {
     connection
 }
 
-#[test]
-fn a_postponed_request_is_not_resent_and_is_answered_after_a_reconnect() {
-    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+/// Runs an `Entry` whose only host is this listener, and returns its first connection.
+pub(crate) fn connected_entry(
+    runtime: &Runtime,
+    listener: &TcpListener,
+) -> (Arc<Entry>, BufReader<TcpStream>) {
     let hosts = vec![listener.local_addr().unwrap().to_string()];
     let [comp_id, session, password] = ["V", "WEB", "web"].map(String::from);
     let venue = Venue { hosts, comp_id, session, password, data: None };
     let (entry, queue) = Entry::new();
-    let (entry, runtime) = (Arc::new(entry), tokio::runtime::Runtime::new().unwrap());
+    let entry = Arc::new(entry);
     let running = Arc::clone(&entry);
     #[expect(deprecated, reason = "the only public way to run an `Entry` without a venue")]
     runtime.spawn(async move { running.run(&venue, queue).await });
-    let query = |name: &str| {
-        let (entry, until) = (Arc::clone(&entry), tokio::time::Instant::now() + WAIT_TIMEOUT);
-        let fields = vec![(11, name.to_owned())];
-        let request = Request { kind: b"D", session: "CLIENT1".into(), fields, until };
-        runtime.spawn(async move { entry.request(request).await })
-    };
-    let mut connection = accept(&listener, &entry);
+    let connection = accept(listener, &entry);
+    (entry, connection)
+}
+
+pub(crate) fn send_order(
+    runtime: &Runtime,
+    entry: &Arc<Entry>,
+    name: &str,
+) -> JoinHandle<Result<VenueResponse, NoResponse>> {
+    let entry = Arc::clone(entry);
+    let until = tokio::time::Instant::now() + WAIT_TIMEOUT;
+    let fields = vec![(11, name.to_owned())];
+    let request = Request { kind: b"D", session: "CLIENT1".into(), fields, until };
+    runtime.spawn(async move { entry.request(request).await })
+}
+
+#[test]
+fn a_postponed_request_is_not_resent_and_is_answered_after_a_reconnect() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let runtime = Runtime::new().unwrap();
+    let (entry, mut connection) = connected_entry(&runtime, &listener);
+    let query = |name: &str| send_order(&runtime, &entry, name);
     let postponed = query("postponed");
     read_field(&mut connection, "35=D");
     let msg_seq_num = read_field(&mut connection, "34=").parse().unwrap();

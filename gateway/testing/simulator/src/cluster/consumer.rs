@@ -179,7 +179,8 @@ impl Consumer {
             let response = match hosts[host] {
                 Seen::Running(served) => Response::Member(served.probe),
                 Seen::Paused if now - probe.asked_at < PROBE_TIMEOUT_STEPS => continue,
-                Seen::Paused | Seen::Down => Response::Failed,
+                Seen::Paused => Response::Silent,
+                Seen::Down => Response::Failed,
             };
             self.detector.on_response(host, response, time(probe.asked_at), time(now));
             *running = None;
@@ -194,10 +195,8 @@ impl Consumer {
 
     fn connect(&mut self, now: u64, hosts: &[Seen]) {
         let responses = self.detector.responses();
-        let has_result =
-            |lost| responses.has_alternative_to(lost) || responses.is_complete_without(lost);
-        if !self.detector.followed().is_none_or(has_result) {
-            return;
+        if !self.detector.followed().is_none_or(|lost| responses.has_choice_after(lost)) {
+            return self.begin_probes(now);
         }
         let can_continue =
             |host: &usize| hosts[*host].served().is_some_and(|it| it.seq >= self.seq);

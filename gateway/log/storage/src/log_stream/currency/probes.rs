@@ -73,6 +73,7 @@ pub(super) fn response_to(status: io::Result<Option<Status>>, log: Option<Identi
     let status = match status {
         Ok(Some(status)) => status,
         Ok(None) => return Response::Alone,
+        Err(error) if error.kind() == io::ErrorKind::TimedOut => return Response::Silent,
         Err(_) => return Response::Failed,
     };
     let its_log = status.hello.as_ref().and_then(|hello| hello.log);

@@ -27,8 +27,10 @@ pub enum Response {
     Member(Probe),
     /// The host is a venue by itself.
     Alone,
-    /// The host does not respond, or has no log, another log or an earlier timeline.
+    /// The host refuses the probe, or has no log, another log or an earlier timeline.
     Failed,
+    /// The probe has timed out, and so would a connection.
+    Silent,
 }
 
 impl Response {
@@ -36,7 +38,7 @@ impl Response {
     pub const fn probe(self) -> Option<Probe> {
         match self {
             Self::Member(probe) => Some(probe),
-            Self::Alone | Self::Failed => None,
+            Self::Alone | Self::Failed | Self::Silent => None,
         }
     }
 
@@ -44,7 +46,7 @@ impl Response {
         match self {
             Self::Member(probe) => !probe.is_stalled,
             Self::Alone => true,
-            Self::Failed => false,
+            Self::Failed | Self::Silent => false,
         }
     }
 }
@@ -83,9 +85,13 @@ impl Responses {
         self.except(host).all(|response| response.is_some())
     }
 
-    /// Whether a host other than `host` has responded, and has not stalled.
-    pub fn has_alternative_to(&self, host: usize) -> bool {
+    /// Whether a consumer that has lost `host` can connect without a wait for a silent one.
+    pub fn has_choice_after(&self, host: usize) -> bool {
+        let is_prompt = |response| !matches!(response, None | Some(Response::Silent));
+        let has_returned = self.0[host].is_some_and(Response::can_serve);
         self.except(host).flatten().any(Response::can_serve)
+            || self.except(host).all(is_prompt)
+            || has_returned && self.is_complete_without(host)
     }
 
     /// Whether a host other than `host` has a greater rank than `followed`.
@@ -105,8 +111,9 @@ impl Responses {
         hosts.sort_by_key(|host| {
             let is_followed = followed == Some(*host);
             match self.0[*host] {
-                None | Some(Response::Failed) if is_followed => Prospect::FollowedAndSilent,
-                None | Some(Response::Failed) => Prospect::Silent,
+                None | Some(Response::Silent) if is_followed => Prospect::FollowedAndSilent,
+                None | Some(Response::Silent) => Prospect::Silent,
+                Some(Response::Failed) => Prospect::Failed,
                 Some(_) if is_followed => Prospect::Followed,
                 Some(Response::Member(probe)) if probe.is_stalled => Prospect::Stalled,
                 Some(Response::Member(probe)) if !probe.has_leader => Prospect::Leaderless,
@@ -124,6 +131,7 @@ enum Prospect {
     Stalled,
     /// The consumer has just lost or left it.
     Followed,
+    Failed,
     /// A connection would probably wait for its timeout.
     Silent,
     FollowedAndSilent,

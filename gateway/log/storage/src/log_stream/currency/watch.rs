@@ -13,8 +13,10 @@ use sys::threads::thread::spawn;
 
 /// Four missed reports. A consumer without another host waits longer.
 const SILENCE_MAX: Duration = Duration::from_secs(1);
-/// Once a host is known to serve, the search waits so long for the probes of the others.
-const SEARCH_GRACE: Duration = Duration::from_millis(100);
+/// Interval of a search's probes. A host that responds within it counts as prompt.
+const SEARCH_INTERVAL: Duration = Duration::from_millis(100);
+/// After this time a search ends, although the connection may wait for a silent host.
+const SEARCH_MAX: Duration = Duration::from_secs(3);
 
 /// Watches the hosts that one consumer follows.
 pub struct HostWatch(Arc<Shared>);
@@ -99,16 +101,21 @@ impl HostWatch {
             return source.clone();
         };
         state.detector.begin_search();
-        self.probe_hosts(&mut state);
 
-        let is_open = |state: &mut State| !state.detector.responses().is_complete_without(followed);
-        let has_no_choice = |state: &mut State| {
-            is_open(state) && !state.detector.responses().has_alternative_to(followed)
-        };
-        let waited = probe_ended.wait_while(state, has_no_choice);
-        let state = waited.unwrap_or_else(PoisonError::into_inner);
-        let waited = probe_ended.wait_timeout_while(state, SEARCH_GRACE, is_open);
-        let (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+        let began = Instant::now();
+        loop {
+            self.probe_hosts(&mut state);
+            let is_open = |state: &mut State| {
+                let responses = state.detector.responses();
+                !(responses.is_complete_without(followed) && responses.has_choice_after(followed))
+            };
+            let waited = probe_ended.wait_timeout_while(state, SEARCH_INTERVAL, is_open);
+            (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+            if state.detector.responses().has_choice_after(followed) || began.elapsed() > SEARCH_MAX
+            {
+                break;
+            }
+        }
 
         let hosts = state.detector.hosts_to_try().into_iter();
         let hosts = hosts.map(|host| source.hosts[host].clone()).collect();

@@ -29,8 +29,9 @@ use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use sys::timeouts::with_slack;
+use tokio::net::TcpStream;
 use tokio::sync::{Notify, mpsc, oneshot};
-use tokio::time::{Instant, interval, sleep_until, timeout_at};
+use tokio::time::{Instant, interval, sleep_until, timeout, timeout_at};
 
 /// Requests that may wait for the connection.
 const WAITING_MAX: usize = 10_000;
@@ -40,6 +41,10 @@ const CANCEL_RESERVE: usize = 2000;
 const FAILOVER_MAX: Duration = Duration::from_secs(3);
 /// Time for a host to close a connection that its log has ended.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(100);
+/// A request that the log has not shown for so long casts doubt on the network.
+const REACH_INTERVAL: Duration = Duration::from_secs(1);
+/// Time for a TCP connection, also if its first packet is lost.
+const REACH_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Requests written together.
 const BATCH_REQUESTS_MAX: usize = 64;
 
@@ -237,6 +242,23 @@ impl Entry {
         tokio::time::sleep(CLOSE_TIMEOUT).await;
     }
 
+    /// Returns when the network to the host has failed, which the log does not show while the host
+    /// still leads. A host that is only slow accepts a new TCP connection.
+    async fn await_unreachable(&self, address: &str) {
+        let mut oldest_before = None;
+        loop {
+            tokio::time::sleep(REACH_INTERVAL).await;
+            let oldest = self.state().sent.keys().next().copied();
+            let is_stuck = oldest.is_some() && oldest == oldest_before;
+            if is_stuck
+                && timeout(with_slack(REACH_TIMEOUT), TcpStream::connect(address)).await.is_err()
+            {
+                return;
+            }
+            oldest_before = oldest;
+        }
+    }
+
     /// Takes in what the log shows. Called by the thread that follows it.
     pub fn on_logged(&self, logged: Vec<Logged>) {
         let mut state = self.state();
@@ -292,12 +314,16 @@ impl Entry {
         let mut search = LeaderSearch::new(self, venue);
         loop {
             let mut connection = search.log_on(&read_password, &diagnose).await;
+            let address = connection.address().to_owned();
             let loss = tokio::select! {
                 served = self.serve(&mut connection, &mut queue) => {
                     let Err(error) = served else { return };
                     Loss::Failed(error)
                 }
                 () = self.await_silent_end() => Loss::Silent,
+                () = self.await_unreachable(&address) => {
+                    Loss::Failed(io::Error::other("the host has become unreachable"))
+                }
             };
             let has_worked = self.is_ready();
             if has_worked {

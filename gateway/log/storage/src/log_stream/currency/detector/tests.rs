@@ -255,6 +255,22 @@ fn after_a_lost_connection_the_hosts_that_respond_come_first_in_the_operators_or
     let stalled = member(Probe { is_stalled: true, ..at(10) });
     let leaderless = member(Probe { has_leader: false, ..at(10) });
     assert_eq!(order([good, good, ahead, good]), [1, 2, 3, 0]);
-    assert_eq!(order([None, None, good, Some(Response::Failed)]), [2, 1, 3, 0]);
+    assert_eq!(order([None, None, good, Some(Response::Failed)]), [2, 3, 1, 0]);
     assert_eq!(order([good, None, stalled, leaderless]), [3, 2, 0, 1]);
+}
+
+#[test]
+fn a_search_waits_for_a_host_that_restarts_rather_than_for_one_that_is_off() {
+    let has_choice = |responses: [Response; 3]| {
+        let mut detector = Detector::new(3);
+        for (host, response) in responses.into_iter().enumerate() {
+            detector.on_response(host, response, SECOND, SECOND);
+        }
+        detector.responses().has_choice_after(0)
+    };
+    let good = Response::Member(at(10));
+    assert!(!has_choice([Response::Failed, Response::Failed, Response::Silent]));
+    assert!(has_choice([Response::Failed, good, Response::Silent]));
+    assert!(has_choice([good, Response::Failed, Response::Silent]));
+    assert!(has_choice([Response::Failed; 3]), "the connection reports their errors");
 }
