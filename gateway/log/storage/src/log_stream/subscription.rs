@@ -162,9 +162,12 @@ pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
     internal::status_and_disk_of(host, key).map(|(status, _)| status)
 }
 
+fn probe_timeouts() -> Timeouts {
+    Timeouts { tcp: with_slack(STATUS_TIMEOUT / 3), total: with_slack(STATUS_TIMEOUT) }
+}
+
 pub(crate) mod internal {
-    use super::{Instant, Kind, Message, STATUS_TIMEOUT, SharedKey, Status, Timeouts};
-    use super::{connect_within, io, with_slack};
+    use super::{Instant, Kind, Message, SharedKey, Status, connect_within, io, probe_timeouts};
     use crate::membership::disks::{DiskSpace, Report};
 
     /// A host's status, and its disk if it reports one.
@@ -176,13 +179,12 @@ pub(crate) mod internal {
         key: &SharedKey,
     ) -> io::Result<(Option<Status>, Option<DiskSpace>)> {
         let began = Instant::now();
-        let total = with_slack(STATUS_TIMEOUT);
-        let timeouts = Timeouts { tcp: with_slack(STATUS_TIMEOUT / 3), total };
+        let timeouts = probe_timeouts();
         let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
         sender.put(&[&[Kind::Status as u8]])?;
         sender.flush()?;
         // A slow name lookup must not make the host look dead.
-        let rest = total.saturating_sub(began.elapsed()).max(timeouts.tcp);
+        let rest = timeouts.total.saturating_sub(began.elapsed()).max(timeouts.tcp);
         let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
         match Message::parse(message) {
             Some(Message::Status(status)) => Ok((status, Report::disk_in(&message[1..]))),
@@ -232,9 +234,15 @@ impl Subscription {
     pub(super) fn request(source: &Source, request: &Request) -> Result<Self, StreamError> {
         let begun = Instant::now();
         loop {
-            let mut errors = Vec::new();
+            let mut errors = Vec::<StreamError>::new();
             for host in &source.hosts {
-                match Self::request_from(host, &source.key, request) {
+                // A host that lags may soon serve the request, so a silent one gets less time.
+                let timeouts = if errors.iter().any(|error| error.lacks(&request.start)) {
+                    probe_timeouts()
+                } else {
+                    Timeouts::total(with_slack(CONNECT_TIMEOUT))
+                };
+                match Self::request_from(host, &source.key, request, timeouts) {
                     Ok(subscription) => return Ok(subscription),
                     Err(error) => errors.push(error),
                 }
@@ -250,9 +258,13 @@ impl Subscription {
         }
     }
 
-    fn request_from(host: &str, key: &SharedKey, request: &Request) -> Result<Self, StreamError> {
+    fn request_from(
+        host: &str,
+        key: &SharedKey,
+        request: &Request,
+        timeouts: Timeouts,
+    ) -> Result<Self, StreamError> {
         let at_host = |error| StreamError::Io { host: host.to_owned(), error };
-        let timeouts = Timeouts::total(with_slack(CONNECT_TIMEOUT));
         let (mut sender, mut receiver) = connect_within(host, key, timeouts).map_err(at_host)?;
         let sent = SentRequest { request: request.clone(), holes: true };
         let json = serde_json::to_vec(&sent).map_err(io::Error::from).map_err(at_host)?;
