@@ -7,7 +7,8 @@ use crate::socket::{
 };
 use crate::trading::LIMIT;
 use crate::web::{Web, accounts, accounts_file};
-use testkit::rig::MIO;
+use std::time::Duration;
+use testkit::rig::{Cable, MIO, http};
 use testkit::wait_until;
 
 const KEY: &str = "A-KEY-OF-THE-CATALOG";
@@ -49,6 +50,32 @@ fn revoking_a_key_closes_its_connections_on_every_instance() {
     venue.operate_ok("deposit 1 BTC 2/CLIENT2");
     assert_eq!(next(&mut bystander).unwrap()["event"]["e"], "balanceUpdate");
     assert_no_secret_in_logs(&venue, &one);
+}
+
+#[test]
+fn an_order_that_has_waited_is_not_sent_if_its_key_is_revoked_by_then() {
+    let venue = venue(MIO);
+    let mut web = web(&venue, "WEB1");
+    let cable = Cable::to(venue.log_stream());
+    web.respawn_from(&cable.address);
+    venue.operate_ok(CREATE);
+    web.await_ready();
+    await_status(&web, KEY, 200);
+    cable.cut();
+    wait_until("it is stale", || http::get(&web.address, "/ready").status == 503);
+    venue.operate_ok(&format!("suspend api-key {KEY}"));
+
+    let order =
+        |key| web.request("POST", key, "order", &format!("{LIMIT}&side=BUY&quantity=1&price=1"));
+    std::thread::scope(|scope| {
+        let [revoked, valid] = [KEY, "CLIENT2"].map(|key| scope.spawn(move || order(key)));
+        // An order that arrives later is rejected at once, with the same response.
+        std::thread::sleep(Duration::from_millis(300));
+        cable.mend();
+        assert_eq!(revoked.join().unwrap().1["code"], -2015);
+        assert_eq!(valid.join().unwrap().0, 200);
+    });
+    assert_eq!(venue.operate_ok("show orders")["rows"].as_array().unwrap().len(), 1);
 }
 
 #[test]

@@ -61,6 +61,9 @@ pub struct Request {
     pub until: Instant,
 }
 
+/// Tells whether a request may still be sent. It is asked just before each attempt.
+pub(crate) type Permit = Box<dyn Fn() -> bool + Send>;
+
 /// What a request has led to.
 #[derive(Default)]
 pub struct VenueResponse {
@@ -100,6 +103,7 @@ struct Sent {
     /// Without a MsgType, only the notice is sent.
     request: Request,
     notice: Option<(Notice, Tag)>,
+    permit: Permit,
     response: oneshot::Sender<VenueResponse>,
 }
 
@@ -165,7 +169,7 @@ impl Entry {
     /// # Errors
     /// There is none in time.
     pub async fn request(&self, request: Request) -> Result<VenueResponse, NoResponse> {
-        self.submit(request, None)?.await
+        self.submit(request, None, Box::new(|| true))?.await
     }
 
     /// Queues a request behind all earlier ones, and returns the wait for its response.
@@ -173,21 +177,24 @@ impl Entry {
         &self,
         request: Request,
         tag: Option<Tag>,
+        permit: Permit,
     ) -> Result<impl Future<Output = Result<VenueResponse, NoResponse>> + use<>, NoResponse> {
         if !is_cancel(request.kind) && self.queue.capacity() <= CANCEL_RESERVE {
             return Err(NoResponse::NotSent);
         }
-        self.enqueue(request, tag.map(|tag| (Notice::Request, tag)))
+        self.enqueue(request, tag.map(|tag| (Notice::Request, tag)), permit)
     }
 
     fn enqueue(
         &self,
         request: Request,
         notice: Option<(Notice, Tag)>,
+        permit: Permit,
     ) -> Result<impl Future<Output = Result<VenueResponse, NoResponse>> + use<>, NoResponse> {
         let deadline = request.until + with_slack(TIMEOUT);
         let (response, responded) = oneshot::channel();
-        self.queue.try_send(Sent { request, notice, response }).map_err(|_| NoResponse::NotSent)?;
+        let sent = Sent { request, notice, permit, response };
+        self.queue.try_send(sent).map_err(|_| NoResponse::NotSent)?;
         Ok(async move {
             match timeout_at(deadline, responded).await {
                 Ok(response) => response.map_err(|_| NoResponse::NotSent),
@@ -208,7 +215,7 @@ impl Entry {
         if matches!(notice, Notice::Rejection(_)) && self.queue.capacity() <= CANCEL_RESERVE {
             return Err(NoResponse::NotSent);
         }
-        self.enqueue(request, Some((notice, about)))
+        self.enqueue(request, Some((notice, about)), Box::new(|| true))
     }
 
     pub(crate) fn set_rules(&self, rules: Rules) {
@@ -401,9 +408,9 @@ impl Entry {
         Some(mark.clone())
     }
 
-    /// Writes a request, unless it is too late for it or its client has gone.
+    /// Writes a request, unless it is too late, its client has gone, or it is no longer permitted.
     fn send(&self, connection: &mut Connection, sent: Sent) {
-        if sent.request.until < Instant::now() || sent.response.is_closed() {
+        if sent.request.until < Instant::now() || sent.response.is_closed() || !(sent.permit)() {
             return; // Dropping the sender tells the client.
         }
         let mut state = self.state();

@@ -6,7 +6,7 @@
 
 use super::terms::Fields;
 use super::{AHEAD_MS, Credentials, PrivateRequest};
-use crate::accounts::entry::{NoResponse, Request, is_cancel};
+use crate::accounts::entry::{NoResponse, Permit, Request, is_cancel};
 use crate::accounts::notices::Notice;
 use crate::accounts::outcomes::{Outcome, Tag};
 use crate::history::orders::OrderKey;
@@ -225,7 +225,7 @@ impl PrivateRequest<'_> {
         {
             return Ok(self.repeated(outcome));
         }
-        let queued = self.trading.entry.submit(request, self.tag(step.number));
+        let queued = self.trading.entry.submit(request, self.tag(step.number), self.permit());
         if step.is_last {
             self.turn.pass();
         }
@@ -241,9 +241,21 @@ impl PrivateRequest<'_> {
             }
             (Some(first), _) => Ok(self.repeated(first)),
             (None, Ok(own)) => Ok(Arc::new(own)),
+            (None, Err(NoResponse::NotSent)) if !self.caller.is_valid(self.app.lead()) => {
+                Err(ApiError::wrong_key())
+            }
             (None, Err(NoResponse::NotSent)) => Err(ApiError::not_ready()),
             (None, Err(NoResponse::Unknown)) => Err(ApiError::unknown_result()),
         }
+    }
+
+    /// Checks the key again if the request has waited since its admission: for a current state, the
+    /// rate limit or a connection.
+    fn permit(&self) -> Permit {
+        let app = Arc::clone(&self.app.partitions()[0]);
+        let caller = self.caller.clone();
+        let admitted_at = self.admitted_at;
+        Box::new(move || admitted_at.elapsed() < POLL_INTERVAL || caller.is_valid(app.lead()))
     }
 
     /// Notes that this is the outcome of an earlier copy.

@@ -129,7 +129,7 @@ impl Caller {
         let key = app.trading.as_ref().and_then(|trading| trading.keys.get(&self.key).ok());
         key.is_some_and(|key| key == self.verified)
             && self.expires_ms().is_none_or(|expiry| now_ms() < expiry)
-            && (self.is_operator || !app.exchange().is_disabled(&self.session))
+            && self.verified.session.is_none_or(|session| !app.exchange().is_disabled(&session))
     }
 
     /// Whether its logon permits unsigned orders and cancels.
@@ -152,6 +152,7 @@ pub(crate) struct PrivateRequest<'a> {
     client: SessionIndex,
     /// `timestamp` and the end of `recvWindow`, in milliseconds.
     valid: (i64, i64),
+    admitted_at: Instant,
     until: Instant,
     identity: Identity,
     /// It has reached its first step (`execution.rs`).
@@ -271,6 +272,7 @@ pub(super) fn admit<'a>(
         caller,
         client,
         valid,
+        admitted_at: Instant::now(),
         until,
         identity,
         has_begun,
