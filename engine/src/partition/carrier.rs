@@ -33,6 +33,9 @@ const CONFIRM_NS: u64 = 10_000_000;
 const WINDOW_ENTRIES: u64 = 1024;
 /// This many entries are confirmed and logged at once, so that a busy queue stays in the cache.
 const CONFIRM_ENTRIES: u64 = WINDOW_ENTRIES / 4;
+/// Longest time for which a returning link stays down for restrictions that its further partition
+/// may lack. It then carries everything but new orders.
+const RESTRICTIONS_WAIT_NS: u64 = 300_000_000;
 /// Commands for one batch, as from a gateway's ring.
 const TURN_COMMANDS_MAX: usize = 170;
 
@@ -91,6 +94,8 @@ pub struct Carrier {
     own: Incarnation,
     /// The version of partition 1's catalog that this partition has copied.
     copied_catalog: u64,
+    /// The version of that catalog whose restrictions it has.
+    restrictions_version: u64,
     timeout_ns: u64,
     connection: Option<Connection>,
     /// Commands for the log, from `taken_bytes` on.
@@ -111,6 +116,14 @@ struct Connection {
     is_sender_logged: bool,
     /// The version of the peer's catalog when it greeted.
     catalog: u64,
+    /// No new order may pass until this partition has the restrictions of this version.
+    required_restrictions: u64,
+    /// When the peer's greeting arrived.
+    greeted_ns: u64,
+    /// This side has accepted that greeting.
+    has_accepted: bool,
+    /// The version of this side's catalog in its last frame.
+    sent_catalog: u64,
     /// The ends of these causes are on their way into the log.
     ended: Causes,
     /// By the peer's last frame.
@@ -147,6 +160,7 @@ impl Carrier {
             timeout_ns,
             own,
             copied_catalog: 0,
+            restrictions_version: 0,
             connection: None,
             inbound,
             taken_bytes: 0,
@@ -189,6 +203,11 @@ impl Carrier {
     /// Notes the version of partition 1's catalog that this partition has copied.
     pub fn set_copied_catalog(&mut self, version: u64) {
         self.copied_catalog = version;
+    }
+
+    /// Notes the version of that catalog whose restrictions this partition has.
+    pub fn set_restrictions_version(&mut self, version: u64) {
+        self.restrictions_version = version;
     }
 
     /// Drops the connection, and logs that the link is down.
@@ -325,6 +344,11 @@ impl Carrier {
             connection.is_sender_logged = false;
         }
 
+        // Once the link is up, partition 1 acknowledges a restriction only when it is here.
+        if self.peer == FIRST && !connection.has_accepted {
+            connection.required_restrictions = frame.introduction.catalog.get();
+        }
+
         // 2. The first frame is the greeting, which says where to resume.
         let Some(before) = connection.peer_head.replace(*peer_head) else {
             // This log lacks its own reports, so orders that have ended may be open again.
@@ -339,6 +363,7 @@ impl Carrier {
             connection.sent_offset = check_greeting(engine, link, &frame)?;
             connection.catalog = frame.introduction.catalog.get();
             connection.delayed = peer_head.queued.get();
+            connection.greeted_ns = now;
             return Ok(());
         };
 
@@ -443,6 +468,11 @@ impl Carrier {
         let link = engine.partitions.link(self.peer).ok_or(LinkError::UnknownPartition)?;
         let awaits_catalog =
             engine.recovery.causes.has(ENDED_BY_LINK) && self.copied_catalog < connection.catalog;
+        if self.restrictions_version.max(self.copied_catalog) >= connection.required_restrictions {
+            connection.required_restrictions = 0;
+        }
+        let lacks_restrictions = connection.required_restrictions != 0;
+        let is_suspended = self.is_suspended || lacks_restrictions;
         let mut entries: &[u8] = &[];
         match (connection.own, connection.peer_head) {
             // The greeting waits until everything from the previous connection is applied.
@@ -456,13 +486,20 @@ impl Carrier {
             (Some(_), None) => return Ok(false),
             // Partition 1 passes on no new order until its greeting is accepted.
             (Some(_), Some(_)) if awaits_catalog => return Ok(false),
+            (Some(_), Some(_))
+                if lacks_restrictions && now < connection.greeted_ns + RESTRICTIONS_WAIT_NS =>
+            {
+                return Ok(false);
+            }
             (Some(own), Some(peer_head)) => {
                 if own.epoch.get() != engine.partitions.epoch {
                     return Err(LinkError::Epoch);
                 }
                 entries = connection.take_entries(link, peer_head.received.get());
                 let unconfirmed = link.received.count - own.received.get();
-                let has_news = own.is_suspended != u8::from(self.is_suspended)
+                let has_news = own.is_suspended != u8::from(is_suspended)
+                    || !connection.is_up
+                        && connection.sent_catalog != engine.admin.catalog.version()
                     || connection.is_recovering != engine.recovery.is_active()
                     || own.definitions.sessions.get() as usize != engine.sessions.len()
                     || own.definitions.instruments.get() as usize != engine.instruments.len();
@@ -481,11 +518,13 @@ impl Carrier {
         let ends_own_stall = connection.own.is_none() && connection.stall.is_some();
         // The frame after the greeting accepts that of the peer, and is due at once.
         connection.sent_ns = if connection.own.is_some() { now } else { 0 };
+        connection.has_accepted = connection.own.is_some();
+        connection.sent_catalog = engine.admin.catalog.version();
         connection.is_recovering = engine.recovery.is_active();
         let own = head_for(engine, link, connection.own.map(|own| own.definitions));
         let own = connection.own.insert(FrameHead {
             version: connection.version,
-            is_suspended: self.is_suspended.into(),
+            is_suspended: is_suspended.into(),
             ..own
         });
         frame.clear();
@@ -563,6 +602,10 @@ impl Connection {
             sender: j::LinkPeer::ZERO,
             is_sender_logged: false,
             catalog: 0,
+            required_restrictions: 0,
+            greeted_ns: now,
+            has_accepted: false,
+            sent_catalog: 0,
             ended: Causes::NONE,
             is_peer_recovering: false,
             is_recovering: false,

@@ -230,6 +230,17 @@ pub fn is_remote(engine: &Engine, comp_id: &[u8; 24]) -> bool {
     engine.find_session(comp_id).is_some_and(|session| engine.sessions[session].is_remote)
 }
 
+/// Whether the link has said that `peer` has this many sessions and instruments; `None`: it is down.
+pub fn has_definitions(
+    engine: &Engine,
+    peer: u8,
+    sessions: usize,
+    instruments: usize,
+) -> Option<bool> {
+    let defined = engine.partitions.link(peer).filter(|link| link.is_up)?.defined;
+    Some(defined.sessions as usize >= sessions && defined.instruments as usize >= instruments)
+}
+
 /// The links of this partition, in the order of their peers.
 #[inline]
 pub fn links(engine: &Engine) -> impl ExactSizeIterator<Item = LinkStatus> {

@@ -48,8 +48,24 @@ pub(crate) struct Header {
     pub(crate) request: j::AdminRequest,
     /// The first step.
     pub(crate) description: Change,
-    /// The last one, which stores an action for the other partitions.
-    sharing: Option<Change>,
+    sharing: Option<Sharing>,
+}
+
+/// What makes a request an action of the whole venue.
+#[derive(Clone)]
+pub(crate) struct Sharing {
+    /// The last step, which stores the action.
+    pub(crate) step: Change,
+    /// In a further partition: the request is not logged once a later restriction has overtaken it.
+    pub(crate) lift: Option<Lift>,
+}
+
+/// An action of partition 1 that lifts the restriction of a subject.
+#[derive(Clone)]
+pub(crate) struct Lift {
+    pub(crate) subject: Vec<u8>,
+    /// Its version in partition 1's catalog.
+    pub(crate) version: u64,
 }
 
 impl Header {
@@ -86,7 +102,7 @@ impl Core {
         parsed: &Arc<Parsed>,
         author: String,
         role: Role,
-        sharing: Option<Change>,
+        sharing: Option<Sharing>,
     ) -> Handled<Response> {
         let request = &parsed.request;
         let command = parsed.command().expect("it is a command");
@@ -334,7 +350,13 @@ impl Core {
 
     pub(crate) async fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
         steps.insert(0, header.description);
-        steps.extend(header.sharing);
+        if let Some(Sharing { step, lift }) = header.sharing {
+            // It may have waited for the shadow engine since it was delivered.
+            if lift.is_some_and(|lift| self.state.borrow().copy.begun.has_overtaken(&lift)) {
+                return Err(Response::unavailable("a later restriction has overtaken it").into());
+            }
+            steps.push(step);
+        }
         let reply = self.submit(Some(header.request), steps).await?;
         assert!(reply.seq != 0, "a request has a sequence, also if it is repeated");
         self.confirm(reply.seq);

@@ -8,6 +8,7 @@ use crate::actions::account;
 use crate::authors::author;
 use crate::catalog::Catalog;
 use crate::commands::Header;
+use crate::partitions::confirmation::Awaited;
 use crate::reply::Body;
 use crate::{Core, Handled};
 use admin::command::Command;
@@ -76,7 +77,8 @@ impl Core {
             let explain = move |it: &mut Catalog| Obstacle::HasOrders.warning(&account, &it.store);
             return Ok(vec![self.io.on_catalog(explain).await]);
         }
-        let mut copied = self.with_copies(Body::Response(response), None, is_dry_run).await;
+        let mut copied =
+            self.with_copies(Body::Response(response), Awaited::default(), is_dry_run).await;
         let mut warnings = vec![format!(
             "account {id} is funded from this deposit on: its balance must cover its orders"
         )];

@@ -139,6 +139,8 @@ pub(crate) struct Io {
     changes: Queue,
     /// The same and revocations, while they are being logged.
     logging: Queue,
+    /// The urgent actions of partition 1, while a further partition executes them.
+    restricting: Queue,
     /// See [`Service::lengthen_timeouts`](crate::Service::lengthen_timeouts).
     pub(crate) timeout_slack: Cell<Duration>,
 }
@@ -245,6 +247,11 @@ impl Io {
     /// Waits only for a change that is being logged, and so never for the shadow engine.
     pub(crate) async fn turn_to_log_change(&self) -> Exclusive<'_> {
         self.take_turn(&self.logging).await
+    }
+
+    /// Waits only for an urgent action that is being executed.
+    pub(crate) async fn turn_to_restrict(&self) -> Exclusive<'_> {
+        self.take_turn(&self.restricting).await
     }
 
     async fn take_turn<'a>(&'a self, queue: &'a Queue) -> Exclusive<'a> {

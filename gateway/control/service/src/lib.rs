@@ -102,6 +102,7 @@ pub use catalog::{Catalog, Loaded, Term};
 pub use host::{Host, Leading};
 pub use io::{CatalogJob, Completion, EngineJob, Output, PeerCall, Ticket, Work};
 pub use link::{AdminInputs, Link, Submission};
+pub use partitions::urgent::{Restriction, restriction_of};
 pub use reply::{Body, Reply};
 pub use request::Inbound;
 
@@ -132,7 +133,7 @@ type Handled<T> = Result<T, Box<Response>>;
 /// The service of one host. Times are nanoseconds of a monotonic clock.
 pub struct Service {
     core: Rc<Core>,
-    /// The reconciler, the copier, and the requests in the order of their arrival.
+    /// The reconciler, the copier, the fetcher of restrictions, and the requests in the order of their arrival.
     tasks: Vec<Pin<Box<dyn Future<Output = ()>>>>,
     tickets: u64,
 }
@@ -195,7 +196,9 @@ impl Service {
         let reconciler = Box::pin(async move { reconciler.reconcile().await });
         let copier = Rc::clone(&core);
         let copier = Box::pin(async move { copier.copy_catalog().await });
-        Self { core, tasks: vec![reconciler, copier], tickets: 0 }
+        let fetcher = Rc::clone(&core);
+        let fetcher = Box::pin(async move { fetcher.fetch_urgent().await });
+        Self { core, tasks: vec![reconciler, copier, fetcher], tickets: 0 }
     }
 
     /// Adds to every timeout, for the tests of real processes.
@@ -272,6 +275,12 @@ impl Service {
     /// In a further partition: the version of partition 1's catalog that it has.
     pub fn copied_catalog(&self) -> u64 {
         self.core.state.borrow().copy.version
+    }
+
+    /// In a further partition: the version of that catalog whose blocks, kills and halts it has.
+    pub fn restrictions_version(&self) -> u64 {
+        let copy = &self.core.state.borrow().copy;
+        copy.urgent.complete_version(copy.version)
     }
 
     /// In a further partition: it has the reference data, or cannot reach partition 1.

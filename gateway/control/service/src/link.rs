@@ -10,11 +10,13 @@ use admin::{Key, Response};
 use app::operator::COMMAND_TIMEOUT;
 use config::planning::revocation::EntityFacts;
 use engine::log::admin_request::{Change, encode};
+use engine::state::admin::catalog::Entry;
 use engine::state::sessions::hours::Calendar;
-use engine::{Log, Partition};
+use engine::{Engine, Log, Partition};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CommandHead;
+use std::any::Any;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -34,14 +36,26 @@ enum Input {
     Runs(Vec<Vec<u8>>),
     Timetable(Timetable),
     FirstPartitionContact,
-    Lookup(Arc<Lookup>, rtrb::Producer<EntityFacts>),
+    Read(Box<dyn HotRead>, Return),
 }
 
-/// A question to the hot engine about one entity. It is shared, so that the hot thread frees
-/// nothing.
-struct Lookup {
-    catalog_key: String,
-    name: String,
+/// The hot thread sends a question back with its answer, so that it frees nothing.
+type Return = rtrb::Producer<Box<dyn HotRead>>;
+
+trait HotRead: Any + Send {
+    fn run(&mut self, engine: &Engine);
+}
+
+/// A question to the hot engine.
+struct Question<F, T> {
+    read: F,
+    answer: Option<T>,
+}
+
+impl<F: Fn(&Engine) -> T + Send + 'static, T: Send + 'static> HotRead for Question<F, T> {
+    fn run(&mut self, engine: &Engine) {
+        self.answer = Some((self.read)(engine));
+    }
 }
 
 /// An input for the partition.
@@ -61,14 +75,9 @@ impl AdminInputs {
             match input {
                 Input::Runs(runs) => partition.submit(runs),
                 Input::FirstPartitionContact => partition.note_first_partition_contact(),
-                Input::Lookup(lookup, mut answer) => {
-                    let Lookup { catalog_key, name } = &*lookup;
-                    let engine = partition.engine();
-                    let _ = answer.push(EntityFacts::read(
-                        engine,
-                        catalog_key.as_bytes(),
-                        name.as_bytes(),
-                    ));
+                Input::Read(mut question, mut back) => {
+                    question.run(partition.engine());
+                    let _ = back.push(question); // The ring has room for it.
                 }
                 Input::Timetable((calendar, lines)) => partition.set_calendar(calendar, &lines),
             }
@@ -141,16 +150,34 @@ impl Core {
         Ok(())
     }
 
-    pub(crate) async fn read_hot_engine(&self, key: &Key) -> Handled<EntityFacts> {
-        let lookup = Arc::new(Lookup { catalog_key: key.in_catalog(), name: key.id.clone() });
-        let (answer, mut facts) = rtrb::RingBuffer::new(1);
-        self.send(Input::Lookup(Arc::clone(&lookup), answer)).await?;
+    /// Runs `read` on the engine's thread, between two turns. It must be brief, and allocate nothing.
+    pub(crate) async fn on_hot_engine<T, F>(&self, read: F) -> Handled<T>
+    where
+        T: Send + 'static,
+        F: Fn(&Engine) -> T + Send + 'static,
+    {
+        let (back, mut returned) = rtrb::RingBuffer::new(1);
+        self.send(Input::Read(Box::new(Question { read, answer: None }), back)).await?;
         let deadline = self.io.deadline(COMMAND_TIMEOUT);
-        while facts.is_empty() && self.io.now() < deadline {
+        // The ring is freed by the thread that drops its last end.
+        while !returned.is_abandoned() && self.io.now() < deadline {
             self.io.pause(CATCH_UP_INTERVAL).await;
         }
-        let silent = |_| Response::unavailable("no response from the engine").into();
-        facts.pop().map_err(silent)
+        let question = returned.pop().ok().map(|question| question as Box<dyn Any>);
+        let answer = question.and_then(|it| it.downcast::<Question<F, T>>().ok()?.answer);
+        answer.ok_or_else(|| Response::unavailable("no response from the engine").into())
+    }
+
+    pub(crate) async fn read_hot_entry(&self, key: Vec<u8>) -> Handled<Option<Entry>> {
+        self.on_hot_engine(move |engine| engine.admin().catalog.get(&key).cloned()).await
+    }
+
+    pub(crate) async fn read_hot_entity(&self, key: &Key) -> Handled<EntityFacts> {
+        let catalog_key = key.in_catalog();
+        let name = key.id.clone();
+        let read =
+            move |it: &Engine| EntityFacts::read(it, catalog_key.as_bytes(), name.as_bytes());
+        self.on_hot_engine(read).await
     }
 
     pub(crate) async fn set_timetable(&self, timetable: Timetable) -> Handled<()> {

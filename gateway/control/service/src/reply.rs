@@ -1,7 +1,7 @@
 //! The replies of the service, and their JSON, which the caller's thread writes.
 
 use crate::operator::host::HostReply;
-use crate::partitions::messages::Polled;
+use crate::partitions::messages::{Polled, UrgentDelivery};
 use crate::peers::Report;
 use admin::Response;
 use admin::current_problems::CurrentProblem;
@@ -37,6 +37,7 @@ pub enum Body {
     Followers(Vec<Follower>),
     Problems(Vec<CurrentProblem>),
     Polled(Polled),
+    Urgent(Option<UrgentDelivery>),
 }
 
 /// What a read lacks of the venue.
@@ -136,6 +137,7 @@ impl Body {
                 if missing.is_empty() { json } else { with(json, "missing", json!(missing)) }
             }
             Self::Polled(polled) => json!(polled),
+            Self::Urgent(delivery) => json!(delivery),
             Self::NotLeader => Value::Null,
             Self::Report(report) => json!(report),
             Self::Drift(drift) => json!(drift),

@@ -3,7 +3,7 @@
 //! Nothing after this file parses a command line. Next: `routing.rs`.
 
 use crate::operator::cluster::ClusterCommand;
-use crate::partitions::messages::{Poll, SurveyRequest};
+use crate::partitions::messages::{Poll, SurveyRequest, UrgentPoll};
 use crate::reply::Reply;
 use admin::command::Command;
 use admin::envelope::{Operation, Relay, Request};
@@ -36,6 +36,7 @@ pub(crate) enum Source {
     Followers,
     Problems,
     Poll(Poll),
+    Urgent(UrgentPoll),
     Survey(Box<SurveyRequest>),
 }
 
@@ -114,6 +115,8 @@ pub(crate) enum Message<F> {
     /// From a further partition to partition 1.
     Poll(Poll),
     /// The same.
+    Urgent(UrgentPoll),
+    /// The same.
     Survey(Box<SurveyRequest>),
 }
 
@@ -148,6 +151,7 @@ impl Inbound {
             Message::Followers => Source::Followers,
             Message::Problems => Source::Problems,
             Message::Poll(poll) => Source::Poll(poll),
+            Message::Urgent(poll) => Source::Urgent(poll),
             Message::Survey(request) => Source::Survey(request),
         }))
     }

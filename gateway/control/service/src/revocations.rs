@@ -70,7 +70,7 @@ impl Core {
         let header = Header::new(id, author, name, arguments, &command.content())?;
         let _logging = self.io.turn_to_log_change().await;
         self.barrier().await?;
-        let Some(plan) = plan(command, self.read_hot_engine(&key).await?) else { return Ok(None) };
+        let Some(plan) = plan(command, self.read_hot_entity(&key).await?) else { return Ok(None) };
         if !plan.problems.is_empty() {
             let result = plan.rejection.unwrap_or(AdminResult::Invalid);
             let response = self.log_rejection(header, result, plan.problems.clone()).await?;

@@ -4,6 +4,7 @@ use crate::authors::{KEY_PREFIX, author};
 use crate::commands::UPGRADE_FIRST;
 use crate::operator::cluster::{self, Begun, ClusterCommand};
 use crate::operator::host::{self, HostReply};
+use crate::partitions::confirmation::Awaited;
 use crate::reply::{Body, Relayed, Reply};
 use crate::request::{Inbound, Line, Message, Parsed, Routed, Source};
 use crate::{Core, Handled, Host, Leading};
@@ -49,6 +50,7 @@ impl Core {
                 self.on_survey(*request).await.map_or_else(Body::from, Body::Response)
             }
             Source::Poll(poll) => Body::Polled(self.on_poll(poll).await),
+            Source::Urgent(poll) => Body::Urgent(self.on_urgent_poll(poll).await),
         };
         body.into()
     }
@@ -238,7 +240,7 @@ impl Core {
             }
             (_, Some(Line::Reload(_)), Some(tables)) => {
                 let body = self.reload(request, author, Arc::clone(tables)).await?;
-                return Ok(self.with_copies(body, None, request.dry_run).await);
+                return Ok(self.with_copies(body, Awaited::default(), request.dry_run).await);
             }
             (Operation::Export(page), ..) => {
                 self.export_page(page, self.begin_export(page.has_balances)).await?

@@ -87,6 +87,9 @@ impl Driver {
             }
             self.has_drift.store(service.has_drift(), Ordering::Relaxed);
             self.joining.copied_catalog.store(service.copied_catalog(), Ordering::Release);
+            self.joining
+                .restrictions_version
+                .store(service.restrictions_version(), Ordering::Release);
             self.joining.has_copied.store(service.has_copied(), Ordering::Release);
             self.has_tried_copying.store(service.has_tried_copying(), Ordering::Release);
             *self.names.lock() = service.names();

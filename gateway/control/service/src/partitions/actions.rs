@@ -92,11 +92,19 @@ impl SharedAction {
 
     /// In partition 1, for a delivery.
     pub(super) fn read(stored: &[u8], engine: &Engine) -> Self {
-        let action: Self = serde_json::from_slice(stored).expect("a leader wrote it");
+        let action = Self::parse(stored);
         let is_outdated = matches!(&action.command, Command::Phase(set) if set.phase != Phase::Halted
             && engine.admin().phase_facts(None).scheduled != Some(set.phase.known()));
-        let request = engine.admin().requests.find(action.id.as_bytes());
-        Self { is_outdated, time_ns: Some(request.map_or(0, |request| request.time)), ..action }
+        Self { is_outdated, time_ns: Some(Self::time_of(&action.id, engine)), ..action }
+    }
+
+    pub(super) fn parse(stored: &[u8]) -> Self {
+        serde_json::from_slice(stored).expect("a leader wrote it")
+    }
+
+    /// The `time_ns` of the action with this id.
+    pub(super) fn time_of(id: &str, engine: &Engine) -> u64 {
+        engine.admin().requests.find(id.as_bytes()).map_or(0, |request| request.time)
     }
 
     pub(super) fn key(&self) -> Vec<u8> {

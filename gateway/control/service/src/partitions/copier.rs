@@ -3,11 +3,12 @@
 //! What this partition's state prevents is *held* and tried again, and delays nothing else.
 
 use super::FIRST;
+use super::action_copy::BegunActions;
 use super::actions::SharedAction;
 use super::backlog::{Backlog, digests};
-use super::messages::{Delivery, Forwarded, Held, Job, Poll, Polled, Sender, Standing};
-use super::restrictions::{lifts_newer_restriction, record_action};
+use super::messages::{Delivery, Held, Job, Poll, Polled, Sender, Standing};
 use super::source::{IS_RIVAL, POLL_TIME};
+use super::urgent::fetcher::UrgentProgress;
 use crate::authors::author;
 use crate::commands::Header;
 use crate::io::NEVER;
@@ -15,7 +16,6 @@ use crate::reply::Body;
 use crate::request::{Message, Parsed};
 use crate::{Catalog, Core, Handled, bounds};
 use admin::client::Failure;
-use admin::reference::Role;
 use admin::{Fields, Response};
 use config::planning::copy::Copied;
 use config::planning::draft::Draft;
@@ -24,7 +24,6 @@ use engine::Engine;
 use engine::log::admin_request::Change;
 use engine::state::partitions::incarnation::{epoch_of, last_linked};
 use engine::state::recovery::{Causes, causes_of};
-use sbe_schemas::types::AdminResult;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -81,6 +80,8 @@ pub(crate) struct CopyStatus {
     pub(crate) problems: Vec<String>,
     /// Why partition 1 does not accept this data directory.
     pub(crate) refusal: Option<String>,
+    pub(crate) urgent: UrgentProgress,
+    pub(crate) begun: BegunActions,
 }
 
 impl Core {
@@ -137,6 +138,8 @@ impl Core {
         if copier.poll.token.is_none() {
             copier.entities = Vec::new();
             copier.actions = Vec::new();
+            // Partition 1 may have been restored, and then uses its versions again.
+            self.state.borrow_mut().copy.begun = BegunActions::default();
             timeout = COMPARISON_TIMEOUT;
             copier.poll =
                 self.first_poll(std::mem::take(&mut copier.poll)).await.map_err(own_error)?;
@@ -207,7 +210,16 @@ impl Core {
             offered_to: None,
         });
         let standing = Some(standing.await?);
-        Ok(Poll { partition, sender, standing, digests, is_new, ..Poll::default() })
+        let has_urgent_poll = true;
+        Ok(Poll {
+            partition,
+            sender,
+            standing,
+            digests,
+            is_new,
+            has_urgent_poll,
+            ..Poll::default()
+        })
     }
 
     async fn take(&self, delivery: Delivery, copier: &mut Copier) -> Handled<()> {
@@ -240,7 +252,7 @@ impl Core {
         let held = if may_be_ready { std::mem::take(&mut copier.actions) } else { Vec::new() };
         for action in held.into_iter().chain(actions.into_iter().map(|(at, it)| Item::new(at, it)))
         {
-            let response = self.copy_action(&action.it).await?;
+            let response = self.copy_action(action.version, &action.it).await?;
             copier.poll.affected.push((action.version, response.affected));
             let problem =
                 response.error.map(|error| format!("{}: {error}", action.it.command.name()));
@@ -278,7 +290,7 @@ impl Core {
         status.problems = problems;
     }
 
-    fn copy_header(&self) -> Handled<Header> {
+    pub(super) fn copy_header(&self) -> Handled<Header> {
         let id = self.fixed.host.random_id();
         let is_first = self.partitions().is_some_and(|(own, _)| own == FIRST);
         let author = author(if is_first { "adoption" } else { "partition-1" }, self.fixed.name());
@@ -365,47 +377,7 @@ impl Core {
         self.change(self.copy_header()?, false, draft).await
     }
 
-    /// Executes an action under the id and author that it has in partition 1, unless that is done.
-    async fn copy_action(&self, action: &SharedAction) -> Handled<Response> {
-        let key = action.key();
-        let stored = action.stored();
-        let is_done = move |_: &mut Catalog, engine: &Engine| {
-            engine.admin().catalog.get(&key).is_some_and(|entry| entry.value() == stored)
-        };
-        if self.on_engine(is_done).await? {
-            return Ok(Response::of(AdminResult::Done));
-        }
-        let copied = action.clone();
-        if self.on_engine(move |_, engine| lifts_newer_restriction(&copied, engine)).await? {
-            tracing::warn!(
-                "request {} of partition 1 is skipped: it would lift a block or halt that was set here later. Send it again to lift that",
-                action.id
-            );
-            return self.log(self.copy_header()?, vec![action.step()]).await;
-        }
-        // What is in force for a new partition has neither.
-        let is_stored = !action.id.is_empty();
-        let author = if is_stored { action.author.clone() } else { self.copy_header()?.author() };
-        let mut id = if is_stored { action.id.clone() } else { self.fixed.host.random_id() };
-        loop {
-            let command = action.to_execute();
-            let author = author.clone();
-            let role = Role::Administrator;
-            let forwarded = Forwarded { id, dry_run: false, command, author, role };
-            let parsed = Parsed::new(forwarded.request(), 0);
-            let copied = action.clone();
-            let step = self.on_engine(move |_, engine| record_action(&copied, engine)).await?;
-            let step = is_stored.then_some(step);
-            let response = self.command(&parsed, forwarded.author, role, step).await?;
-            if !response.repeated && response.logged_result() != Some(AdminResult::RequestIdReused)
-            {
-                return Ok(response);
-            }
-            id = self.fixed.host.random_id();
-        }
-    }
-
-    async fn do_job(&self, job: Job) -> Body {
+    pub(super) async fn do_job(&self, job: Job) -> Body {
         let result = match job {
             Job::Execute(it) if !it.dry_run && revoked_by(&it.command).is_some() => {
                 self.revoke_for_first(&it).await

@@ -2,11 +2,13 @@
 
 use super::FIRST;
 use super::actions::{Reach, SharedAction, reach_of};
+use super::confirmation::Awaited;
 use super::differences::moves_instrument;
 use super::funds::{Prepared, moves_money};
 use super::messages::{Forwarded, Job};
 use super::restrictions::record_restriction;
-use super::source::PARTITION_TIMEOUT;
+use super::urgent::restriction_of;
+use crate::commands::Sharing;
 use crate::reply::{Body, Relayed};
 use crate::request::Parsed;
 use crate::{Core, Handled};
@@ -41,20 +43,32 @@ impl Core {
             author: author.clone(),
             role,
         };
-        if revoked_by(command).is_some()
+        let revoked = revoked_by(command);
+        let awaited_for = |response: &Response, action: Option<&SharedAction>| Awaited {
+            key: match &revoked {
+                Some(entity) => Some(entity.in_catalog().into_bytes()),
+                None => action.map(SharedAction::key),
+            },
+            restriction: restriction_of(command, &response.changes),
+            revocation: revoked.is_some().then(forwarded),
+        };
+        if revoked.is_some()
             && command.is_permitted(role)
             && !request.dry_run
             && self.partitions().is_none_or(|(own, _)| own == FIRST)
             && self.is_shadow_behind().await
             && let Some(response) = self.revoke_at_once(&request.id, &author, command).await?
         {
-            return Ok(self.revoke_elsewhere(response, forwarded()).await);
+            let awaited = awaited_for(&response, None);
+            return Ok(self.with_copies(Body::Response(response), awaited, false).await);
         }
         let partitions = self.partitions().filter(|_| command.is_permitted(role));
         let Some((own, count)) = partitions else {
             let response = self.command(parsed, author, role, None).await?;
             // It may have added the first further partition.
-            return Ok(self.with_copies(Body::Response(response), None, request.dry_run).await);
+            return Ok(self
+                .with_copies(Body::Response(response), Awaited::default(), request.dry_run)
+                .await);
         };
         let mut reach = match reach_of(command, &self.view().names) {
             Reach::Only(home) if home == u64::from(own) || !(1..=count.into()).contains(&home) => {
@@ -93,7 +107,8 @@ impl Core {
         if own == FIRST && reach == Reach::Running {
             unmatched = self.describe_unmatched_transfers().await?;
         }
-        let mut response = self.command(parsed, author.clone(), role, step).await?;
+        let sharing = step.map(|step| Sharing { step, lift: None });
+        let mut response = self.command(parsed, author.clone(), role, sharing).await?;
         if moves_money(command) {
             // A copy of a waiting debit gets the result of the first.
             while response.logged_result() == Some(AdminResult::InProgress) {
@@ -121,8 +136,8 @@ impl Core {
             self.preview_action_elsewhere(action, role, &mut response).await;
         }
         if own == FIRST && (reach != Reach::Local || approves_control) {
-            let key = action.map(|action| action.key());
-            return Ok(self.with_copies(Body::Response(response), key, request.dry_run).await);
+            let awaited = awaited_for(&response, action.as_ref());
+            return Ok(self.with_copies(Body::Response(response), awaited, request.dry_run).await);
         }
         Ok(self.with_own_outcome(response, command, reach, own, request.dry_run).await)
     }
@@ -221,42 +236,5 @@ impl Core {
                 )),
             }
         }
-    }
-
-    /// Waits for the other partitions to copy what a command has stored in partition 1: the action
-    /// with this key, or else its changes.
-    pub(crate) async fn with_copies(
-        &self,
-        mut body: Body,
-        action: Option<Vec<u8>>,
-        is_dry_run: bool,
-    ) -> Body {
-        let others = self.further_partitions();
-        let Some(response) =
-            body.response_mut().filter(|it| it.ok && !is_dry_run && !others.is_empty())
-        else {
-            return body;
-        };
-        let changed = response.changes.iter().map(|change| change.key.in_catalog().into_bytes());
-        let keys: Vec<Vec<u8>> = action.map_or_else(|| changed.collect(), |key| vec![key]);
-        let stored = self.on_engine(move |_, engine| {
-            let catalog = &engine.admin().catalog;
-            let entries = keys.iter().filter_map(|key| Some(catalog.get(key)?.version()));
-            (catalog.version(), Vec::from_iter(entries))
-        });
-        let stored = stored.await;
-        let deadline = self.io.deadline(PARTITION_TIMEOUT);
-        let mut outcomes = vec![PartitionOutcome::new(FIRST, None)];
-        for partition in others {
-            let affected = match &stored {
-                Ok((version, entries)) => {
-                    self.await_copy(partition, *version, entries, response.sequence, deadline).await
-                }
-                Err(_) => Err("partition 1 is busy, and passes it on later".into()),
-            };
-            response.affected += affected.as_ref().unwrap_or(&0);
-            outcomes.push(PartitionOutcome::new(partition, affected.err()));
-        }
-        body.with_outcomes(outcomes)
     }
 }

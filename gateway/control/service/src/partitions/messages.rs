@@ -33,6 +33,58 @@ pub(crate) struct Poll {
     pub(super) affected: Vec<(u64, u32)>,
     /// The responses to the delivery's jobs.
     pub(super) results: Vec<(u64, Value)>,
+    /// When the copy begins: the sender also sends an [`UrgentPoll`]. Release 0.6.0 does not.
+    #[serde(default)]
+    pub(super) has_urgent_poll: bool,
+}
+
+/// Confirms the last [`UrgentDelivery`], and requests the next.
+#[derive(Clone, Deserialize, Serialize)]
+pub(crate) struct UrgentPoll {
+    pub(super) partition: u8,
+    pub(super) sender: Sender,
+    /// The version of the catalog that the sender's copy has.
+    pub(super) copied_version: u64,
+    /// Of that delivery.
+    pub(super) position: Option<UrgentPosition>,
+    /// The versions of the actions that the sender has left to the copy.
+    pub(super) deferred: Vec<u64>,
+    /// The orders that the delivery has cancelled, by the version of an action.
+    pub(super) affected: Vec<(u64, u32)>,
+    /// The responses to the delivery's jobs; `None`: the job must follow the copy.
+    pub(super) results: Vec<(u64, Option<Value>)>,
+}
+
+impl UrgentPoll {
+    pub(super) const fn new(partition: u8, sender: Sender) -> Self {
+        Self {
+            partition,
+            sender,
+            copied_version: 0,
+            position: None,
+            deferred: Vec::new(),
+            affected: Vec::new(),
+            results: Vec::new(),
+        }
+    }
+}
+
+/// How far a process of partition 1 has searched its catalog for urgent actions.
+#[derive(Clone, Copy, Deserialize, Serialize)]
+pub(super) struct UrgentPosition {
+    pub(super) process: u64,
+    pub(super) version: u64,
+}
+
+/// The response to an [`UrgentPoll`].
+#[derive(Deserialize, Serialize)]
+pub struct UrgentDelivery {
+    pub(super) position: UrgentPosition,
+    /// Each with the version of its entry.
+    pub(super) actions: Vec<(u64, SharedAction)>,
+    /// The version of the newest restriction up to `position` that only the copy brings.
+    pub(super) in_order: Option<u64>,
+    pub(super) jobs: Vec<(u64, Forwarded)>,
 }
 
 /// What shows whether a partition or partition 1 was restored.

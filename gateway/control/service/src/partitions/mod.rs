@@ -8,11 +8,14 @@
 //! Partition 1 owns the catalog, which also has the last of each action for the whole venue
 //! (`actions.rs`). The others poll for what differs from theirs, so partition 1 needs no address of
 //! them, and neither side stores a position. `messages.rs` has what they exchange.
+//! Restrictions also take a faster way (`urgent/`), and `confirmation.rs` waits for either.
 //! `reads.rs` and `funds.rs` make them one venue for queries and for the ledger. `restores.rs`
 //! precedes a copy.
 
+pub(crate) mod action_copy;
 pub(crate) mod actions;
 pub(crate) mod backlog;
+pub(crate) mod confirmation;
 pub(crate) mod copier;
 mod differences;
 mod fan_out;
@@ -31,6 +34,7 @@ mod sums;
 mod survey;
 pub(crate) mod transfers;
 mod trial;
+pub(crate) mod urgent;
 
 use crate::Core;
 
@@ -50,11 +54,12 @@ impl Core {
         FIRST + 1..=self.partitions().filter(|(own, _)| *own == FIRST).map_or(FIRST, |it| it.1)
     }
 
-    /// Whether this partition has logged that its link to another is up.
+    /// Whether this partition has logged that its link to another is up. If its own engine does not
+    /// respond, the other partition is not called down.
     async fn is_linked(&self, peer: u8) -> bool {
-        let is_up = self.on_engine(move |_, engine| {
+        let is_up = self.on_hot_engine(move |engine| {
             engine::state::partitions::links(engine).any(|link| link.peer == peer && link.is_up)
         });
-        is_up.await.is_ok_and(|is_up| is_up)
+        is_up.await.unwrap_or(true)
     }
 }

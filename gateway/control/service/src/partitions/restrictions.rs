@@ -9,14 +9,14 @@ use admin::command::Command;
 use admin::reference::Phase;
 use admin::request::Action;
 use config::planning::store::document;
-use engine::Engine;
 use engine::log::admin_request::Change;
+use engine::state::admin::catalog::Entry;
 
 /// Begins the catalog key of a restriction. Partitions do not copy these.
 const PREFIX: &[u8] = b"restricted-at/";
 
 /// What a command for all instruments does to the restriction with this catalog key.
-enum Effect {
+pub(super) enum Effect {
     Sets(Vec<u8>),
     Lifts(Vec<u8>),
 }
@@ -29,29 +29,22 @@ pub(super) fn record_restriction(command: &Command, utc_ns: u64) -> Option<Chang
     Some(step)
 }
 
-/// The step that stores an action of partition 1, and the time of the restriction that it sets.
-pub(super) fn record_action(action: &SharedAction, engine: &Engine) -> Change {
+/// The step that stores an action of partition 1, and its time under the key of the restriction
+/// that it sets, unless that has a later one.
+pub(super) fn record_action(action: &SharedAction, key: &[u8], restricted_at: u64) -> Change {
     let mut step = action.step();
-    if let (Some(Effect::Sets(key)), Some(time_ns)) = (effect_of(&action.command), action.time_ns)
-        && restricted_at(&key, engine) < time_ns
-    {
-        step.put(&key, &document(&time_ns));
+    if let Some(time_ns) = action.time_ns.filter(|time_ns| restricted_at < *time_ns) {
+        step.put(key, &document(&time_ns));
     }
     step
 }
 
-pub(super) fn lifts_newer_restriction(action: &SharedAction, engine: &Engine) -> bool {
-    let Some(Effect::Lifts(key)) = effect_of(&action.command) else { return false };
-    action.time_ns.is_some_and(|time_ns| time_ns < restricted_at(&key, engine))
-}
-
-/// 0: never.
-fn restricted_at(key: &[u8], engine: &Engine) -> u64 {
-    let entry = engine.admin().catalog.get(key);
+/// The time in the catalog entry of a restriction; 0: there has been none.
+pub(super) fn restricted_at(entry: Option<Entry>) -> u64 {
     entry.map_or(0, |entry| serde_json::from_slice(entry.value()).expect("a leader wrote it"))
 }
 
-fn effect_of(command: &Command) -> Option<Effect> {
+pub(super) fn effect_of(command: &Command) -> Option<Effect> {
     let market = [PREFIX, b"market"].concat();
     match command {
         Command::Phase(set) if set.phase == Phase::Halted => Some(Effect::Sets(market)),

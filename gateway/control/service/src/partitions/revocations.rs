@@ -1,54 +1,84 @@
 //! Takes a revocation to the other partitions while a shadow engine is behind.
 //!
-//! The copy of the catalog passes through the shadow engines of both sides. So partition 1 sends
-//! the command as a job, and a further partition takes it out of a delivery. The copy follows.
+//! The copy of the catalog passes through the shadow engines of both sides. If it is late,
+//! partition 1 sends the command as an urgent job. A further partition that was cut off takes it out
+//! of a delivery. The copy follows.
 
 use super::messages::{Forwarded, Job};
+use super::source::Absence;
 use crate::authors::author;
 use crate::reply::Body;
 use crate::{Core, Handled};
 use admin::Response;
-use admin::partitions::PartitionOutcome;
+use admin::entity::status_of;
+use admin::reference::Status;
 use config::planning::copy::Copied;
 use config::planning::revocation::revoked_by;
+use config::planning::store::fields;
+use sbe_schemas::types::AdminResult;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+/// A copy that arrives in this time needs no job.
+const COPY_TIME: Duration = Duration::from_millis(100);
+/// Time for the confirmation of a copy that has overtaken the job.
+const COUNT_TIME: Duration = Duration::from_secs(1);
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// A delivery with more revocations is a comparison of whole catalogs, or an import.
 const DELIVERED_MAX: usize = 32;
 
-const PENDING: &str = "it has not confirmed this, and catches up by itself. Until then, \
-    `operate --partition` can `kill` the session there";
-
 impl Core {
-    /// In partition 1, after it has logged the revocation.
-    pub(super) async fn revoke_elsewhere(
+    /// In partition 1, after it has logged the revocation in this version of the catalog. Returns the
+    /// partitions that have executed the job, with the orders that it has cancelled there.
+    pub(super) async fn revoke_where_copy_is_late(
         &self,
-        mut response: Response,
-        command: Forwarded,
-    ) -> Body {
-        let others = Vec::from_iter(self.further_partitions());
-        if others.is_empty() || !response.ok {
-            return Body::Response(response);
+        version: u64,
+        command: &Forwarded,
+    ) -> BTreeMap<u8, u32> {
+        let deadline = self.io.after(COPY_TIME);
+        let mut late = Vec::new();
+        for partition in self.further_partitions() {
+            let has_copy = || (self.peer(partition).version >= version).then_some(());
+            if matches!(
+                self.await_partition(partition, deadline, has_copy).await,
+                Err(Absence::Slow)
+            ) {
+                late.push(partition);
+            }
         }
         let job = || Job::Execute(Box::new(command.clone()));
-        let results = self.run_jobs_briefly(&others, job, TIMEOUT).await;
-        let mut outcomes = vec![PartitionOutcome::new(super::FIRST, None)];
-        for partition in others {
-            let theirs = results.get(&partition).and_then(|json| Response::deserialize(json).ok());
-            let affected = theirs.filter(|theirs| theirs.ok).map(|theirs| theirs.affected);
-            response.affected += affected.unwrap_or(0);
-            outcomes
-                .push(PartitionOutcome::new(partition, affected.is_none().then(|| PENDING.into())));
+        let results = self.run_jobs_briefly(&late, job, TIMEOUT).await;
+        let mut revoked = BTreeMap::new();
+        let deadline = self.io.after(COUNT_TIME);
+        for (partition, json) in results {
+            let Some(response) = Response::deserialize(json).ok().filter(|it| it.ok) else {
+                continue;
+            };
+            // If the copy was first after all, its confirmation has the cancelled orders.
+            let has_copy = || (self.peer(partition).version >= version).then_some(());
+            if !response.changes.is_empty()
+                || self.await_partition(partition, deadline, has_copy).await.is_err()
+            {
+                revoked.insert(partition, response.affected);
+            }
         }
-        Body::Response(response).with_outcomes(outcomes)
+        revoked
     }
 
     /// In a further partition: that job.
     pub(super) async fn revoke_for_first(&self, job: &Forwarded) -> Handled<Body> {
-        let response = self.revoke_at_once(&job.id, &job.author, &job.command).await?;
-        response.map(Body::Response).ok_or_else(|| self.owned_by_first())
+        if let Some(response) = self.revoke_at_once(&job.id, &job.author, &job.command).await? {
+            return Ok(Body::Response(response));
+        }
+        // A delivery may have closed it already, and a closed entity has no revocation.
+        let key = revoked_by(&job.command).expect("the job is a revocation");
+        let entry = self.read_hot_entry(key.in_catalog().into_bytes()).await?;
+        let entry = entry.filter(|entry| !entry.value().is_empty());
+        match entry.map(|entry| status_of(&fields(entry.value()))) {
+            Some(Status::Closed) => Ok(Body::Response(Response::of(AdminResult::Done))),
+            _ => Err(self.owned_by_first()),
+        }
     }
 
     /// In a further partition, before it copies these entities.

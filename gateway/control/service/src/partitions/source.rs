@@ -3,6 +3,7 @@
 use super::backlog::Backlog;
 use super::messages::{Delivery, Held, Job, Poll, Polled};
 use super::reads::Read;
+use super::urgent::source::UrgentPeer;
 use crate::controls::is_known_under;
 use crate::{Catalog, Core, Handled};
 use admin::Response;
@@ -40,15 +41,16 @@ pub(crate) struct Peer {
     /// The version of the catalog that is complete with the last delivery; `None`: more follow.
     delivered: Option<u64>,
     /// The same once it is confirmed.
-    version: u64,
+    pub(super) version: u64,
     held: Vec<Held>,
     /// Its process does not continue the log that was linked last.
     pub(super) is_set_back: bool,
     affected: VecDeque<Cancelled>,
     /// Not delivered yet.
-    jobs: Vec<(u64, Job)>,
+    pub(super) jobs: Vec<(u64, Job)>,
     /// Of the jobs that a caller waits for.
-    results: BTreeMap<u64, Option<Value>>,
+    pub(super) results: BTreeMap<u64, Option<Value>>,
+    pub(super) urgent: UrgentPeer,
 }
 
 /// Why a wait for a partition has ended.
@@ -107,7 +109,7 @@ impl Core {
         if begins && let Some(response) = self.check_standing(&poll).await? {
             return Ok(response);
         }
-        let Poll { token, digests, is_new, held, affected, results, .. } = poll;
+        let Poll { token, digests, is_new, held, affected, results, has_urgent_poll, .. } = poll;
         let next = self.fixed.host.random_id();
         {
             let mut peer = self.peer(partition);
@@ -117,6 +119,7 @@ impl Core {
                 None => {
                     peer.version = 0;
                     peer.delivered = None;
+                    peer.urgent.is_polling = has_urgent_poll;
                 }
             }
             peer.token.clone_from(&next);
@@ -188,43 +191,12 @@ impl Core {
         }
     }
 
-    /// Waits until a partition has this version of the catalog. Returns the orders that these entries
-    /// have cancelled there, or why it lacks one. Without `entries`, everything counts.
-    pub(super) async fn await_copy(
-        &self,
-        partition: u8,
-        version: u64,
-        entries: &[u64],
-        request: Option<u64>,
-        deadline: u64,
-    ) -> Result<u32, String> {
-        let has_it = || (self.peer(partition).version >= version).then_some(());
-        let waited = self.await_partition(partition, deadline, has_it).await;
-        waited.map_err(|absence| format!("it {}, and catches up by itself", absence.describe()))?;
-        let mut peer = self.peer(partition);
-        let held = peer.held.iter().find(|it| entries.is_empty() || entries.contains(&it.version));
-        if let Some(held) = held {
-            return Err(format!("it keeps trying. {}", held.problem));
-        }
-        // For a retry, `entries` can be those of a later request.
-        let mut orders = 0;
-        for cancelled in &mut peer.affected {
-            if cancelled.request.is_none() && entries.contains(&cancelled.version) {
-                cancelled.request = request;
-            }
-            if request.is_some() && cancelled.request == request {
-                orders += cancelled.orders;
-            }
-        }
-        Ok(orders)
-    }
-
-    /// Has a partition do a job, after it has copied the catalog.
+    /// Has a partition do a job. Unless that is urgent, the partition first copies the catalog.
     pub(super) async fn run_job(&self, partition: u8, job: Job) -> Handled<Value> {
         if !self.is_linked(partition).await {
             return Err(Response::unavailable(format!("partition {partition} is down")).into());
         }
-        let rules = self.on_engine(move |_, engine| rules_of_peer(engine, partition)).await?;
+        let rules = self.on_hot_engine(move |engine| rules_of_peer(engine, partition)).await?;
         let is_known = match &job {
             Job::Execute(forwarded) => is_known_under(&forwarded.command, rules),
             Job::Read(read) => read.is_known_under(rules),
@@ -236,15 +208,14 @@ impl Core {
         }
         let is_read = matches!(job, Job::Read(_));
         let number = self.io.next_number();
-        self.peer(partition).jobs.push((number, job));
-        self.peer(partition).results.insert(number, None);
+        self.peer(partition).queue_job(number, job);
         self.io.wake();
         let result = || self.peer(partition).results.get_mut(&number)?.take();
         let deadline = self.io.deadline(PARTITION_TIMEOUT);
         let result = self.await_partition(partition, deadline, result).await;
         let mut peer = self.peer(partition);
         peer.results.remove(&number);
-        let is_unsent = peer.jobs.extract_if(.., |(it, _)| *it == number).count() != 0;
+        let is_unsent = peer.withdraw_job(number);
         result.map_err(|absence| {
             let cause = format!("partition {partition} {}", absence.describe());
             if is_unsent || is_read {
@@ -291,8 +262,7 @@ impl Core {
     ) -> BTreeMap<u8, Value> {
         let number = self.io.next_number();
         for partition in partitions {
-            self.peer(*partition).jobs.push((number, job()));
-            self.peer(*partition).results.insert(number, None);
+            self.peer(*partition).queue_job(number, job());
         }
         self.io.wake();
 
@@ -302,7 +272,7 @@ impl Core {
             .await;
         let take_result = |partition: &u8| {
             let mut peer = self.peer(*partition);
-            peer.jobs.retain(|(other, _)| *other != number);
+            peer.withdraw_job(number);
             Some((*partition, peer.results.remove(&number)??))
         };
         partitions.iter().filter_map(take_result).collect()
@@ -334,12 +304,41 @@ impl Peer {
     fn confirm(&mut self, held: Vec<Held>, affected: Vec<(u64, u32)>, results: Vec<(u64, Value)>) {
         self.version = self.delivered.unwrap_or(self.version);
         self.held = held;
-        let unclaimed = |(version, orders)| Cancelled { version, orders, request: None };
-        self.affected.extend(affected.into_iter().map(unclaimed));
-        self.affected.drain(..self.affected.len().saturating_sub(AFFECTED_MAX));
+        self.add_affected(affected);
         for (job, response) in results {
             self.results.entry(job).and_modify(|place| *place = Some(response));
         }
+    }
+
+    /// Both polls report the orders of an urgent action, which count once.
+    pub(super) fn add_affected(&mut self, affected: Vec<(u64, u32)>) {
+        for (version, orders) in affected {
+            if orders != 0 && self.affected.iter().all(|known| known.version != version) {
+                self.affected.push_back(Cancelled { version, orders, request: None });
+                self.affected.drain(..self.affected.len().saturating_sub(AFFECTED_MAX));
+            }
+        }
+    }
+
+    /// The orders that these entries of a request have cancelled. For a retry, `entries` can be
+    /// those of a later request.
+    pub(super) fn claim_affected(&mut self, entries: &[u64], request: Option<u64>) -> u32 {
+        let mut orders = 0;
+        for cancelled in &mut self.affected {
+            if cancelled.request.is_none() && entries.contains(&cancelled.version) {
+                cancelled.request = request;
+            }
+            if request.is_some() && cancelled.request == request {
+                orders += cancelled.orders;
+            }
+        }
+        orders
+    }
+
+    /// Why the partition holds one of these entries. Without `entries`, all count.
+    pub(super) fn problem_of(&self, entries: &[u64]) -> Option<String> {
+        let held = self.held.iter().find(|it| entries.is_empty() || entries.contains(&it.version));
+        held.map(|held| held.problem.clone())
     }
 }
 

@@ -35,6 +35,8 @@ pub struct Joining {
     pub has_copied: AtomicBool,
     /// The version of partition 1's catalog that it has.
     pub copied_catalog: AtomicU64,
+    /// The version of that catalog whose blocks, kills and halts it has.
+    pub restrictions_version: AtomicU64,
     /// Partition 1 has accepted this process.
     pub has_linked: AtomicBool,
 }
@@ -161,6 +163,8 @@ impl Links {
         for peer in &mut self.peers {
             peer.carrier.set_suspended(self.health.disk_is_low());
             peer.carrier.set_copied_catalog(self.joining.copied_catalog.load(Ordering::Acquire));
+            let restrictions_version = self.joining.restrictions_version.load(Ordering::Acquire);
+            peer.carrier.set_restrictions_version(restrictions_version);
             let sent = peer.send(engine, now);
             peer.on_result(sent);
             if peer.carrier.is_up() {

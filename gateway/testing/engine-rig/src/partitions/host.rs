@@ -27,6 +27,11 @@ pub trait Administration: Sized {
         Some(0)
     }
 
+    /// The version of that catalog whose blocks, kills and halts it has.
+    fn restrictions_version(&self) -> u64 {
+        0
+    }
+
     /// Passes messages between the partitions' administrations, once in each step.
     fn exchange_calls(_venue: &mut Venue<Self>) {}
 }
@@ -92,6 +97,7 @@ impl<A: Administration> Venue<A> {
         for (_, carrier) in carriers.iter_mut() {
             carrier.set_suspended(self.is_suspended);
             carrier.set_copied_catalog(admin.copied_catalog().unwrap_or(0));
+            carrier.set_restrictions_version(admin.restrictions_version());
         }
 
         let was_live = partition.is_live();

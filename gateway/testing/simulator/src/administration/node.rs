@@ -125,6 +125,10 @@ impl Node {
         self.service.has_copied().then(|| self.service.copied_catalog())
     }
 
+    pub(crate) fn restrictions_version(&self) -> u64 {
+        self.service.restrictions_version()
+    }
+
     pub(crate) fn store(&self) -> &Store {
         self.catalog.store()
     }

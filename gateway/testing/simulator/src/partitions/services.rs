@@ -21,6 +21,10 @@ pub struct Served {
     responses: rtrb::Producer<OperatorResponse>,
     answers: Answers,
     calls: Vec<Call>,
+    /// Its shadow engine stands, as in an overload.
+    pub is_shadow_held: bool,
+    /// Its calls to partition 1 fail, whatever the state of the link.
+    pub are_calls_cut: bool,
 }
 
 /// A call that partition 1 is executing.
@@ -36,7 +40,15 @@ impl Served {
     pub(super) fn new(config: Config, seed: u64) -> Self {
         let setup = Setup { config, cluster: None, reference: Arc::default(), planted: None };
         let (node, responses) = Node::new(setup, seed);
-        Self { node, seed, responses, answers: Answers::new(), calls: Vec::new() }
+        Self {
+            node,
+            seed,
+            responses,
+            answers: Answers::new(),
+            calls: Vec::new(),
+            is_shadow_held: false,
+            are_calls_cut: false,
+        }
     }
 
     pub(super) fn take_reply(&mut self, caller: Caller) -> Option<Value> {
@@ -53,7 +65,7 @@ impl Administration for Served {
         self.node.incarnation = own;
         self.node.serve_partition(partition, true, now).unwrap();
         // The shadow engine stands between two batches.
-        self.node.is_busy = !partition.is_idle() && !partition.log().hangs;
+        self.node.is_busy = self.is_shadow_held || !partition.is_idle() && !partition.log().hangs;
         self.node.turn(now, partition.engine());
     }
 
@@ -75,11 +87,16 @@ impl Administration for Served {
         self.node.copied_catalog()
     }
 
+    fn restrictions_version(&self) -> u64 {
+        self.node.restrictions_version()
+    }
+
     fn exchange_calls(venue: &mut Venue<Self>) {
         let (first, further) = venue.hosts.split_first_mut().unwrap();
         let first = &mut first.admin;
         for (host, &is_cut) in further.iter_mut().zip(&venue.is_cut[1..]) {
-            let Self { node, calls, .. } = &mut host.admin;
+            let Self { node, calls, are_calls_cut, .. } = &mut host.admin;
+            let is_cut = is_cut || *are_calls_cut;
             for call in std::mem::take(&mut node.calls) {
                 if is_cut || !first.node.leads() {
                     node.complete(call.complete(Err(Failure::Unreachable("no route".into()))));

@@ -79,6 +79,8 @@ fn withdraw_beside_trading(rules: u16, seed: u64) -> BTreeMap<String, u32> {
         *results.entry(result.as_str().unwrap().into()).or_default() += 1;
     }
     assert!(hopper.orders > 30, "{}", hopper.orders);
+    // An engine may be within a batch, which the replay would finish.
+    venue.rig.settle();
     (0..3).for_each(|host| drop(venue.rig.events(host)));
     results
 }

@@ -3,6 +3,7 @@
 mod administration;
 mod comparison;
 mod debits;
+mod in_force;
 mod ledger;
 mod placement;
 mod restores;
