@@ -12,7 +12,7 @@ use crate::oracle::commands::Generator;
 use crate::oracle::output::Text;
 use crate::oracle::setup::MORNING;
 use crate::oracle::shifted::{higher, lower, plain};
-use crate::oracle::state::{Book, Money, Resting, State};
+use crate::oracle::state::{Book, Money, Resting, State, with_market_orders_first};
 use crate::oracle::{Command, Oracle, Output};
 use engine::state::book::Kind;
 use engine::state::orders::table::Slot;
@@ -324,6 +324,11 @@ impl Play {
                 self.fail(&format!("by the reports {difference}"));
             }
             change_steps(engine, time, &self.instruments);
+            // A change of the tick returns the collar to the market price until its next calculation.
+            self.oracle
+                .instruments
+                .iter_mut()
+                .for_each(|instrument| instrument.moved_centre = None);
             let mut snapshot = Vec::new();
             engine.save(&mut |bytes| snapshot.extend_from_slice(bytes));
             *engine = Engine::restore(limits(), &snapshot).unwrap();
@@ -489,11 +494,12 @@ fn book_state(engine: &Engine, at: usize) -> Book {
             limit: order.ticks,
             part: books.shown_lots(slot),
             open: order.open_lots(),
+            is_market: order.is_market(),
         }
     };
     let side = |side: Side| {
         let kinds = [Kind::Shown, Kind::Hidden, Kind::Whole];
-        kinds.map(|kind| books.walk(at as u32, kind, side).map(resting).collect())
+        kinds.map(|kind| with_market_orders_first(books.walk(at as u32, kind, side).map(resting)))
     };
     let some = |ticks: i64| (ticks != 0).then_some(ticks);
     Book {

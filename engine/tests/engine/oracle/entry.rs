@@ -207,7 +207,8 @@ impl Oracle {
             if i.market.is_none() && !passes(&limit) {
                 limit = limit.min(2 * least);
             }
-            limit = (least..=limit).rfind(passes).unwrap_or(least);
+            // The collar can end below the market price.
+            limit = (least.min(limit)..=limit).rfind(passes).unwrap_or(least);
         }
         let best = self.best(at, opposite(side)).filter(|_| i.phase == Phase::Continuous);
         let value = if has_price(ord_type) { Some(limit) } else { stop.or(best).or(i.market) };

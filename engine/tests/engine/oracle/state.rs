@@ -15,6 +15,15 @@ pub(crate) struct Resting {
     pub(crate) part: i64,
     /// Open lots, the reserve of an iceberg included.
     pub(crate) open: i64,
+    pub(crate) is_market: bool,
+}
+
+/// A queue with its market orders first, by OrderID. In a call they trade by age, so their place
+/// among the limit orders at their collar has no meaning.
+pub(crate) fn with_market_orders_first(queue: impl Iterator<Item = Resting>) -> Vec<Resting> {
+    let mut queue = Vec::from_iter(queue);
+    queue.sort_by_key(|order| (!order.is_market, order.is_market.then_some(order.order_id)));
+    queue
 }
 
 /// One instrument: its phase, and the buyers and sellers of each class (shown, hidden, all-or-none)
@@ -59,7 +68,7 @@ impl Oracle {
         let i = &self.instruments[at];
         let class = |queue: &[u32], class: Class| -> Vec<Resting> {
             let orders = queue.iter().map(|slot| self.order(*slot));
-            orders.filter(|o| o.class() == class).map(resting).collect()
+            with_market_orders_first(orders.filter(|o| o.class() == class).map(resting))
         };
         let side = |side: Side| {
             let queue = self.queue(at, side);
@@ -113,7 +122,13 @@ impl Oracle {
 }
 
 fn resting(o: &Order) -> Resting {
-    Resting { order_id: o.id, limit: o.limit, part: o.part, open: o.open() }
+    Resting {
+        order_id: o.id,
+        limit: o.limit,
+        part: o.part,
+        open: o.open(),
+        is_market: o.is_market(),
+    }
 }
 
 fn check_order(o: &Order) {
