@@ -1426,6 +1426,10 @@
   <sbe:message name="DeadManTerms" id="180" description="Since rules 19: extends a LinkSession">
     <field name="deadManMs" id="1" type="uint32" description="0: the session has no dead-man timer"/>
   </sbe:message>
+  <sbe:message name="AuctionFeesDefine" id="181" description="Since rules 21: the fees of an uncross">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="paysRebates" id="2" type="Boolean" description="Otherwise a negative maker rate counts as 0"/>
+  </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>
   </sbe:message>

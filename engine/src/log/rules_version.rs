@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 20;
+pub const RULES_VERSION: u16 = 21;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -334,4 +334,9 @@ conditions! {
     separates_all_responses: 20,
     /// A call in which nothing can trade publishes the surplus of its market orders.
     publishes_unmatched_surplus: 20,
+
+    /// A setting says whether an uncross pays rebates.
+    lets_auctions_withhold_rebates: 21,
+    /// A waiting request asks again for a resource that it had enough of when the last ask ended.
+    renews_spent_resources: 21,
 }

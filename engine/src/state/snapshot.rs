@@ -31,6 +31,7 @@ impl Engine {
             rules: _,
             venue: _,
             auctions_wait_for_operator: _,
+            pays_auction_rebates: _,
             refused_names: _,
             possible_loss: _,
             sessions,
@@ -155,6 +156,9 @@ impl Engine {
         }
         if self.rules.skips_lost_order_ids() {
             self.save_skips(w);
+        }
+        if self.rules.lets_auctions_withhold_rebates() {
+            w.flag(self.pays_auction_rebates);
         }
     }
 
@@ -397,6 +401,9 @@ impl Engine {
         }
         if self.rules.skips_lost_order_ids() {
             self.load_skips(r)?;
+        }
+        if self.rules.lets_auctions_withhold_rebates() {
+            self.pays_auction_rebates = r.flag()?;
         }
         Ok(())
     }

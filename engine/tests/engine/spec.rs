@@ -118,6 +118,7 @@ rules! {
     a_volatility_auction_begins_where_a_band_would_be_left
     an_order_good_till_a_date_ends_at_its_time
     an_order_that_meets_one_of_its_own_does_as_it_was_told
+    an_uncross_can_withhold_rebates
     fees_follow_the_traded_volume
     limits_of_accounts_and_firms_hold
     the_first_thing_said_against_a_replace_is_the_answer

@@ -1761,6 +1761,14 @@ sbe_messages! {
         dead_man_ms: U32 => deadManMs,
     }
 
+    /// Since rules 21: the fees of an uncross.
+    pub struct AuctionFeesDefine = 181, 41 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Otherwise a negative maker rate counts as 0.
+        pays_rebates: BooleanCode => paysRebates,
+    }
+
     /// Since rules 17: the regulatory fields of an order, which its reports return.
     pub struct Annotation = 106, 117 bytes {
         /// FIX fields, each a code from 128 on and its text; zero padded.

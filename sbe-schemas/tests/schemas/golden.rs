@@ -86,7 +86,7 @@ fn every_block() -> Vec<Known> {
             HeartbeatSent TestRequestSent ResendRequestSent SessionRejectSent SessionDefined
             ThirdPartyDefined ThirdPartyRouted FormerSymbol LogonRefused ConnectionClose Resend BatchEnd Opened LeadLost
             AccountDefine AdminAnswer FeesDefine FirmDefine MassAction OrderMassStatusRequest
-            PhaseSet ReferencePriceSet AuctionRelease AuctionRulesDefine
+            PhaseSet ReferencePriceSet AuctionRelease AuctionRulesDefine AuctionFeesDefine
             RecoverySet RecoveryDefine TimersHold LinkPeer IdsSkip IsolationDefine
             LinkCensus LinkFetch LinkRefund LinkHalt LinkRecap LinkStall DeadManTerms
             Annotation AnnotatedDetails FundsRecall LinkAsk LinkFunds LinkDebt ReferenceClaim

@@ -109,6 +109,9 @@ impl Engine {
         let mut needs = std::mem::take(&mut self.partitions.waiting.needs);
         needs.clear();
         add_needs(self, &mut needs);
+        if self.rules.renews_spent_resources() {
+            self.forget_covered_shortages(waiter, &needs);
+        }
         let mut verdict = Verdict::Check;
         for need in &needs {
             match (self.judge_need(waiter, need), &verdict) {
@@ -118,6 +121,24 @@ impl Engine {
         }
         self.partitions.waiting.needs = needs;
         verdict
+    }
+
+    /// An ask can end as spent although this waiter has enough. If the resource goes to another
+    /// partition later, the waiter must ask again.
+    fn forget_covered_shortages(&mut self, waiter: Waiter, needs: &[Need]) {
+        let Some(wait) = self.partitions.waiting.waits.get(&waiter) else { return };
+        if wait.attempts.exhausted.is_empty() {
+            return;
+        }
+        for &Need { resource, peak, .. } in needs {
+            if peak.is_some_and(|amount| self.lacks(resource, amount)) {
+                continue;
+            }
+            let attempts = &mut self.partitions.waiting.wait_mut(waiter, self.now).attempts;
+            if attempts.exhausted.get(&resource) == Some(&Shortage::Spent) {
+                attempts.exhausted.remove(&resource);
+            }
+        }
     }
 
     fn judge_need(&self, waiter: Waiter, &Need { resource, peak, .. }: &Need) -> Verdict {

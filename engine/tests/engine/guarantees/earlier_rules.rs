@@ -94,7 +94,9 @@ fn broken_guarantees(rules: u16, seed: u64) -> BTreeSet<Guarantee> {
         oracle.apply(time, &unlimited);
         match &mut command {
             Command::RulesBegin(begin) => begin.rules = u32::from(rules).into(),
-            Command::AuctionRelease(_) | Command::AuctionRules(_) => continue,
+            Command::AuctionRelease(_) | Command::AuctionRules(_) | Command::AuctionFees(_) => {
+                continue;
+            }
             // Quotes with the same terms replace each other.
             Command::MassQuote(quote) if seed % 4 == 3 => {
                 quote.block = j::MassQuote {

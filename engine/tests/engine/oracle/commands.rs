@@ -204,6 +204,11 @@ impl Generator {
                 j::AuctionRulesDefine { waits_for_operator, ..j::AuctionRulesDefine::ZERO };
             return Command::AuctionRules(define);
         }
+        if self.random.chance(15) {
+            let pays_rebates = super::setup::boolean(self.random.chance(300));
+            let define = j::AuctionFeesDefine { pays_rebates, ..j::AuctionFeesDefine::ZERO };
+            return Command::AuctionFees(define);
+        }
         let closed = oracle.instruments.iter().position(|i| i.phase != Phase::Continuous);
         if let Some(at) = closed
             && self.random.chance(if self.calm { 600 } else { 250 })

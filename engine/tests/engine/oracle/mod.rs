@@ -107,6 +107,7 @@ pub(crate) struct Oracle {
     /// When the day ends next.
     pub(crate) day_ends: Option<u64>,
     pub(crate) waits_for_operator: bool,
+    pub(crate) withholds_auction_rebates: bool,
     pub(crate) instruments: Vec<Instrument>,
     pub(crate) sessions: Vec<Session>,
     pub(crate) firms: BTreeMap<u32, Firm>,
@@ -190,6 +191,7 @@ impl Oracle {
             Command::ReferencePriceSet(c) => self.on_reference_price_set(c),
             Command::AuctionRelease(c) => self.on_auction_release(c),
             Command::AuctionRules(d) => self.define_auction_rules(d),
+            Command::AuctionFees(d) => self.define_auction_fees(d),
             Command::Transfer(c) => self.on_transfer(c),
             Command::TradeBust(c) => self.on_trade_bust(c),
             Command::NewOrder(c) => self.on_new_order(c),

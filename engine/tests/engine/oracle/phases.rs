@@ -106,6 +106,11 @@ impl Oracle {
         self.respond(AdminResult::Done, 0);
     }
 
+    pub(crate) fn define_auction_fees(&mut self, d: &j::AuctionFeesDefine) {
+        self.withholds_auction_rebates = d.pays_rebates.0 != 1;
+        self.respond(AdminResult::Done, 0);
+    }
+
     /// The call goes on, as a volatility auction if it was no auction.
     fn extend(&mut self, at: usize, next: Phase) {
         let i = &mut self.instruments[at];

@@ -319,7 +319,11 @@ impl Oracle {
         let i = self.instruments[order.instrument].clone();
         let notional = i.notional(price, lots);
         let sign = if order.side == Side::Buy { 1 } else { -1 };
-        let ppm = if role == Role::Taker { order.taker_ppm } else { order.maker_ppm };
+        let ppm = match role {
+            Role::Taker => order.taker_ppm,
+            Role::Uncross if self.withholds_auction_rebates => order.maker_ppm.max(0),
+            Role::Maker | Role::Uncross => order.maker_ppm,
+        };
         let fee = if i.assets.is_some() { fee(notional, ppm) } else { 0 };
         let account = &mut self.accounts[order.account];
         *account.positions.entry(order.instrument).or_default() += sign * lots;

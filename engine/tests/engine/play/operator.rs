@@ -7,6 +7,7 @@
 //! operator: phase ACME closing | reference ACME 100
 //! operator: schedule 0 at 17:30 closed [of ACME] | schedule 0 once at … | schedule 0 out
 //! operator: auctions wait | auctions end                  venue.auctions_wait_for_operator
+//! operator: auction-rebates on | auction-rebates off      venue.auction_rebates
 //! operator: upgrade                                       the newest rules begin
 //! operator: hours 1 08:00 18:00                           of session 1, with a daily reset
 //! operator: firm 7 orders=3 notional=1000 position=10
@@ -96,6 +97,10 @@ impl Play {
             "auctions" => self.rig.send(&j::AuctionRulesDefine {
                 head: CommandHead::ZERO,
                 waits_for_operator: crate::oracle::setup::boolean(arguments[1] == "wait"),
+            }),
+            "auction-rebates" => self.rig.send(&j::AuctionFeesDefine {
+                head: CommandHead::ZERO,
+                pays_rebates: crate::oracle::setup::boolean(arguments[1] == "on"),
             }),
             "upgrade" => self.rig.send(&crate::common::newest_rules()),
             "recover" => self.rig.send(&Causes::OUTAGE.begin()),

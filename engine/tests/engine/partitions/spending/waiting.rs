@@ -1,12 +1,13 @@
 //! What happens around an order that waits for its funds. Each order costs 50 of the 120 USD.
 
 use super::{define_everywhere, firm, funded};
-use crate::common::commands::{cancel, order, replace};
+use crate::common::commands::{cancel, order, replace, slot_of};
 use crate::partitions::rig::{Rig, mass_status};
-use crate::partitions::venue::routed_venue;
+use crate::partitions::venue::{boolean, routed_venue, session};
 use engine::log::simulated::Faults;
 use engine_rig::partitions::script::mass_action;
 use engine_rig::reports::Output;
+use sbe_schemas::header::Message;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{MassActionScope, MassActionType, Side};
@@ -158,4 +159,53 @@ fn a_partition_does_not_reuse_its_share_of_a_limit_that_was_lowered() {
             "ExecutionReportNew",
         ],
     );
+}
+
+/// Session 2 has one small bid at a time, which its account always covers. The other sessions of the
+/// account bid for more than it has. Returns how often the small bid was rejected for its funds.
+fn rejects_of_covered_bids(rules: u16, seed: u64) -> usize {
+    let mut venue = routed_venue(3, seed, Faults::default());
+    let j::SessionDefine { account, firm: number, .. } = session(1);
+    for host in &mut venue.hosts {
+        host.partition.log_mut().rules = rules;
+        for slot in &mut host.admin.definitions {
+            if let Some(define) = j::SessionDefine::read(slot).ok().filter(|it| !is_drop_copy(it)) {
+                *slot = slot_of(&j::SessionDefine { account, firm: number, ..define });
+            }
+        }
+    }
+    let mut venue = funded(venue);
+    venue.settle();
+    define_everywhere(&mut venue, &firm(2, 0));
+    for round in 0..30 {
+        let id = round.to_string();
+        for (session, lots) in [(1, "50"), (2, "1"), (3, "50"), (1, "50"), (3, "50")] {
+            let instrument = (1 + venue.dice.below(3) as u32).into();
+            let head = venue.next(0, session).unwrap();
+            venue.send(0, &j::NewOrder { instrument, ..order(head, &id, Side::Buy, lots, "10") });
+            let paused = venue.dice.below(3) as usize;
+            venue.hosts[paused].paused_until = venue.now + venue.dice.below(8) * 1_000_000;
+            let steps = venue.dice.below(4) as u32;
+            venue.run(steps);
+        }
+        venue.run(100);
+        let head = venue.next(0, 2).unwrap();
+        let cancel =
+            mass_action(head, &format!("m{id}"), MassActionType::Cancel, MassActionScope::Session);
+        venue.send(0, &cancel);
+        venue.run(30);
+    }
+    let reports = Output::all(&venue.events(0));
+    reports.iter().filter(|it| it.session == 2 && it.get("reason") == "InsufficientBalance").count()
+}
+
+fn is_drop_copy(session: &j::SessionDefine) -> bool {
+    session.drop_copy == boolean(true)
+}
+
+#[test]
+fn an_order_that_its_funds_cover_all_the_time_is_not_rejected_for_them() {
+    let rejects = |rules| (0..40).map(|seed| rejects_of_covered_bids(rules, seed)).sum::<usize>();
+    assert_ne!(rejects(20), 0, "the seeds reach the race");
+    assert_eq!(rejects(engine::log::RULES_VERSION), 0);
 }

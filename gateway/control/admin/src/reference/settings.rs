@@ -110,6 +110,12 @@ table! {
         /// Default: false.
         /// See docs/administration.md#extended-auctions.
         pub auctions_wait_for_operator: Option<bool> = [Since(18), Kept],
+        /// An uncross pays rebates, to both sides, also if they are the same member. Otherwise a
+        /// negative `maker_ppm` counts as 0 there.
+        ///
+        /// Default: true.
+        /// See docs/markets.md#fees.
+        pub auction_rebates: Option<bool> = [Since(21), Kept],
         /// After `outage_ms` without partition 1, a further partition takes only cancels, even if a direct
         /// session is connected. Otherwise such sessions trade on, also against routed members' orders.
         ///

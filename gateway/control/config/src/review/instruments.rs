@@ -1,8 +1,11 @@
 //! Reviews instruments and their fees.
 
 use super::{Doubt, Setup, likewise, listed, shell_word};
+use crate::planning::phases::concerns;
 use crate::{Config, FeeTier, Instrument};
 use admin::entity::fields_of;
+use admin::reference::BandAction;
+use engine::state::market::instrument::is_call;
 use std::collections::BTreeSet;
 
 pub(super) fn uncharged_fees(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {
@@ -11,13 +14,7 @@ pub(super) fn uncharged_fees(setup: &Setup<'_>, settings: &Config) -> Option<Dou
     let tiers = &settings.fee_tier;
     let with_assets = setup.listed_instruments().filter(|it| it.base.is_some());
     let groups = BTreeSet::from_iter(with_assets.map(|it| &it.fee_group));
-    let has_own_tiers = |tier: &FeeTier, group: &Option<String>| {
-        tiers.iter().any(|other| other.plan == tier.plan && other.fee_group == *group)
-    };
-    let applies = |tier: &FeeTier| {
-        groups.contains(&tier.fee_group)
-            || tier.fee_group.is_none() && groups.iter().any(|group| !has_own_tiers(tier, group))
-    };
+    let applies = |tier: &FeeTier| groups.iter().any(|group| is_for_group(tier, group, tiers));
     let is_idle = |tier: &&FeeTier| (tier.maker_ppm != 0 || tier.taker_ppm != 0) && !applies(tier);
     let idle = BTreeSet::from_iter(tiers.iter().filter(is_idle).map(|tier| &tier.fee_group));
     idle.first()?;
@@ -39,6 +36,47 @@ pub(super) fn uncharged_fees(setup: &Setup<'_>, settings: &Config) -> Option<Dou
         ),
         fix: format!("list such an instrument, or {remove}"),
     })
+}
+
+/// Whether some account pays the rates of a tier in the instruments of a fee group.
+fn is_for_group(tier: &FeeTier, group: &Option<String>, tiers: &[FeeTier]) -> bool {
+    let is_own = |other: &FeeTier| other.plan == tier.plan && other.fee_group == *group;
+    tier.fee_group == *group || tier.fee_group.is_none() && !tiers.iter().any(is_own)
+}
+
+pub(super) fn auction_rebates(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {
+    if settings.venue.auction_rebates.is_some() {
+        return None;
+    }
+    let tiers = &settings.fee_tier;
+    let rebates = Vec::from_iter(tiers.iter().filter(|tier| tier.maker_ppm < 0));
+    rebates.first()?;
+    let has_rebate = |it: &&Instrument| {
+        it.base.is_some() && rebates.iter().any(|tier| is_for_group(tier, &it.fee_group, tiers))
+    };
+    let with_rebate = setup.listed_instruments().filter(has_rebate);
+    let exposed = Vec::from_iter(with_rebate.filter(|it| has_auctions(setup, settings, it)));
+    exposed.first()?;
+    Some(Doubt {
+        count: exposed.len(),
+        problem: format!(
+            "an auction of {} pays the rebate of a negative maker_ppm to both sides, also to a \
+             member that trades with itself",
+            listed(exposed.iter().map(|it| &it.symbol))
+        ),
+        fix: "`portcullis operate set venue auction_rebates=false`, or state it as true".into(),
+    })
+}
+
+/// Whether an instrument is in a call, or its schedule, its price bands or its listing begin one.
+fn has_auctions(setup: &Setup<'_>, settings: &Config, instrument: &Instrument) -> bool {
+    let number = setup.store.names.instruments.get(&instrument.symbol);
+    let known = number.and_then(|number| setup.engine.instruments().get(*number as usize - 1));
+    let mut lines = settings.schedule.iter().filter(|line| concerns(line, instrument));
+    instrument.band_action == BandAction::Auction
+        || lines.any(|line| is_call(line.phase.known()))
+        || is_call(instrument.phase.known())
+        || known.is_some_and(|known| is_call(known.phase))
 }
 
 pub(super) fn unbounded_reservations(setup: &Setup<'_>) -> Option<Doubt> {

@@ -34,11 +34,12 @@ pub enum Topic {
     LinesWithoutZone,
     OpenAfterClose,
     UnchargedFees,
+    AuctionRebates,
     UnboundedReservations,
 }
 
 impl Topic {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::UncheckedAccounts,
         Self::SampleCredentials,
         Self::SharedUsers,
@@ -46,6 +47,7 @@ impl Topic {
         Self::LinesWithoutZone,
         Self::OpenAfterClose,
         Self::UnchargedFees,
+        Self::AuctionRebates,
         Self::UnboundedReservations,
     ];
 
@@ -59,6 +61,7 @@ impl Topic {
             Self::LinesWithoutZone => "time_zone",
             Self::OpenAfterClose => "phase",
             Self::UnchargedFees => "fee_tier",
+            Self::AuctionRebates => "auction_rebates",
             Self::UnboundedReservations => "price_max",
         }
     }
@@ -110,6 +113,7 @@ pub fn review(setup: &Setup<'_>) -> Vec<Finding> {
             Topic::LinesWithoutZone => schedule::lines_without_zone(settings),
             Topic::OpenAfterClose => schedule::open_after_close(setup, settings),
             Topic::UnchargedFees => instruments::uncharged_fees(setup, settings),
+            Topic::AuctionRebates => instruments::auction_rebates(setup, settings),
             Topic::UnboundedReservations => instruments::unbounded_reservations(setup),
         }?;
         Some(Finding { topic, count, text: format!("{}: {problem}. Fix: {fix}", topic.name()) })

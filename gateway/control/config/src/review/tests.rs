@@ -126,6 +126,25 @@ fn a_first_start_after_the_close_is_named_unless_the_phase_is_stated() {
 }
 
 #[test]
+fn a_rebate_is_named_if_an_auction_can_pay_it_and_the_venue_has_not_decided() {
+    let tier = |maker: i32| format!("[[fee_tier]]\nmaker_ppm = {maker}\ntaker_ppm = 5\n");
+    let pair = format!("{PAIR}protection_bps = 1\n");
+    let calls = line("01:00", "opening-auction", "") + &line("02:00", "continuous", "");
+    let bands = "band_action = 'auction'\nvolatility_auction_ms = 1000\n";
+    for auctions in [&*calls, bands, "phase = 'opening-auction'\n"] {
+        let tables = format!("{pair}{auctions}{}", tier(-1));
+        assert_warns(&format!("{HEAD}{tables}"), Topic::AuctionRebates, &["auction of PAIR"]);
+        assert_silent(&format!("{HEAD}auction_rebates = true\n{tables}"));
+        assert_silent(&format!("{HEAD}auction_rebates = false\n{tables}"));
+        assert_silent(&format!("{HEAD}{pair}{auctions}{}", tier(0)));
+    }
+    assert_silent(&format!("{HEAD}{pair}{}", tier(-1)));
+    let other_group = format!("{}fee_group = 'g'\n", tier(0));
+    let of_group = pair.replace("PAIR", "OTHER") + "fee_group = 'g'\n" + bands;
+    assert_silent(&format!("{HEAD}{pair}{of_group}{}{other_group}", tier(-1)));
+}
+
+#[test]
 fn a_fee_is_named_if_no_instrument_can_charge_it() {
     let tier = |more: &str| format!("[[fee_tier]]\nmaker_ppm = 0\ntaker_ppm = 5\n{more}\n");
     let pair = format!("{PAIR}protection_bps = 1\n");

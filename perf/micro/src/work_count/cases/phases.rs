@@ -69,6 +69,7 @@ pub(super) fn volatility_auction(rig: &mut Rig, Roles { maker, taker, book, .. }
     rig.case("extends an auction").operate(phase(book, Continuous)).expect::<Fill>(0);
     rig.case("of all auctions").operate(command!(AuctionRulesDefine {}));
     rig.linear_in(Instruments, "every indicative price may change");
+    rig.case("of every uncross").operate(command!(AuctionFeesDefine {}));
     rig.case("of an extended auction");
     rig.operate(command!(AuctionRelease { instrument: book, price: decimal(MID + 201) }))
         .expect::<Fill>(2);

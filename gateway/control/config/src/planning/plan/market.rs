@@ -55,6 +55,10 @@ impl Planner<'_> {
                 boolean(settings.venue.auctions_wait_for_operator == Some(true)).into();
             self.push(&j::AuctionRulesDefine { waits_for_operator, ..Message::ZERO })?;
         }
+        if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("auction_rebates")) {
+            let pays_rebates = boolean(settings.venue.auction_rebates != Some(false)).into();
+            self.push(&j::AuctionFeesDefine { pays_rebates, ..Message::ZERO })?;
+        }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("halt_without_first_partition")) {
             let halts_direct_sessions =
                 boolean(settings.venue.halt_without_first_partition == Some(true)).into();
