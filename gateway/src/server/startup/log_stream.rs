@@ -1,5 +1,6 @@
 //! Opens the log stream, if the configuration has an address for it, and reloads its read-only keys.
 
+use crate::server::threads::LOG_STREAM_PORT;
 use anyhow::anyhow;
 use config::Config;
 use engine::Limits;
@@ -38,6 +39,9 @@ pub(super) fn open_log_stream(
         cluster,
     };
     let opened = LogStreamServer::open(table.listen, key, table.followers_max, stored);
+    if let Ok((_, address)) = &opened {
+        let _ = LOG_STREAM_PORT.set(address.port());
+    }
     opened.map(Some).map_err(|error| {
         anyhow!(
             "{}: log_stream.listen: cannot listen on {}: {error}\n  fix: stop the program that \

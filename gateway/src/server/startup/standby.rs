@@ -140,9 +140,6 @@ impl Standby {
         )?;
         let (entrance, cluster) = cluster.map(|links| (links.entrance, links.shared)).unzip();
         let (server, stream) = open_log_stream(config, readers.clone(), limits, entrance)?.unzip();
-        if let Some(address) = stream {
-            let _ = process.flags.log_stream_port.set(address.port());
-        }
 
         let reports = Arc::new(Reports::open(&config.host.data)?);
         let this_host = ThisHost {

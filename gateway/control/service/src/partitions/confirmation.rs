@@ -2,13 +2,15 @@
 //! of them lack it.
 
 use super::FIRST;
+use super::actions::SharedAction;
 use super::messages::Forwarded;
 use super::source::{Absence, PARTITION_TIMEOUT};
-use super::urgent::Restriction;
+use super::urgent::{Restriction, restriction_of};
 use crate::reply::Body;
 use crate::{Core, Handled};
 use admin::partitions::PartitionOutcome;
 use admin::{Kind, Response};
+use config::planning::revocation::revoked_by;
 use engine::Engine;
 use engine::state::partitions::has_definitions;
 use std::collections::BTreeMap;
@@ -23,10 +25,28 @@ const ROUTING_INTERVAL: Duration = Duration::from_millis(1);
 #[derive(Default)]
 pub(crate) struct Awaited {
     /// The key of its only entry in the catalog.
-    pub(super) key: Option<Vec<u8>>,
-    pub(super) restriction: Option<Restriction>,
+    key: Option<Vec<u8>>,
+    restriction: Option<Restriction>,
     /// The command, if a partition can execute it before it has the copy.
-    pub(super) revocation: Option<Forwarded>,
+    revocation: Option<Forwarded>,
+}
+
+impl Awaited {
+    /// For a command with this response, which may have stored an action.
+    pub(super) fn of(
+        command: Forwarded,
+        response: &Response,
+        action: Option<&SharedAction>,
+    ) -> Self {
+        let restriction = restriction_of(&command.command, &response.changes);
+        match revoked_by(&command.command) {
+            Some(entity) => {
+                let key = Some(entity.in_catalog().into_bytes());
+                Self { key, restriction, revocation: Some(command) }
+            }
+            None => Self { key: action.map(SharedAction::key), restriction, revocation: None },
+        }
+    }
 }
 
 /// Where a command is in partition 1's catalog.

@@ -7,7 +7,6 @@ use super::differences::moves_instrument;
 use super::funds::{Prepared, moves_money};
 use super::messages::{Forwarded, Job};
 use super::restrictions::record_restriction;
-use super::urgent::restriction_of;
 use crate::commands::Sharing;
 use crate::reply::{Body, Relayed};
 use crate::request::Parsed;
@@ -43,23 +42,14 @@ impl Core {
             author: author.clone(),
             role,
         };
-        let revoked = revoked_by(command);
-        let awaited_for = |response: &Response, action: Option<&SharedAction>| Awaited {
-            key: match &revoked {
-                Some(entity) => Some(entity.in_catalog().into_bytes()),
-                None => action.map(SharedAction::key),
-            },
-            restriction: restriction_of(command, &response.changes),
-            revocation: revoked.is_some().then(forwarded),
-        };
-        if revoked.is_some()
+        if revoked_by(command).is_some()
             && command.is_permitted(role)
             && !request.dry_run
             && self.partitions().is_none_or(|(own, _)| own == FIRST)
             && self.is_shadow_behind().await
             && let Some(response) = self.revoke_at_once(&request.id, &author, command).await?
         {
-            let awaited = awaited_for(&response, None);
+            let awaited = Awaited::of(forwarded(), &response, None);
             return Ok(self.with_copies(Body::Response(response), awaited, false).await);
         }
         let partitions = self.partitions().filter(|_| command.is_permitted(role));
@@ -136,7 +126,7 @@ impl Core {
             self.preview_action_elsewhere(action, role, &mut response).await;
         }
         if own == FIRST && (reach != Reach::Local || approves_control) {
-            let awaited = awaited_for(&response, action.as_ref());
+            let awaited = Awaited::of(forwarded(), &response, action.as_ref());
             return Ok(self.with_copies(Body::Response(response), awaited, request.dry_run).await);
         }
         Ok(self.with_own_outcome(response, command, reach, own, request.dry_run).await)

@@ -5,7 +5,7 @@
 //! on open connections, and not look for the new leader. This thread uses no disk. It also
 //! transfers leadership when clients cannot reach the order interface.
 
-use crate::server::threads::Flags;
+use crate::server::threads::{Flags, close_log_stream};
 use acceptors::back_pressure::Health;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -48,7 +48,7 @@ pub(in crate::server) fn start(
             // The response to a hand-over may still have to leave through the log stream's port.
             let is_responding = shared.pending_responses.load(Ordering::Acquire) != 0;
             if closed == Closed::ClientPorts && !is_responding {
-                flags.close_log_stream();
+                close_log_stream();
                 closed = Closed::LogStreamToo;
             }
             if flags.client_ports.get().is_none() || closed != Closed::Nothing {

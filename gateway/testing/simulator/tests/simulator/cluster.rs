@@ -1,7 +1,7 @@
 //! Three simulated hosts with one replicated log. Seeds decide what the network, the disks and the
 //! clocks do, so a failure can be repeated: `CLUSTER_SEED=n CLUSTER_RUNS=1`.
 
-use simulator::cluster::world::{Ended, Incident, Plan, Planted, World};
+use simulator::cluster::world::{ConsumerPlan, Ended, HostFault, Incident, Plan, Planted, World};
 use storage::journal::Durability;
 use testkit::tier::cases;
 
@@ -14,7 +14,9 @@ fn run(plan: impl Fn(u64) -> Plan, runs: u64) -> Ended {
     let mut all = Ended::default();
     for seed in first..first + runs {
         let plan = plan(seed);
-        match World::new(seed, plan).run() {
+        let consumer =
+            if seed.is_multiple_of(5) { ConsumerPlan::DISTANT } else { ConsumerPlan::QUIET };
+        match World::new(seed, plan).with_consumer(consumer).run() {
             Ok(ended) => all += ended,
             Err(error) => panic!("CLUSTER_SEED={seed} CLUSTER_RUNS=1: {error}\n{plan:?}"),
         }
@@ -49,32 +51,37 @@ fn a_consumer_leaves_a_host_that_is_cut_off_and_stays_through_pauses() {
     assert_eq!(consumer_moves(|_| Plan::QUIET, 2), 0);
 }
 
-/// The incident begins at step 1300, and the consumer must have left by the last step.
-fn followed_host_meets(incident: Incident, seed: u64, steps: u64) -> Plan {
-    Plan { durability: durability(seed), incident: Some(incident), steps, ..Plan::QUIET }
+/// The fault begins at step 1300, and the consumer must have left by the last step.
+fn with_fault(fault: HostFault, consumer: ConsumerPlan, seed: u64, steps: u64) -> World {
+    let plan = Plan { durability: durability(seed), steps, ..Plan::QUIET };
+    World::new(seed, plan).with_consumer(ConsumerPlan { fault: Some(fault), ..consumer })
 }
 
 #[test]
 fn a_consumer_leaves_a_slow_host_and_a_hung_one_once_and_within_one_and_a_half_seconds() {
-    let slow = |seed| followed_host_meets(Incident::SlowHost, seed, 2800);
-    assert_eq!(consumer_moves(slow, 6), 6);
-    let hung = |seed| followed_host_meets(Incident::HungHost, 2 * seed, 2800);
-    assert_eq!(consumer_moves(hung, 4), 4);
+    let slow = (1..=6).map(|seed| (HostFault::Slow, seed));
+    let hung = (1..=4).map(|seed| (HostFault::Hung, 2 * seed));
+    for (fault, seed) in slow.chain(hung) {
+        let world = with_fault(fault, ConsumerPlan::QUIET, seed, 2800);
+        assert_eq!(world.count_consumer_moves(), Ok(1), "{fault:?}, seed {seed}");
+    }
 }
 
 #[test]
 fn a_consumer_whose_probes_take_long_leaves_a_slow_host_and_no_other() {
-    let slow =
-        |seed| Plan { probe_steps: 900, ..followed_host_meets(Incident::SlowHost, seed, 7000) };
-    assert_eq!(consumer_moves(slow, 2), 2);
-    assert_eq!(consumer_moves(|_| Plan { probe_steps: 900, pause: 100, ..Plan::QUIET }, 2), 0);
+    for seed in 1..=2 {
+        let slow = with_fault(HostFault::Slow, ConsumerPlan::DISTANT, seed, 7000);
+        assert_eq!(slow.count_consumer_moves(), Ok(1), "seed {seed}");
+        let pauses = World::new(seed, Plan { pause: 100, ..Plan::QUIET });
+        let moves = pauses.with_consumer(ConsumerPlan::DISTANT).count_consumer_moves();
+        assert_eq!(moves, Ok(0), "seed {seed}");
+    }
 }
 
 #[test]
 fn a_consumer_that_takes_a_slow_host_for_current_is_found() {
-    let plan = followed_host_meets(Incident::SlowHost, 1, 7000);
-    let plan = Plan { planted: Some(Planted::BlindConsumer), ..plan };
-    let error = World::new(1, plan).run().unwrap_err();
+    let blind = ConsumerPlan { is_blind: true, ..ConsumerPlan::QUIET };
+    let error = with_fault(HostFault::Slow, blind, 1, 7000).run().unwrap_err();
     assert!(error.contains("is called current"), "{error}");
 }
 

@@ -2,7 +2,6 @@
 
 use super::{HOSTS, MS, Planted, World};
 use crate::cluster::host::{Life, copy, data};
-use crate::cluster::network::NarrowLink;
 use storage::membership::StoredVote;
 use storage::membership::clocks::Offset;
 use storage::membership::status::{Fault, MembershipRequest};
@@ -26,17 +25,12 @@ pub enum Incident {
     WrongRemoval,
     /// A follower's log is restored from a backup. It must rejoin as a new member.
     RestoredBackup,
-    /// The link to the consumer's host is narrower than the log. The consumer must leave that host.
-    SlowHost,
-    /// The disk of the consumer's host hangs. The consumer must leave that host.
-    HungHost,
 }
 
 /// What an incident remembers between its steps.
 #[derive(Default)]
 pub(super) struct Course {
     leader: usize,
-    followed: usize,
     answered: u64,
     backup: Option<SimDisk>,
 }
@@ -70,28 +64,7 @@ impl World {
     fn play_step(&mut self, incident: Incident, step: u64) -> Result<(), String> {
         let [leader, follower, other] = [0, 1, 2].map(|n| (self.incident.leader + n) % HOSTS);
         let removal = || MembershipRequest::Remove(format!("host{}", other + 1));
-        let followed = self.incident.followed;
         match (incident, step) {
-            // Both concern a follower: a leader that is unfit ends its connections itself.
-            (Incident::SlowHost | Incident::HungHost, 0)
-                if self.consumer.host() == Some(leader) =>
-            {
-                let request = MembershipRequest::HandOver(format!("host{}", follower + 1));
-                self.life(leader).shared.request(request);
-            }
-            (Incident::SlowHost | Incident::HungHost, 499) => {
-                self.incident.followed = self.consumer.host().ok_or("the consumer has no host")?;
-            }
-            (Incident::SlowHost, 500) => {
-                self.network.narrow_link = Some(NarrowLink::new(self.hosts[followed].id, 10));
-            }
-            (Incident::HungHost, 500) => self.life(followed).is_hung = true,
-            (Incident::SlowHost | Incident::HungHost, _) if self.now + 1 == self.plan.steps => {
-                self.life(followed).is_hung = false;
-                if self.consumer.host() == Some(followed) {
-                    return Err(format!("the consumer stays on host {}", followed + 1));
-                }
-            }
             (Incident::HungDisk, 0) => self.life(leader).is_hung = true,
             (Incident::HungDisk, 500) => self.incident.answered = self.truth.answered,
             (Incident::HungDisk, 2000) if self.truth.answered == self.incident.answered => {
@@ -157,7 +130,7 @@ impl World {
         }
     }
 
-    fn life(&mut self, n: usize) -> &mut Life {
+    pub(super) fn life(&mut self, n: usize) -> &mut Life {
         self.hosts[n].life.as_mut().expect("it runs")
     }
 }

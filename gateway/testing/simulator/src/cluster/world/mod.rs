@@ -1,8 +1,10 @@
 //! Hosts, network and clients in steps of a millisecond.
 
 mod admin;
+mod followed_host;
 mod incidents;
 
+pub use followed_host::{ConsumerPlan, HostFault};
 pub use incidents::Incident;
 
 use self::admin::Administration;
@@ -58,8 +60,6 @@ pub enum Planted {
     ForgetsPower,
     /// Hosts do not compare their clocks.
     IgnoresClocks,
-    /// The consumer does not ask the other hosts how far they are.
-    BlindConsumer,
 }
 
 /// What happens in a run. Chances are per step, out of 100 000.
@@ -81,8 +81,6 @@ pub struct Plan {
     pub pause: u64,
     /// A write to a disk takes fewer steps than this.
     pub write_steps: u64,
-    /// A probe of the consumer takes up to this many steps.
-    pub probe_steps: u64,
     /// Largest difference between two clocks, milliseconds.
     pub clocks_apart: u64,
     /// One host begins the cluster. The others join at once and are silent for a while after that,
@@ -103,7 +101,6 @@ impl Plan {
         crash: 0,
         pause: 0,
         write_steps: 2,
-        probe_steps: 5,
         loses_disk: false,
         damage: false,
         clocks_apart: 0,
@@ -127,7 +124,6 @@ impl Plan {
             crash: dice.below(3) * 60,
             pause: dice.below(2) * 60,
             write_steps: if seed.is_multiple_of(7) { 400 } else { 2 },
-            probe_steps: if seed.is_multiple_of(5) { 900 } else { 5 },
             loses_disk: seed.is_multiple_of(3),
             damage: seed % 3 == 1,
             clocks_apart: dice.below(2) * 3_000,
@@ -203,6 +199,7 @@ pub struct World {
     answers: Vec<(u32, u64)>,
     ended: Ended,
     incident: incidents::Course,
+    followed_host: followed_host::FollowedHost,
     consumer: Consumer,
 }
 
@@ -223,8 +220,6 @@ impl World {
         if plan.planted == Some(Planted::DisksLie) {
             hosts.iter().for_each(|host| host.disk.lie(Lie::Sync));
         }
-        let mut consumer = Consumer::new(seed, HOSTS, plan.probe_steps);
-        consumer.is_blind = plan.planted == Some(Planted::BlindConsumer);
         Self {
             seed,
             plan,
@@ -240,7 +235,8 @@ impl World {
             answers: Vec::new(),
             ended: Ended::default(),
             incident: incidents::Course::default(),
-            consumer,
+            consumer: Consumer::new(seed, HOSTS, ConsumerPlan::QUIET.probe_steps),
+            followed_host: followed_host::FollowedHost::default(),
         }
     }
 
@@ -266,6 +262,7 @@ impl World {
         for _ in 0..self.plan.steps {
             self.misfortune();
             self.continue_incident()?;
+            self.continue_fault_of_followed_host()?;
             self.trading = !self.plan.begun_by_one || self.now > 800;
             self.step(admin)?;
             // Three times in the second half.
