@@ -60,7 +60,7 @@ impl Core {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
         let _exclusive = self.io.exclusive().await;
-        self.state.borrow_mut().revocations.overtaking.clear();
+        self.forget_revocations_in_plan();
         self.barrier().await?;
         let id = header.request.request_id;
         let has_partitions = !self.further_partitions().is_empty();

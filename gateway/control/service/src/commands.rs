@@ -55,7 +55,7 @@ pub(crate) struct Header {
 #[derive(Clone)]
 pub(crate) struct Sharing {
     /// The last step, which stores the action.
-    pub(crate) step: Change,
+    pub(crate) step: Option<Change>,
     /// In a further partition: the request is not logged once a later restriction has overtaken it.
     pub(crate) lift: Option<Lift>,
 }
@@ -64,7 +64,7 @@ pub(crate) struct Sharing {
 #[derive(Clone)]
 pub(crate) struct Lift {
     pub(crate) subject: Vec<u8>,
-    /// Its version in partition 1's catalog.
+    /// Its version in partition 1's catalog, or the number of its job.
     pub(crate) version: u64,
 }
 
@@ -222,7 +222,7 @@ impl Core {
         }
         if let Command::Disconnect(Disconnect { session })
         | Command::Sequence(SetSequence { session, .. }) = &command
-            && header.sharing.is_none()
+            && header.sharing.as_ref().is_none_or(|sharing| sharing.step.is_none())
             && self.fixed.config.is_further_partition()
             && let Ok(comp_id) = padded(session, "a CompID")
             && self.on_engine(move |_, engine| is_remote(engine, &comp_id)).await?
@@ -355,7 +355,7 @@ impl Core {
             if lift.is_some_and(|lift| self.state.borrow().copy.begun.has_overtaken(&lift)) {
                 return Err(Response::unavailable("a later restriction has overtaken it").into());
             }
-            steps.push(step);
+            steps.extend(step);
         }
         let reply = self.submit(Some(header.request), steps).await?;
         assert!(reply.seq != 0, "a request has a sequence, also if it is repeated");

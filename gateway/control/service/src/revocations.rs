@@ -42,6 +42,13 @@ impl Revocations {
 }
 
 impl Core {
+    /// A change begins, whose plan will include the revocations so far. A copy from partition 1 can
+    /// be older than they are.
+    pub(crate) fn forget_revocations_in_plan(&self) {
+        let state = &mut *self.state.borrow_mut();
+        state.revocations.overtaking.retain(|key| state.copy.begun.is_copy_before_revocation(key));
+    }
+
     /// Whether a revocation would have to wait, and can be logged without the shadow engine.
     pub(crate) async fn is_shadow_behind(&self) -> bool {
         if !self.is_upgraded() || self.view().applied_digest.is_none() {

@@ -233,14 +233,15 @@ impl Core {
         Ok(Body::Response(match (&request.operation, &parsed.line, tables) {
             (Operation::Query(query), ..) => self.query(query.clone(), author, role).await?,
             (Operation::Command(_), ..) | (_, Some(Line::Command(_)), _) => {
-                return self.command_for_venue(parsed, author, role).await;
+                return self.command_for_venue(parsed, author, role, None).await;
             }
             (_, Some(Line::Reload(Kind::Instrument)), _) if !self.has_requests() => {
                 Response::unavailable(UPGRADE_FIRST)
             }
             (_, Some(Line::Reload(_)), Some(tables)) => {
-                let body = self.reload(request, author, Arc::clone(tables)).await?;
-                return Ok(self.with_copies(body, Awaited::default(), request.dry_run).await);
+                let mut body = self.reload(request, author, Arc::clone(tables)).await?;
+                let awaited = Awaited::of_changes(&mut body);
+                return Ok(self.with_copies(body, awaited, request.dry_run).await);
             }
             (Operation::Export(page), ..) => {
                 self.export_page(page, self.begin_export(page.has_balances)).await?

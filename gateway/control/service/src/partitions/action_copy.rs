@@ -11,9 +11,9 @@ use super::urgent::is_urgent;
 use crate::commands::{Lift, Sharing};
 use crate::request::Parsed;
 use crate::{Core, Handled, actions};
-use admin::Response;
 use admin::command::Command;
 use admin::reference::Role;
+use admin::{Key, Response};
 use engine::log::admin_request::Change;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -27,6 +27,10 @@ pub(crate) struct BegunActions {
     by_key: BTreeMap<Vec<u8>, Begun>,
     /// The version of the newest restriction of each subject.
     by_subject: BTreeMap<Vec<u8>, u64>,
+    /// The version of each entity that an urgent job has revoked, by its catalog key.
+    revoked: BTreeMap<String, u64>,
+    /// The version of the newest entity that the copy has delivered.
+    delivered: u64,
 }
 
 #[derive(Clone, Copy)]
@@ -39,6 +43,43 @@ struct Begun {
 impl BegunActions {
     pub(crate) fn has_overtaken(&self, lift: &Lift) -> bool {
         self.by_subject.get(&lift.subject).is_some_and(|version| *version > lift.version)
+    }
+
+    fn on_restriction(&mut self, subject: Vec<u8>, version: u64) {
+        let newest = self.by_subject.entry(subject).or_default();
+        *newest = version.max(*newest);
+    }
+
+    /// Notes a job that sets a restriction, and returns what a job lifts. Jobs are ordered by their
+    /// numbers, so they have subjects of their own.
+    pub(super) fn begin_job(&mut self, number: u64, job: &Forwarded) -> Option<Lift> {
+        let instrument = match &job.command {
+            Command::Phase(set) => &set.instrument,
+            Command::Resume(resume) => &resume.instrument,
+            _ => "",
+        };
+        let subject = |key: Vec<u8>| [b"job/", &key[..], instrument.as_bytes()].concat();
+        match effect_of(&job.command).filter(|_| !job.dry_run)? {
+            Effect::Lifts(key) => Some(Lift { subject: subject(key), version: number }),
+            Effect::Sets(key) => {
+                self.on_restriction(subject(key), number);
+                None
+            }
+        }
+    }
+
+    pub(super) fn on_revoked(&mut self, versions: Vec<(String, u64)>) {
+        self.revoked.retain(|_, version| *version > self.delivered);
+        self.revoked.extend(versions);
+    }
+
+    pub(super) fn on_delivered(&mut self, versions: impl Iterator<Item = u64>) {
+        self.delivered = versions.fold(self.delivered, u64::max);
+    }
+
+    /// Whether the copy may still write this entity as it was before its revocation.
+    pub(crate) fn is_copy_before_revocation(&self, key: &Key) -> bool {
+        self.revoked.get(&key.in_catalog()).is_some_and(|version| *version > self.delivered)
     }
 }
 
@@ -69,7 +110,7 @@ impl Core {
             return Ok(Response { affected, ..Response::of(AdminResult::Done) });
         }
 
-        let mut sharing = Sharing { step: action.step(), lift: None };
+        let mut sharing = Sharing { step: Some(action.step()), lift: None };
         match effect_of(&action.command) {
             Some(Effect::Lifts(subject)) => {
                 let restricted_at = restricted_at(self.read_hot_entry(subject.clone()).await?);
@@ -88,10 +129,8 @@ impl Core {
             }
             Some(Effect::Sets(subject)) => {
                 let restricted_at = restricted_at(self.read_hot_entry(subject.clone()).await?);
-                sharing.step = record_action(action, &subject, restricted_at);
-                let by_subject = &mut self.state.borrow_mut().copy.begun.by_subject;
-                let newest = by_subject.entry(subject).or_default();
-                *newest = version.max(*newest);
+                sharing.step = Some(record_action(action, &subject, restricted_at));
+                self.state.borrow_mut().copy.begun.on_restriction(subject, version);
             }
             None => {}
         }

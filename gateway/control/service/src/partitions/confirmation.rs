@@ -5,7 +5,7 @@ use super::FIRST;
 use super::actions::SharedAction;
 use super::messages::Forwarded;
 use super::source::{Absence, PARTITION_TIMEOUT};
-use super::urgent::{Restriction, restriction_of};
+use super::urgent::{Restriction, restriction_of, restriction_of_changes};
 use crate::reply::Body;
 use crate::{Core, Handled};
 use admin::partitions::PartitionOutcome;
@@ -32,6 +32,12 @@ pub(crate) struct Awaited {
 }
 
 impl Awaited {
+    /// For the changes of a reload.
+    pub(crate) fn of_changes(body: &mut Body) -> Self {
+        let restriction = body.response_mut().and_then(|it| restriction_of_changes(&it.changes));
+        Self { restriction, ..Self::default() }
+    }
+
     /// For a command with this response, which may have stored an action.
     pub(super) fn of(
         command: Forwarded,
@@ -172,9 +178,7 @@ impl Core {
             waited = self.await_partition(partition, deadline, has_it).await;
         }
         waited.map_err(Lack::Absent)?;
-        if !has_applied()
-            && let Some(problem) = self.peer(partition).problem_of(&stored.entries)
-        {
+        if let Some(problem) = self.peer(partition).problem_of(&stored.entries) {
             return Err(Lack::Held(problem));
         }
         if may_define(awaited, response) {

@@ -230,6 +230,7 @@ impl Core {
         if !entities.is_empty() || !actions.is_empty() {
             self.note_first_partition_contact().await?;
         }
+        self.state.borrow_mut().copy.begun.on_delivered(entities.iter().map(|(at, _)| *at));
         self.revoke_delivered(&entities).await?;
         let keys = BTreeSet::from_iter(entities.iter().map(|(_, it)| &it.key));
         copier.entities.retain(|held| !keys.contains(&held.it.key));
@@ -268,7 +269,7 @@ impl Core {
             self.state.borrow_mut().copy.version = version;
         }
         for (number, job) in jobs {
-            copier.poll.results.push((number, self.do_job(job).await.into_json()));
+            copier.poll.results.push((number, self.do_job(number, job).await.into_json()));
         }
         copier.poll.token = Some(token);
         self.report_copy(copier, is_last);
@@ -377,13 +378,15 @@ impl Core {
         self.change(self.copy_header()?, false, draft).await
     }
 
-    pub(super) async fn do_job(&self, job: Job) -> Body {
+    pub(super) async fn do_job(&self, number: u64, job: Job) -> Body {
         let result = match job {
             Job::Execute(it) if !it.dry_run && revoked_by(&it.command).is_some() => {
                 self.revoke_for_first(&it).await
             }
             Job::Execute(it) => {
-                self.command_for_venue(&Parsed::new(it.request(), 0), it.author, it.role).await
+                let lift = self.state.borrow_mut().copy.begun.begin_job(number, &it);
+                self.command_for_venue(&Parsed::new(it.request(), 0), it.author, it.role, lift)
+                    .await
             }
             Job::Read(read) => self.read_here(*read).await.map(Body::Response),
             Job::Try(trial) => self.try_here(trial).await.map(Body::Response),

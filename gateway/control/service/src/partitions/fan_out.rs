@@ -7,7 +7,7 @@ use super::differences::moves_instrument;
 use super::funds::{Prepared, moves_money};
 use super::messages::{Forwarded, Job};
 use super::restrictions::record_restriction;
-use crate::commands::Sharing;
+use crate::commands::{Lift, Sharing};
 use crate::reply::{Body, Relayed};
 use crate::request::Parsed;
 use crate::{Core, Handled};
@@ -32,6 +32,7 @@ impl Core {
         parsed: &Arc<Parsed>,
         author: String,
         role: Role,
+        lift: Option<Lift>,
     ) -> Handled<Body> {
         let request = &parsed.request;
         let command = parsed.command().expect("it is a command");
@@ -97,7 +98,7 @@ impl Core {
         if own == FIRST && reach == Reach::Running {
             unmatched = self.describe_unmatched_transfers().await?;
         }
-        let sharing = step.map(|step| Sharing { step, lift: None });
+        let sharing = Some(Sharing { step, lift });
         let mut response = self.command(parsed, author.clone(), role, sharing).await?;
         if moves_money(command) {
             // A copy of a waiting debit gets the result of the first.

@@ -85,6 +85,8 @@ pub struct UrgentDelivery {
     /// The version of the newest restriction up to `position` that only the copy brings.
     pub(super) in_order: Option<u64>,
     pub(super) jobs: Vec<(u64, Forwarded)>,
+    /// The catalog keys of the entities that the jobs revoke, each with the version of its entry.
+    pub(super) revoked: Vec<(String, u64)>,
 }
 
 /// What shows whether a partition or partition 1 was restored.

@@ -3,6 +3,7 @@
 use super::POLL_TIME;
 use crate::Core;
 use crate::io::NEVER;
+use crate::partitions::action_copy::BegunActions;
 use crate::partitions::messages::{
     Forwarded, Job, Sender, UrgentDelivery, UrgentPoll, UrgentPosition,
 };
@@ -21,18 +22,16 @@ const PAUSE: Duration = Duration::from_millis(25);
 #[derive(Default)]
 pub(crate) struct UrgentProgress {
     position: Option<UrgentPosition>,
-    /// The versions of the restrictions that it has left to the copy, oldest first.
+    /// The versions of the restrictions that it has left to the copy.
     deferred: Vec<u64>,
 }
 
 impl UrgentProgress {
     /// The version of partition 1's catalog up to which it has applied all restrictions.
     pub(crate) fn complete_version(&self, copied_version: u64) -> u64 {
-        let version = match self.deferred.iter().find(|version| **version > copied_version) {
-            Some(missing) => missing - 1,
-            None => self.position.map_or(0, |position| position.version),
-        };
-        version.max(copied_version)
+        let lacks_any = self.deferred.iter().any(|version| *version > copied_version);
+        let position = self.position.filter(|_| !lacks_any);
+        position.map_or(0, |position| position.version).max(copied_version)
     }
 }
 
@@ -82,12 +81,15 @@ impl Core {
 
     /// Applies a delivery, and puts the results into the next poll.
     async fn take_urgent(&self, delivery: UrgentDelivery, poll: &mut UrgentPoll) {
-        let UrgentDelivery { position, actions, in_order, jobs } = delivery;
+        let UrgentDelivery { position, actions, in_order, jobs, revoked } = delivery;
         poll.affected.clear();
         poll.results.clear();
         if poll.position.is_some_and(|last| last.process != position.process) {
-            self.state.borrow_mut().copy.urgent = UrgentProgress::default();
+            let copy = &mut self.state.borrow_mut().copy;
+            copy.urgent = UrgentProgress::default();
+            copy.begun = BegunActions::default();
         }
+        self.state.borrow_mut().copy.begun.on_revoked(revoked);
 
         let mut deferred = Vec::new();
         for (version, action) in actions {
@@ -101,7 +103,6 @@ impl Core {
             }
         }
         deferred.extend(in_order);
-        deferred.sort_unstable();
         {
             let progress = &mut self.state.borrow_mut().copy.urgent;
             progress.position = Some(position);
@@ -109,15 +110,15 @@ impl Core {
         }
 
         for (number, command) in jobs {
-            poll.results.push((number, self.do_urgent_job(command).await));
+            poll.results.push((number, self.do_urgent_job(number, command).await));
         }
     }
 
     /// `None`: the command names something that this partition has yet to copy.
-    async fn do_urgent_job(&self, job: Forwarded) -> Option<Value> {
+    async fn do_urgent_job(&self, number: u64, job: Forwarded) -> Option<Value> {
         if revoked_by(&job.command).is_none() && !self.can_encode(&job.command) {
             return None;
         }
-        Some(self.do_job(Job::Execute(Box::new(job))).await.into_json())
+        Some(self.do_job(number, Job::Execute(Box::new(job))).await.into_json())
     }
 }

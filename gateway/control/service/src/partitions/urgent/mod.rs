@@ -14,12 +14,14 @@
 pub(crate) mod fetcher;
 pub(crate) mod source;
 
+use crate::queries::CHANGES_MAX;
 use admin::Fields;
 use admin::command::Command;
 use admin::reference::Phase;
 use admin::request::Action;
 use admin::response::Change;
 use config::planning::revocation::revoked_by;
+use serde_json::Value;
 use std::time::Duration;
 
 /// An urgent poll waits this long for news.
@@ -36,9 +38,6 @@ pub enum Restriction {
 
 /// `changes` are those of the command's response, if it has one yet.
 pub fn restriction_of(command: &Command, changes: &[Change]) -> Option<Restriction> {
-    let deactivates = |fields: &Fields| {
-        fields.get("status").is_some_and(|status| status == "suspended" || status == "closed")
-    };
     match command {
         Command::MassAction(mass) => match mass.action {
             Action::Block | Action::Kill | Action::Cancel => Some(Restriction::Urgent),
@@ -48,9 +47,15 @@ pub fn restriction_of(command: &Command, changes: &[Change]) -> Option<Restricti
         Command::Phase(set) => (set.phase == Phase::Closed).then_some(Restriction::InOrder),
         _ if revoked_by(command).is_some() => Some(Restriction::Urgent),
         Command::Set(_, fields) => deactivates(fields).then_some(Restriction::InOrder),
-        Command::Apply(_) | Command::Import(_) => {
-            let has_deactivated = changes.iter().any(|change| deactivates(&change.after));
-            has_deactivated.then_some(Restriction::InOrder)
+        Command::Apply(tables) | Command::Import(tables) => {
+            // The response to an import lists no changes, and a long list is cut.
+            let is_listed = (1..CHANGES_MAX).contains(&changes.len());
+            let rows = tables.values().filter_map(Value::as_array).flatten();
+            if is_listed {
+                restriction_of_changes(changes)
+            } else {
+                rows.filter_map(Value::as_object).any(deactivates).then_some(Restriction::InOrder)
+            }
         }
         Command::Create(..)
         | Command::Position(_)
@@ -70,6 +75,14 @@ pub fn restriction_of(command: &Command, changes: &[Change]) -> Option<Restricti
         | Command::Uncross(_)
         | Command::Reopen(_) => None,
     }
+}
+
+pub(super) fn restriction_of_changes(changes: &[Change]) -> Option<Restriction> {
+    changes.iter().any(|change| deactivates(&change.after)).then_some(Restriction::InOrder)
+}
+
+fn deactivates(fields: &Fields) -> bool {
+    fields.get("status").is_some_and(|status| status == "suspended" || status == "closed")
 }
 
 pub(super) fn is_urgent(command: &Command) -> bool {

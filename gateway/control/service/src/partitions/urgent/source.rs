@@ -5,16 +5,20 @@ use crate::partitions::actions::{PREFIX, SharedAction};
 use crate::partitions::messages::{Forwarded, Job, UrgentDelivery, UrgentPoll, UrgentPosition};
 use crate::partitions::source::Peer;
 use crate::{Core, Handled};
+use config::planning::revocation::revoked_by;
 use engine::Engine;
 use engine::state::admin::catalog::Entry;
 use engine::state::partitions::incarnation::is_rival;
 use memchr::memmem::Finder;
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// Catalog entries that the hot thread looks at in one turn.
 const PAGE_ENTRIES_MAX: usize = 256;
 /// Actions that it takes out in one turn.
 const PAGE_ACTIONS_MAX: usize = 8;
+/// The catalog keys of the entities whose status only the partition of an order checks.
+const CHECKED_ELSEWHERE: [&[u8]; 3] = [b"firm/", b"account/", b"instrument/"];
 
 /// What partition 1 knows of another's urgent poll.
 #[derive(Default)]
@@ -26,7 +30,7 @@ pub(in crate::partitions) struct UrgentPeer {
     /// It has had the urgent actions up to this version of the catalog.
     version: u64,
     /// The versions of those that it has left to the copy.
-    deferred: Vec<u64>,
+    deferred: BTreeSet<u64>,
     /// Each poll gets them until their results are here. Their request ids make that safe.
     jobs: Vec<UrgentJob>,
 }
@@ -40,7 +44,7 @@ struct UrgentJob {
 /// A part of the catalog's changes. Reading it allocates nothing.
 struct Page {
     actions: [Option<Entry>; PAGE_ACTIONS_MAX],
-    /// The version of the newest entity that is suspended or closed.
+    /// The version of the newest firm, account or instrument that is suspended or closed.
     inactive: Option<u64>,
     /// The version of the last entry that was looked at.
     version: u64,
@@ -60,6 +64,8 @@ struct Found {
 impl Page {
     fn after(version: u64, engine: &Engine) -> Self {
         let catalog = &engine.admin().catalog;
+        // A restored log has fewer versions than the other partition knows.
+        let version = version.min(catalog.version());
         let mut page =
             Self { actions: Default::default(), inactive: None, version, is_last: false };
         let statuses = [r#""status":"suspended""#, r#""status":"closed""#].map(Finder::new);
@@ -69,7 +75,9 @@ impl Page {
             if entry.key().starts_with(PREFIX) {
                 page.actions[count] = Some(entry.clone());
                 count += 1;
-            } else if statuses.iter().any(|status| status.find(entry.value()).is_some()) {
+            } else if CHECKED_ELSEWHERE.iter().any(|prefix| entry.key().starts_with(prefix))
+                && statuses.iter().any(|status| status.find(entry.value()).is_some())
+            {
                 page.inactive = Some(entry.version());
             }
             if count == PAGE_ACTIONS_MAX {
@@ -82,6 +90,11 @@ impl Page {
 }
 
 impl UrgentPeer {
+    fn send_jobs(&mut self) -> Vec<(u64, Forwarded)> {
+        self.jobs.iter_mut().for_each(|job| job.is_sent = true);
+        Vec::from_iter(self.jobs.iter().map(|job| (job.number, job.command.clone())))
+    }
+
     /// Whether the partition has applied the urgent action with this version.
     pub(in crate::partitions) fn has_applied(&self, version: u64) -> bool {
         self.version >= version && !self.deferred.contains(&version)
@@ -145,15 +158,24 @@ impl Core {
                 return None;
             }
             if version != start || has_jobs() || self.io.now() >= deadline {
-                let mut peer = self.peer(partition);
-                peer.urgent.jobs.iter_mut().for_each(|job| job.is_sent = true);
-                let jobs = peer.urgent.jobs.iter().map(|job| (job.number, job.command.clone()));
+                let jobs = self.peer(partition).urgent.send_jobs();
+                let revoked = self.find_revoked(&jobs).await.ok()?;
                 let position = UrgentPosition { process, version };
-                return Some(UrgentDelivery { position, actions, in_order, jobs: jobs.collect() });
+                return Some(UrgentDelivery { position, actions, in_order, jobs, revoked });
             }
             let has_news = || self.state.borrow().confirmed != confirmed || has_jobs();
             self.io.until(deadline, || (has_news() || !is_latest()).then_some(())).await;
         }
+    }
+
+    async fn find_revoked(&self, jobs: &[(u64, Forwarded)]) -> Handled<Vec<(String, u64)>> {
+        let mut revoked = Vec::new();
+        for key in jobs.iter().filter_map(|(_, job)| revoked_by(&job.command)) {
+            let key = key.in_catalog();
+            let entry = self.read_hot_entry(key.clone().into_bytes()).await?;
+            revoked.extend(entry.map(|entry| (key, entry.version())));
+        }
+        Ok(revoked)
     }
 
     /// Returns the version after which the sender may lack actions.
@@ -167,7 +189,10 @@ impl Core {
             return poll.copied_version;
         };
         peer.urgent.version = position.version;
-        peer.urgent.deferred = poll.deferred;
+        // Only the copy's confirmation says whether it could apply them.
+        let copied = peer.version;
+        peer.urgent.deferred.retain(|version| *version > copied);
+        peer.urgent.deferred.extend(poll.deferred);
         peer.add_affected(poll.affected);
         for (number, result) in poll.results {
             peer.take_urgent_result(number, result);

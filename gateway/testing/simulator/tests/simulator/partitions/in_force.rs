@@ -286,3 +286,61 @@ fn an_order_is_routed_as_soon_as_its_instrument_is_listed() {
     }
     assert_eq!(accepted(&mut venue, "first"), 5);
 }
+
+#[test]
+fn an_older_command_that_waits_for_a_shadow_engine_undoes_no_restriction() {
+    for (older, restriction) in [
+        ("resume TWO", "phase TWO halted"),
+        ("phase TWO continuous", "phase TWO halted"),
+        ("set session CLIENT1 instruments=ONE,TWO", "suspend session CLIENT1"),
+    ] {
+        let mut venue = venue(Path::Web);
+        let is_change = older.starts_with("set");
+        let version = |venue: &Venue| venue.rig.engine(0).admin().catalog.version();
+        let before = version(&venue);
+        venue.send(older);
+        // Partition 2 tries a change first, and must then get its copy.
+        venue.wait_until("it is on its way", |venue| !is_change || version(venue) != before);
+        venue.rig.hosts[1].admin.is_shadow_held = true;
+        venue.rig.run(400);
+        venue.operate_ok(restriction);
+
+        // Without partition 1's shadow engine, no further copy repairs it.
+        venue.rig.hosts[0].admin.is_shadow_held = true;
+        venue.rig.hosts[1].admin.is_shadow_held = false;
+        venue.rig.run(400);
+        Path::Web.send_order(&mut venue, "after");
+        assert_eq!(accepted(&mut venue, "after"), 0, "{older}");
+        venue.rig.hosts[0].admin.is_shadow_held = false;
+        venue.operate_ok("create firm 10");
+        Path::Web.send_order(&mut venue, "after-all");
+        assert_eq!(accepted(&mut venue, "after"), 0, "{older}");
+    }
+}
+
+#[test]
+fn a_kill_waits_for_no_shadow_engine_after_a_restore_of_the_first_partition() {
+    let mut venue = venue(Path::Direct);
+    let backup = venue.rig.back_up(0);
+    for _ in 0..20 {
+        super::run_all(&mut venue, &["block firm 2", "unblock firm 2"]);
+    }
+    venue.restore(0, backup);
+    super::restores::reconcile(&mut venue);
+    venue.operate_ok("reopen");
+    venue.rig.hosts[1].admin.is_shadow_held = true;
+    assert_eq!(open_orders(&venue), 1);
+    venue.operate_ok("kill firm 4");
+    assert_eq!(open_orders(&venue), 0);
+}
+
+#[test]
+fn a_suspended_session_does_not_keep_other_members_off_a_returning_link() {
+    let mut venue = venue(Path::Routed);
+    venue.rig.hosts[1].admin.is_shadow_held = true;
+    venue.operate_ok("suspend session CLIENT2");
+    cut(&mut venue, 1);
+    venue.rig.settle();
+    Path::Routed.send_order(&mut venue, "after");
+    assert_eq!(accepted(&mut venue, "after"), 1);
+}
