@@ -133,7 +133,8 @@ type Handled<T> = Result<T, Box<Response>>;
 /// The service of one host. Times are nanoseconds of a monotonic clock.
 pub struct Service {
     core: Rc<Core>,
-    /// The reconciler, the copier, the fetcher of restrictions, and the requests in the order of their arrival.
+    /// The reconciler, the copier, the fetcher of restrictions, and the requests in the order of
+    /// their arrival.
     tasks: Vec<Pin<Box<dyn Future<Output = ()>>>>,
     tickets: u64,
 }

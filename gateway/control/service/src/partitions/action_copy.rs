@@ -53,13 +53,16 @@ impl BegunActions {
     /// Notes a job that sets a restriction, and returns what a job lifts. Jobs are ordered by their
     /// numbers, so they have subjects of their own.
     pub(super) fn begin_job(&mut self, number: u64, job: &Forwarded) -> Option<Lift> {
+        if job.dry_run {
+            return None;
+        }
         let instrument = match &job.command {
             Command::Phase(set) => &set.instrument,
             Command::Resume(resume) => &resume.instrument,
             _ => "",
         };
         let subject = |key: Vec<u8>| [b"job/", &key[..], instrument.as_bytes()].concat();
-        match effect_of(&job.command).filter(|_| !job.dry_run)? {
+        match effect_of(&job.command)? {
             Effect::Lifts(key) => Some(Lift { subject: subject(key), version: number }),
             Effect::Sets(key) => {
                 self.on_restriction(subject(key), number);

@@ -29,9 +29,10 @@ pub(crate) struct UrgentProgress {
 impl UrgentProgress {
     /// The version of partition 1's catalog up to which it has applied all restrictions.
     pub(crate) fn complete_version(&self, copied_version: u64) -> u64 {
-        let lacks_any = self.deferred.iter().any(|version| *version > copied_version);
-        let position = self.position.filter(|_| !lacks_any);
-        position.map_or(0, |position| position.version).max(copied_version)
+        if self.deferred.iter().any(|version| *version > copied_version) {
+            return copied_version;
+        }
+        self.position.map_or(0, |position| position.version).max(copied_version)
     }
 }
 
@@ -39,9 +40,12 @@ impl Core {
     /// Runs for as long as this host leads a further partition.
     pub(crate) async fn fetch_urgent(&self) {
         let config = &self.fixed.config;
-        let table = config.log_stream.as_ref().filter(|_| config.is_further_partition());
-        let Some(hosts) = table.map(|table| &table.first_partition) else { return };
-        // Until then the link stays down.
+        if !config.is_further_partition() {
+            return;
+        }
+        let Some(log_stream) = &config.log_stream else { return };
+        let hosts = &log_stream.first_partition;
+        // The link stays down until the first copy is complete, so nothing is urgent before that.
         let is_ready = || self.leading().filter(|_| self.state.borrow().copy.is_complete);
         let Some(leading) = self.io.until(NEVER, is_ready).await else { return };
         let mut poll = UrgentPoll::new(config.venue.partition as u8, Sender(leading.incarnation));

@@ -1,7 +1,7 @@
 //! Finds the host that accepts the Logon, which is the leader.
 //!
 //! The hosts are tried in turn, and the one that was lost comes last. A follower refuses at once. A
-//! host that is switched off or hangs does not, so its attempt goes on beside the next ones.
+//! host that is switched off or hangs does not, so the next hosts are tried concurrently.
 
 use super::Entry;
 use super::connection::{Connection, LOGON_REJECTED, TIMEOUT};
