@@ -2,26 +2,26 @@
 -- Name, kind, bytes, and names of the values, of every field in the order of the wire.
 local schemas = {
   [1] = { name = "order_entry", version = 9, messages = {
-    [1] = { name = "Negotiate", length = 104, fields = {
+    [1] = { name = "Negotiate", length = 104, shortest = 104, fields = {
       { "session", 0, 24, "text" },
       { "versionId", 24, 8, "unsigned" },
       { "timestamp", 32, 8, "unsigned" },
       { "signature", 40, 64, "bytes" },
     }, groups = {
     } },
-    [2] = { name = "NegotiateResponse", length = 16, fields = {
+    [2] = { name = "NegotiateResponse", length = 16, shortest = 16, fields = {
       { "versionId", 0, 8, "unsigned" },
       { "requestTimestamp", 8, 8, "unsigned" },
     }, groups = {
     } },
-    [3] = { name = "NegotiateReject", length = 25, fields = {
+    [3] = { name = "NegotiateReject", length = 25, shortest = 25, fields = {
       { "versionId", 0, 8, "unsigned" },
       { "requestTimestamp", 8, 8, "unsigned" },
       { "currentVersionId", 16, 8, "unsigned" },
       { "reason", 24, 1, "enum", { [1] = "Credentials", [2] = "Timestamp", [3] = "VersionNotAbove", [4] = "AlreadyEstablished", } },
     }, groups = {
     } },
-    [4] = { name = "Establish", length = 125, fields = {
+    [4] = { name = "Establish", length = 125, shortest = 125, fields = {
       { "session", 0, 24, "text" },
       { "versionId", 24, 8, "unsigned" },
       { "timestamp", 32, 8, "unsigned" },
@@ -33,7 +33,7 @@ local schemas = {
       { "signature", 61, 64, "bytes" },
     }, groups = {
     } },
-    [5] = { name = "EstablishAck", length = 36, fields = {
+    [5] = { name = "EstablishAck", length = 36, shortest = 36, fields = {
       { "versionId", 0, 8, "unsigned" },
       { "requestTimestamp", 8, 8, "unsigned" },
       { "nextSeqNo", 16, 8, "unsigned" },
@@ -41,47 +41,47 @@ local schemas = {
       { "keepaliveMs", 32, 4, "unsigned" },
     }, groups = {
     } },
-    [6] = { name = "EstablishReject", length = 17, fields = {
+    [6] = { name = "EstablishReject", length = 17, shortest = 17, fields = {
       { "versionId", 0, 8, "unsigned" },
       { "requestTimestamp", 8, 8, "unsigned" },
       { "reason", 16, 1, "enum", { [1] = "Credentials", [2] = "Timestamp", [3] = "Unnegotiated", [4] = "AlreadyEstablished", [5] = "KeepaliveInterval", [6] = "NextSeqNo", [7] = "Finished", [8] = "OutsideHours", [9] = "DeadMan", } },
     }, groups = {
     } },
-    [7] = { name = "Sequence", length = 9, fields = {
+    [7] = { name = "Sequence", length = 9, shortest = 9, fields = {
       { "nextSeqNo", 0, 8, "unsigned" },
       { "lapsed", 8, 1, "enum", { [0] = "False", [1] = "True", } },
     }, groups = {
     } },
-    [8] = { name = "RetransmitRequest", length = 20, fields = {
+    [8] = { name = "RetransmitRequest", length = 20, shortest = 20, fields = {
       { "timestamp", 0, 8, "unsigned" },
       { "fromSeqNo", 8, 8, "unsigned" },
       { "count", 16, 4, "unsigned" },
     }, groups = {
     } },
-    [9] = { name = "Retransmission", length = 20, fields = {
+    [9] = { name = "Retransmission", length = 20, shortest = 20, fields = {
       { "requestTimestamp", 0, 8, "unsigned" },
       { "nextSeqNo", 8, 8, "unsigned" },
       { "count", 16, 4, "unsigned" },
     }, groups = {
     } },
-    [10] = { name = "RetransmitReject", length = 9, fields = {
+    [10] = { name = "RetransmitReject", length = 9, shortest = 9, fields = {
       { "requestTimestamp", 0, 8, "unsigned" },
       { "reason", 8, 1, "enum", { [1] = "OutOfRange", [2] = "InProgress", [3] = "TooMany", } },
     }, groups = {
     } },
-    [11] = { name = "Terminate", length = 1, fields = {
+    [11] = { name = "Terminate", length = 1, shortest = 1, fields = {
       { "reason", 0, 1, "enum", { [0] = "Finished", [1] = "Violation", [2] = "Malformed", [3] = "KeepaliveLapsed", [4] = "VenueStops", [5] = "TooFarAhead", [6] = "RetransmitRepeated", [7] = "OutsideHours", [8] = "Operator", } },
     }, groups = {
     } },
-    [12] = { name = "FinishedSending", length = 8, fields = {
+    [12] = { name = "FinishedSending", length = 8, shortest = 8, fields = {
       { "lastSeqNo", 0, 8, "unsigned" },
     }, groups = {
     } },
-    [13] = { name = "FinishedReceiving", length = 8, fields = {
+    [13] = { name = "FinishedReceiving", length = 8, shortest = 8, fields = {
       { "lastSeqNo", 0, 8, "unsigned" },
     }, groups = {
     } },
-    [14] = { name = "TickTable", length = 4, fields = {
+    [14] = { name = "TickTable", length = 4, shortest = 4, fields = {
       { "instrument", 0, 4, "unsigned" },
     }, groups = {
       { name = "bands", widths = { 2, 2 }, length = 16, fields = {
@@ -89,7 +89,7 @@ local schemas = {
       { "tickSize", 8, 8, "decimal" },
       } },
     } },
-    [20] = { name = "NewOrder", length = 126, fields = {
+    [20] = { name = "NewOrder", length = 126, shortest = 126, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "clOrdId", 16, 36, "text" },
@@ -109,7 +109,7 @@ local schemas = {
       { "capacity", 125, 1, "unsigned" },
     }, groups = {
     } },
-    [21] = { name = "NewOrderShort", length = 47, fields = {
+    [21] = { name = "NewOrderShort", length = 47, shortest = 47, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "clOrdId", 16, 8, "unsigned" },
@@ -121,7 +121,7 @@ local schemas = {
       { "conditions", 46, 1, "set", { [0] = "PostOnly", [1] = "PostOnlySlide", [2] = "AllOrNone", [3] = "Hidden", [4] = "ByAmount", [5] = "Trailing", [6] = "TrailingBps", [7] = "ByQuote", } },
     }, groups = {
     } },
-    [22] = { name = "CancelReplace", length = 135, fields = {
+    [22] = { name = "CancelReplace", length = 135, shortest = 135, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "clOrdId", 16, 36, "text" },
@@ -137,7 +137,7 @@ local schemas = {
       { "displayQty", 127, 8, "decimal" },
     }, groups = {
     } },
-    [23] = { name = "Cancel", length = 101, fields = {
+    [23] = { name = "Cancel", length = 101, shortest = 101, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "clOrdId", 16, 36, "text" },
@@ -147,7 +147,7 @@ local schemas = {
       { "side", 100, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
     }, groups = {
     } },
-    [24] = { name = "MassAction", length = 75, fields = {
+    [24] = { name = "MassAction", length = 75, shortest = 75, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "clOrdId", 16, 36, "text" },
@@ -158,7 +158,7 @@ local schemas = {
       { "scope", 74, 1, "enum", { [1] = "Session", [2] = "User", [3] = "Account", [4] = "Firm", [5] = "Everyone", } },
     }, groups = {
     } },
-    [25] = { name = "OrderStatusRequest", length = 65, fields = {
+    [25] = { name = "OrderStatusRequest", length = 65, shortest = 65, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "clOrdId", 16, 36, "text" },
@@ -167,21 +167,21 @@ local schemas = {
       { "side", 64, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
     }, groups = {
     } },
-    [26] = { name = "MassStatusRequest", length = 56, fields = {
+    [26] = { name = "MassStatusRequest", length = 56, shortest = 56, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "massStatusReqId", 16, 36, "text" },
       { "instrument", 52, 4, "unsigned" },
     }, groups = {
     } },
-    [27] = { name = "InstrumentListRequest", length = 28, fields = {
+    [27] = { name = "InstrumentListRequest", length = 28, shortest = 28, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "requestId", 16, 8, "unsigned" },
       { "instrument", 24, 4, "unsigned" },
     }, groups = {
     } },
-    [28] = { name = "MassQuote", length = 42, fields = {
+    [28] = { name = "MassQuote", length = 42, shortest = 42, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "quoteId", 16, 8, "unsigned" },
@@ -197,14 +197,14 @@ local schemas = {
       { "offerQty", 28, 8, "decimal" },
       } },
     } },
-    [29] = { name = "QuoteCancel", length = 28, fields = {
+    [29] = { name = "QuoteCancel", length = 28, shortest = 28, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "quoteId", 16, 8, "unsigned" },
       { "instrument", 24, 4, "unsigned" },
     }, groups = {
     } },
-    [30] = { name = "AccountRequest", length = 69, fields = {
+    [30] = { name = "AccountRequest", length = 69, shortest = 69, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "requestId", 16, 36, "text" },
@@ -212,7 +212,7 @@ local schemas = {
       { "part", 68, 1, "enum", { [0] = "Positions", [1] = "Balances", [2] = "Trades", [3] = "PositionsSubscribe", [4] = "BalancesSubscribe", [5] = "PositionsUnsubscribe", [6] = "BalancesUnsubscribe", } },
     }, groups = {
     } },
-    [31] = { name = "NewOrderList", length = 39, fields = {
+    [31] = { name = "NewOrderList", length = 39, shortest = 39, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "sendingTime", 8, 8, "unsigned" },
       { "account", 16, 16, "text" },
@@ -234,7 +234,7 @@ local schemas = {
       { "expireTime", 72, 8, "unsigned" },
       } },
     } },
-    [40] = { name = "ExecutionReportNew", length = 171, fields = {
+    [40] = { name = "ExecutionReportNew", length = 171, shortest = 171, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -262,7 +262,7 @@ local schemas = {
       { "firm", 167, 4, "unsigned" },
     }, groups = {
     } },
-    [41] = { name = "ExecutionReportTrade", length = 197, fields = {
+    [41] = { name = "ExecutionReportTrade", length = 197, shortest = 197, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -295,7 +295,7 @@ local schemas = {
       { "firm", 193, 4, "unsigned" },
     }, groups = {
     } },
-    [42] = { name = "ExecutionReportReplaced", length = 215, fields = {
+    [42] = { name = "ExecutionReportReplaced", length = 215, shortest = 215, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -325,7 +325,7 @@ local schemas = {
       { "firm", 211, 4, "unsigned" },
     }, groups = {
     } },
-    [43] = { name = "ExecutionReportCanceled", length = 192, fields = {
+    [43] = { name = "ExecutionReportCanceled", length = 192, shortest = 192, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -353,7 +353,7 @@ local schemas = {
       { "firm", 188, 4, "unsigned" },
     }, groups = {
     } },
-    [44] = { name = "ExecutionReportRejected", length = 143, fields = {
+    [44] = { name = "ExecutionReportRejected", length = 143, shortest = 143, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -376,7 +376,7 @@ local schemas = {
       { "user", 139, 4, "unsigned" },
     }, groups = {
     } },
-    [45] = { name = "ExecutionReportStatus", length = 207, fields = {
+    [45] = { name = "ExecutionReportStatus", length = 207, shortest = 182, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -404,7 +404,7 @@ local schemas = {
       { "conditions", 206, 1, "set", { [0] = "PostOnly", [1] = "PostOnlySlide", [2] = "AllOrNone", [3] = "Hidden", [4] = "ByAmount", [5] = "Trailing", [6] = "TrailingBps", [7] = "ByQuote", } },
     }, groups = {
     } },
-    [46] = { name = "StatusUnknownOrder", length = 122, fields = {
+    [46] = { name = "StatusUnknownOrder", length = 122, shortest = 122, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -416,7 +416,7 @@ local schemas = {
       { "massStatusReqId", 86, 36, "text" },
     }, groups = {
     } },
-    [47] = { name = "CancelReject", length = 116, fields = {
+    [47] = { name = "CancelReject", length = 116, shortest = 116, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -430,7 +430,7 @@ local schemas = {
       { "reason", 115, 1, "enum", { [0] = "TooLateToCancel", [1] = "UnknownOrder", [6] = "DuplicateClOrdId", [100] = "IncorrectQuantity", [101] = "InvalidPriceIncrement", [102] = "NotChangeable", [103] = "CapacityReached", [104] = "QuantityTooLarge", [105] = "ExchangeClosed", [106] = "Halted", [107] = "BlockedSession", [108] = "BlockedUser", [109] = "BlockedAccount", [110] = "BlockedFirm", [111] = "PriceAboveMax", [112] = "InvalidDisplayQty", [113] = "PriceOutsideBand", [114] = "PriceThroughCollar", [115] = "PostOnlyWouldTrade", [116] = "NotionalTooLarge", [117] = "AccountOpenNotional", [118] = "FirmOpenNotional", [119] = "AccountPosition", [120] = "FirmPosition", [121] = "InsufficientBalance", [122] = "NotPermittedInstrument", [123] = "NotPermittedOrderType", [124] = "StopPxReached", [125] = "TooManySlices", [126] = "NotionalTooSmall", [127] = "CapacityReserved", [128] = "PriceBelowMin", } },
     }, groups = {
     } },
-    [48] = { name = "BusinessReject", length = 91, fields = {
+    [48] = { name = "BusinessReject", length = 91, shortest = 91, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -445,7 +445,7 @@ local schemas = {
       { "refField", 89, 2, "unsigned" },
     }, groups = {
     } },
-    [49] = { name = "ExecutionReportRestated", length = 164, fields = {
+    [49] = { name = "ExecutionReportRestated", length = 164, shortest = 164, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -473,7 +473,7 @@ local schemas = {
       { "firm", 160, 4, "unsigned" },
     }, groups = {
     } },
-    [50] = { name = "MassActionReport", length = 101, fields = {
+    [50] = { name = "MassActionReport", length = 101, shortest = 101, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -490,7 +490,7 @@ local schemas = {
       { "reason", 100, 1, "enum", { [0] = "None", [99] = "InvalidScope", [1] = "UnknownInstrument", [100] = "UnknownTarget", } },
     }, groups = {
     } },
-    [51] = { name = "NotApplied", length = 49, fields = {
+    [51] = { name = "NotApplied", length = 49, shortest = 49, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -500,7 +500,7 @@ local schemas = {
       { "count", 41, 8, "unsigned" },
     }, groups = {
     } },
-    [52] = { name = "InstrumentInfo", length = 194, fields = {
+    [52] = { name = "InstrumentInfo", length = 194, shortest = 95, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -528,7 +528,7 @@ local schemas = {
       { "tickBands", 193, 1, "unsigned" },
     }, groups = {
     } },
-    [53] = { name = "QuoteAck", length = 68, fields = {
+    [53] = { name = "QuoteAck", length = 68, shortest = 68, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -544,7 +544,7 @@ local schemas = {
       { "isLast", 67, 1, "enum", { [0] = "False", [1] = "True", } },
     }, groups = {
     } },
-    [54] = { name = "ExecutionReportTradeBust", length = 205, fields = {
+    [54] = { name = "ExecutionReportTradeBust", length = 205, shortest = 205, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -578,7 +578,7 @@ local schemas = {
       { "execRefId", 197, 8, "unsigned" },
     }, groups = {
     } },
-    [55] = { name = "ExecutionReportExpired", length = 192, fields = {
+    [55] = { name = "ExecutionReportExpired", length = 192, shortest = 192, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -606,7 +606,7 @@ local schemas = {
       { "firm", 188, 4, "unsigned" },
     }, groups = {
     } },
-    [56] = { name = "PositionReport", length = 171, fields = {
+    [56] = { name = "PositionReport", length = 171, shortest = 123, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -629,7 +629,7 @@ local schemas = {
       { "high", 163, 8, "signed" },
     }, groups = {
     } },
-    [57] = { name = "BalanceReport", length = 184, fields = {
+    [57] = { name = "BalanceReport", length = 184, shortest = 127, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -652,7 +652,7 @@ local schemas = {
       { "partition", 183, 1, "unsigned" },
     }, groups = {
     } },
-    [58] = { name = "TradeReport", length = 185, fields = {
+    [58] = { name = "TradeReport", length = 185, shortest = 185, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },
       { "seq", 8, 8, "unsigned" },
       { "time", 16, 8, "unsigned" },
@@ -676,8 +676,8 @@ local schemas = {
     }, groups = {
     } },
   } },
-  [2] = { name = "market_data", version = 0, messages = {
-    [10] = { name = "InstrumentDefinition", length = 78, fields = {
+  [2] = { name = "market_data", version = 1, messages = {
+    [10] = { name = "InstrumentDefinition", length = 78, shortest = 78, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "phase", 5, 1, "enum", { [0] = "Closed", [1] = "PreOpen", [2] = "OpeningAuction", [3] = "Continuous", [4] = "VolatilityAuction", [5] = "ClosingAuction", [6] = "Halted", } },
@@ -691,7 +691,7 @@ local schemas = {
       { "staticHigh", 70, 8, "decimal" },
     }, groups = {
     } },
-    [11] = { name = "TradingStatus", length = 15, fields = {
+    [11] = { name = "TradingStatus", length = 15, shortest = 15, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "phase", 5, 1, "enum", { [0] = "Closed", [1] = "PreOpen", [2] = "OpeningAuction", [3] = "Continuous", [4] = "VolatilityAuction", [5] = "ClosingAuction", [6] = "Halted", } },
@@ -699,7 +699,7 @@ local schemas = {
       { "seq", 7, 8, "unsigned" },
     }, groups = {
     } },
-    [12] = { name = "PriceBands", length = 45, fields = {
+    [12] = { name = "PriceBands", length = 45, shortest = 45, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "seq", 5, 8, "unsigned" },
@@ -709,7 +709,7 @@ local schemas = {
       { "staticHigh", 37, 8, "decimal" },
     }, groups = {
     } },
-    [13] = { name = "InstrumentDescription", length = 104, fields = {
+    [13] = { name = "InstrumentDescription", length = 104, shortest = 104, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "status", 5, 1, "enum", { [0] = "Active", [1] = "Suspended", [2] = "Delisted", [3] = "Expired", [4] = "Deleted", } },
@@ -725,7 +725,7 @@ local schemas = {
       { "sequence", 96, 8, "unsigned" },
     }, groups = {
     } },
-    [14] = { name = "TickBand", length = 30, fields = {
+    [14] = { name = "TickBand", length = 30, shortest = 30, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "band", 5, 1, "unsigned" },
@@ -734,7 +734,7 @@ local schemas = {
       { "sequence", 22, 8, "unsigned" },
     }, groups = {
     } },
-    [20] = { name = "OrderAdd", length = 46, fields = {
+    [20] = { name = "OrderAdd", length = 46, shortest = 46, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "side", 5, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
@@ -745,7 +745,7 @@ local schemas = {
       { "qty", 38, 8, "decimal" },
     }, groups = {
     } },
-    [21] = { name = "OrderReduce", length = 38, fields = {
+    [21] = { name = "OrderReduce", length = 38, shortest = 38, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "side", 5, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
@@ -755,7 +755,7 @@ local schemas = {
       { "qty", 30, 8, "decimal" },
     }, groups = {
     } },
-    [22] = { name = "OrderDelete", length = 30, fields = {
+    [22] = { name = "OrderDelete", length = 30, shortest = 30, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "side", 5, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
@@ -764,7 +764,7 @@ local schemas = {
       { "orderId", 22, 8, "unsigned" },
     }, groups = {
     } },
-    [23] = { name = "OrderExecute", length = 62, fields = {
+    [23] = { name = "OrderExecute", length = 62, shortest = 62, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "side", 5, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
@@ -777,7 +777,7 @@ local schemas = {
       { "leavesQty", 54, 8, "decimal" },
     }, groups = {
     } },
-    [24] = { name = "Trade", length = 38, fields = {
+    [24] = { name = "Trade", length = 38, shortest = 38, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "aggressor", 5, 1, "unsigned" },
@@ -787,7 +787,7 @@ local schemas = {
       { "qty", 30, 8, "decimal" },
     }, groups = {
     } },
-    [25] = { name = "AuctionIndicative", length = 38, fields = {
+    [25] = { name = "AuctionIndicative", length = 38, shortest = 38, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "imbalanceSide", 5, 1, "unsigned" },
@@ -797,7 +797,7 @@ local schemas = {
       { "imbalanceQty", 30, 8, "decimal" },
     }, groups = {
     } },
-    [26] = { name = "AuctionResult", length = 29, fields = {
+    [26] = { name = "AuctionResult", length = 29, shortest = 29, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "seq", 5, 8, "unsigned" },
@@ -805,7 +805,7 @@ local schemas = {
       { "qty", 21, 8, "decimal" },
     }, groups = {
     } },
-    [31] = { name = "AuctionTotals", length = 45, fields = {
+    [31] = { name = "AuctionTotals", length = 45, shortest = 45, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "seq", 5, 8, "unsigned" },
@@ -815,7 +815,7 @@ local schemas = {
       { "high", 37, 8, "signed" },
     }, groups = {
     } },
-    [27] = { name = "TradeBust", length = 45, fields = {
+    [27] = { name = "TradeBust", length = 45, shortest = 45, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "seq", 5, 8, "unsigned" },
@@ -825,7 +825,7 @@ local schemas = {
       { "tradeTime", 37, 8, "unsigned" },
     }, groups = {
     } },
-    [28] = { name = "TradeSummary", length = 40, fields = {
+    [28] = { name = "TradeSummary", length = 40, shortest = 40, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "aggressor", 5, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
@@ -836,14 +836,14 @@ local schemas = {
       { "trades", 38, 2, "unsigned" },
     }, groups = {
     } },
-    [29] = { name = "BookClear", length = 21, fields = {
+    [29] = { name = "BookClear", length = 21, shortest = 21, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "rptSeq", 5, 8, "unsigned" },
       { "seq", 13, 8, "unsigned" },
     }, groups = {
     } },
-    [30] = { name = "BookChecksum", length = 25, fields = {
+    [30] = { name = "BookChecksum", length = 25, shortest = 25, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "flags", 4, 1, "set", { [0] = "EndOfEvent", [1] = "FirstOfSummary", } },
       { "orders", 5, 4, "unsigned" },
@@ -851,7 +851,7 @@ local schemas = {
       { "checksum", 17, 8, "unsigned" },
     }, groups = {
     } },
-    [40] = { name = "SnapshotBegin", length = 105, fields = {
+    [40] = { name = "SnapshotBegin", length = 105, shortest = 105, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "orders", 4, 4, "unsigned" },
       { "rptSeq", 8, 8, "unsigned" },
@@ -868,7 +868,7 @@ local schemas = {
       { "staticHigh", 97, 8, "decimal" },
     }, groups = {
     } },
-    [41] = { name = "SnapshotOrder", length = 37, fields = {
+    [41] = { name = "SnapshotOrder", length = 37, shortest = 37, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "side", 4, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
       { "orderId", 5, 8, "unsigned" },
@@ -877,7 +877,7 @@ local schemas = {
       { "priority", 29, 8, "unsigned" },
     }, groups = {
     } },
-    [42] = { name = "SnapshotEnd", length = 29, fields = {
+    [42] = { name = "SnapshotEnd", length = 29, shortest = 29, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "orders", 4, 4, "unsigned" },
       { "rptSeq", 8, 8, "unsigned" },
@@ -886,7 +886,7 @@ local schemas = {
       { "lastOfCycle", 28, 1, "unsigned" },
     }, groups = {
     } },
-    [43] = { name = "SnapshotRecap", length = 146, fields = {
+    [43] = { name = "SnapshotRecap", length = 146, shortest = 146, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "sequence", 4, 8, "unsigned" },
       { "hasReason", 12, 1, "unsigned" },
@@ -913,7 +913,7 @@ local schemas = {
       { "time", 138, 8, "unsigned" },
     }, groups = {
     } },
-    [50] = { name = "ReplayRequest", length = 26, fields = {
+    [50] = { name = "ReplayRequest", length = 26, shortest = 26, fields = {
       { "requestId", 0, 4, "unsigned" },
       { "epoch", 4, 4, "unsigned" },
       { "channel", 8, 2, "unsigned" },
@@ -921,44 +921,53 @@ local schemas = {
       { "to", 18, 8, "unsigned" },
     }, groups = {
     } },
-    [51] = { name = "ReplayReject", length = 21, fields = {
+    [51] = { name = "ReplayReject", length = 21, shortest = 21, fields = {
       { "requestId", 0, 4, "unsigned" },
       { "reason", 4, 1, "enum", { [1] = "Unreadable", [2] = "Channel", [3] = "Epoch", [4] = "Range", [5] = "NotKept", [6] = "TooMuch", [7] = "Busy", } },
       { "first", 5, 8, "unsigned" },
       { "next", 13, 8, "unsigned" },
     }, groups = {
     } },
-    [52] = { name = "ReplayBegin", length = 20, fields = {
+    [52] = { name = "ReplayBegin", length = 20, shortest = 20, fields = {
       { "requestId", 0, 4, "unsigned" },
       { "from", 4, 8, "unsigned" },
       { "to", 12, 8, "unsigned" },
     }, groups = {
     } },
-    [53] = { name = "ReplayEnd", length = 12, fields = {
+    [53] = { name = "ReplayEnd", length = 12, shortest = 12, fields = {
       { "requestId", 0, 4, "unsigned" },
       { "next", 4, 8, "unsigned" },
     }, groups = {
     } },
-    [54] = { name = "SlowConsumer", length = 12, fields = {
+    [54] = { name = "SlowConsumer", length = 12, shortest = 12, fields = {
       { "next", 0, 8, "unsigned" },
       { "leftMs", 8, 4, "unsigned" },
     }, groups = {
     } },
-    [55] = { name = "LeaseRequest", length = 18, fields = {
+    [55] = { name = "LeaseRequest", length = 19, shortest = 18, fields = {
       { "requestId", 0, 4, "unsigned" },
       { "epoch", 4, 4, "unsigned" },
       { "seconds", 8, 2, "unsigned" },
       { "token", 10, 8, "unsigned" },
+      { "linesOnly", 18, 1, "unsigned" },
     }, groups = {
     } },
-    [56] = { name = "Lease", length = 22, fields = {
+    [56] = { name = "Lease", length = 22, shortest = 22, fields = {
       { "requestId", 0, 4, "unsigned" },
       { "seconds", 4, 2, "unsigned" },
       { "token", 6, 8, "unsigned" },
       { "next", 14, 8, "unsigned" },
     }, groups = {
     } },
-    [60] = { name = "ViewRequest", length = 17, fields = {
+    [57] = { name = "EchoRequest", length = 8, shortest = 8, fields = {
+      { "token", 0, 8, "unsigned" },
+    }, groups = {
+    } },
+    [58] = { name = "Echo", length = 8, shortest = 8, fields = {
+      { "token", 0, 8, "unsigned" },
+    }, groups = {
+    } },
+    [60] = { name = "ViewRequest", length = 17, shortest = 17, fields = {
       { "requestId", 0, 4, "unsigned" },
       { "epoch", 4, 4, "unsigned" },
       { "view", 8, 1, "enum", { [1] = "Top", [2] = "Depth", [3] = "Statistics", } },
@@ -966,7 +975,7 @@ local schemas = {
       { "intervalMs", 13, 4, "unsigned" },
     }, groups = {
     } },
-    [61] = { name = "TopOfBook", length = 77, fields = {
+    [61] = { name = "TopOfBook", length = 77, shortest = 77, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "phase", 4, 1, "enum", { [0] = "Closed", [1] = "PreOpen", [2] = "OpeningAuction", [3] = "Continuous", [4] = "VolatilityAuction", [5] = "ClosingAuction", [6] = "Halted", } },
       { "from", 5, 8, "unsigned" },
@@ -981,7 +990,7 @@ local schemas = {
       { "lastQty", 69, 8, "decimal" },
     }, groups = {
     } },
-    [62] = { name = "BookDepth", length = 421, fields = {
+    [62] = { name = "BookDepth", length = 421, shortest = 421, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "phase", 4, 1, "enum", { [0] = "Closed", [1] = "PreOpen", [2] = "OpeningAuction", [3] = "Continuous", [4] = "VolatilityAuction", [5] = "ClosingAuction", [6] = "Halted", } },
       { "from", 5, 8, "unsigned" },
@@ -1048,7 +1057,7 @@ local schemas = {
       { "orders", 417, 4, "unsigned" },
     }, groups = {
     } },
-    [63] = { name = "Statistics", length = 108, fields = {
+    [63] = { name = "Statistics", length = 108, shortest = 108, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "from", 4, 8, "unsigned" },
       { "to", 12, 8, "unsigned" },
@@ -1065,7 +1074,7 @@ local schemas = {
       { "openInterest", 100, 8, "decimal" },
     }, groups = {
     } },
-    [64] = { name = "ExactTotal", length = 24, fields = {
+    [64] = { name = "ExactTotal", length = 24, shortest = 24, fields = {
       { "instrument", 0, 4, "unsigned" },
       { "fieldId", 4, 4, "unsigned" },
       { "low", 8, 8, "unsigned" },
@@ -1134,6 +1143,8 @@ end
 local function block(buffer, branch, fields_of)
   for _, field in ipairs(fields_of) do
     local name, at, size, kind, names = field[1], field[2], field[3], field[4], field[5]
+    -- The block of an earlier version ends before the appended fields.
+    if at + size > buffer:len() then break end
     local place = buffer(at, size)
     local text, wrong = text_of(place, kind, names)
     local leaf = branch:add(fields.value, place, name .. "=" .. text)
@@ -1174,9 +1185,9 @@ local function message(buffer, tree)
     return "?"
   end
   local branch = tree:add(fields.template, buffer, known.name)
-  if length ~= known.length or buffer:len() < 8 + length then
+  if length < known.shortest or length > known.length or buffer:len() < 8 + length then
     branch:add_proto_expert_info(malformed, "block of " .. length .. " bytes, not " .. known.length)
-    if length < known.length or buffer:len() < 8 + length then return known.name end
+    if length < known.shortest or buffer:len() < 8 + length then return known.name end
   end
   if length > 0 then block(buffer(8, length), branch, known.fields) end
   if groups(buffer, 8 + length, branch, known.groups) ~= buffer:len() then

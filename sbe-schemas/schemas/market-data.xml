@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- The feed. A packet is a PacketHeader and then, per message, a MessageFrame, the SBE header and the body.
      See docs/wire/feed.md. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="market_data" id="2" version="0"
-    semanticVersion="1.0" byteOrder="littleEndian" description="Market data">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="market_data" id="2" version="1"
+    semanticVersion="1.1" byteOrder="littleEndian" description="Market data">
   <types>
     <composite name="messageHeader" description="In front of every message">
       <type name="blockLength" primitiveType="uint16"/>
@@ -332,12 +332,19 @@
     <field name="epoch" id="2" type="uint32" description="0: the one that holds"/>
     <field name="seconds" id="3" type="uint16" description="For how long; 0: no more"/>
     <field name="token" id="4" type="uint64" description="From the last Lease; 0: none yet"/>
+    <field name="linesOnly" id="5" type="uint8" sinceVersion="1" description="1: send no snapshots. Any other value: send them too"/>
   </sbe:message>
   <sbe:message name="Lease" id="56" description="Answer to a LeaseRequest">
     <field name="requestId" id="1" type="uint32"/>
     <field name="seconds" id="2" type="uint16" description="For how long from now; 0: no lease. Ask again with the token"/>
     <field name="token" id="3" type="uint64"/>
     <field name="next" id="4" type="uint64" description="Sequence of the next message to be told"/>
+  </sbe:message>
+  <sbe:message name="EchoRequest" id="57" sinceVersion="1" description="TCP, while messages follow a ReplayBegin: asks for an Echo. It replaces an unanswered one">
+    <field name="token" id="1" type="uint64" description="Any value, such as the sender's clock"/>
+  </sbe:message>
+  <sbe:message name="Echo" id="58" sinceVersion="1" description="TCP: follows all messages that the venue had published when it read the EchoRequest">
+    <field name="token" id="1" type="uint64" description="That of the request"/>
   </sbe:message>
   <sbe:message name="ViewRequest" id="60" description="TCP: tell me how this looks, at most so often">
     <field name="requestId" id="1" type="uint32"/>

@@ -78,8 +78,8 @@ pub enum DecodeError {
     },
 }
 
-/// The block of a message without groups, var-data or fields of later versions. Only generated code
-/// implements this trait.
+/// The block of a message without groups and var-data. A message that has grown has one for each
+/// of its versions. Only generated code implements this trait.
 pub trait Message:
     FromBytes + IntoBytes + Immutable + KnownLayout + Unaligned + Copy + 'static
 {

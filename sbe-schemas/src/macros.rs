@@ -13,7 +13,9 @@
 //! comment gets that name as its documentation. `show.rs` does the printing. The macros are
 //! exported only for generated code; the tests of this crate have some, too.
 
-pub use crate::{sbe_blocks, sbe_enums, sbe_messages, sbe_number, sbe_sets, sbe_tail};
+pub use crate::{
+    sbe_blocks, sbe_enums, sbe_message_structs, sbe_messages, sbe_number, sbe_sets, sbe_tail,
+};
 pub use zerocopy::little_endian::{I16, I32, I64, U16, U32, U64};
 
 /// Defines enums.
@@ -299,7 +301,8 @@ macro_rules! sbe_blocks {
 #[macro_export]
 macro_rules! sbe_messages {
     (
-        schema $schema:literal, version $version:literal, groups [$($grouped:ident),*];
+        schema $schema:literal, version $version:literal, groups [$($grouped:ident),*]
+            $(, grown [$($grown:ident of $released:ident),*])?;
         $(
             $(#[$meta:meta])*
             pub struct $name:ident = $id:literal, $bytes:literal $(+ $padding:literal)? bytes
@@ -312,21 +315,13 @@ macro_rules! sbe_messages {
         /// Version that the encoders write, except for messages that have one of their own.
         pub const VERSION: u16 = $version;
 
-        $(
-            $crate::sbe_fields! { $(#[$meta])* pub struct $name { $($fields)* } }
-
-            impl $crate::header::Message for $name {
-                const TEMPLATE_ID: u16 = $id;
-                const SCHEMA_ID: u16 = SCHEMA_ID;
-                const VERSION: u16 = [$($own,)? VERSION][0];
-                const BLOCK_LENGTH: u16 = $bytes $(+ $padding)?;
-                const NAME: &'static str = stringify!($name);
-                // This does not compile if the fields are not as long as the schema says.
-                const ZERO: Self = ::zerocopy::transmute!([0_u8; $bytes]);
-                $(const HEAD_LENGTH: u16 = $head;)?
-                $(const GAPS: &'static [(usize, usize)] = &$gaps;)?
-            }
-        )*
+        $crate::sbe_message_structs! {
+            $(
+                $(#[$meta])*
+                pub struct $name = $id, $bytes $(+ $padding)? bytes
+                    $(, version $own)? $(, head $head)? $(, gaps $gaps)? { $($fields)* }
+            )*
+        }
 
         /// Name of the message with this template id.
         pub fn name(template_id: u16) -> Option<&'static str> {
@@ -345,6 +340,9 @@ macro_rules! sbe_messages {
         pub fn describe(bytes: &[u8], out: &mut dyn ::core::fmt::Write) -> ::core::fmt::Result {
             use $crate::header::{DecodeError, Message, header};
             let written = header(bytes).and_then(|header| match header.template_id.get() {
+                $($($grown::TEMPLATE_ID if header.version.get() >= $grown::VERSION => {
+                    $grown::read(bytes).map(|message| write!(out, "{} {message}", $released::NAME))
+                })*)?
                 $($id => $name::read(bytes)
                     .map(|message| write!(out, "{} {message}", stringify!($name))),)*
                 $($grouped::TEMPLATE_ID => $grouped::view(bytes)
@@ -353,6 +351,35 @@ macro_rules! sbe_messages {
             });
             written.unwrap_or_else(|error| write!(out, "unreadable: {error:?}"))
         }
+    };
+}
+
+/// Defines the structs of `sbe_messages!`. A call of its own has those of the messages that have
+/// grown, which `sbe_messages!` lists as `grown [PingV2 of Ping, PingV1 of Ping]`.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! sbe_message_structs {
+    ($(
+        $(#[$meta:meta])*
+        pub struct $name:ident = $id:literal, $bytes:literal $(+ $padding:literal)? bytes
+            $(, version $own:literal)? $(, head $head:literal)? $(, gaps $gaps:tt)?
+            { $($fields:tt)* }
+    )*) => {
+        $(
+            $crate::sbe_fields! { $(#[$meta])* pub struct $name { $($fields)* } }
+
+            impl $crate::header::Message for $name {
+                const TEMPLATE_ID: u16 = $id;
+                const SCHEMA_ID: u16 = SCHEMA_ID;
+                const VERSION: u16 = [$($own,)? VERSION][0];
+                const BLOCK_LENGTH: u16 = $bytes $(+ $padding)?;
+                const NAME: &'static str = stringify!($name);
+                // This does not compile if the fields are not as long as the schema says.
+                const ZERO: Self = ::zerocopy::transmute!([0_u8; $bytes]);
+                $(const HEAD_LENGTH: u16 = $head;)?
+                $(const GAPS: &'static [(usize, usize)] = &$gaps;)?
+            }
+        )*
     };
 }
 

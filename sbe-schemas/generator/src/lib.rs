@@ -91,6 +91,11 @@ fn published(room: &Path) -> Result<Vec<(PathBuf, String)>> {
 fn client_messages(room: &Path) -> Result<[(PathBuf, String); 2]> {
     let file = "schemas/order-entry.xml";
     let schema = schema::read(file, &fs::read_to_string(room.join(file)).context(file)?)?;
+    ensure!(
+        !rust::has_grown_message(&schema),
+        "{file}: a message has grown, which would change a released structure of C and Python; \
+         let `clients/` write a further one, as `rust/versions.rs` does"
+    );
     let libraries = room.join("../gateway/clients");
     Ok([
         (libraries.join("c/include/portcullis_messages.h"), clients::c::header(&schema)?),

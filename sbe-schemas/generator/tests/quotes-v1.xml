@@ -98,9 +98,10 @@
       <field name="name" id="6" type="Name"/>
     </group>
   </sbe:message>
-  <sbe:message name="Ping" id="3" blockLength="16">
+  <sbe:message name="Ping" id="3" blockLength="20">
     <field name="at" id="1" type="uint32" offset="2"/>
     <field name="flags" id="2" type="Flags" offset="8"/>
+    <field name="hops" id="3" type="uint16" offset="16" sinceVersion="1"/>
   </sbe:message>
   <sbe:message name="Pong" id="4" sinceVersion="1">
     <field name="at" id="1" type="uint32"/>

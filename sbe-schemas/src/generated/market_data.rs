@@ -7,7 +7,7 @@ use super::macros::*;
 use super::types::*;
 
 sbe_messages! {
-    schema 2, version 0, groups [];
+    schema 2, version 0, groups [], grown [LeaseRequestV1 of LeaseRequest];
 
     /// Sent when defined and again at every start.
     pub struct InstrumentDefinition = 10, 78 bytes {
@@ -409,6 +409,18 @@ sbe_messages! {
         next: U64,
     }
 
+    /// TCP, while messages follow a ReplayBegin: asks for an Echo. It replaces an unanswered one.
+    pub struct EchoRequest = 57, 8 bytes, version 1 {
+        /// Any value, such as the sender's clock.
+        token: U64,
+    }
+
+    /// TCP: follows all messages that the venue had published when it read the EchoRequest.
+    pub struct Echo = 58, 8 bytes, version 1 {
+        /// That of the request.
+        token: U64,
+    }
+
     /// TCP: tell me how this looks, at most so often.
     pub struct ViewRequest = 60, 17 bytes {
         request_id: U32 => requestId,
@@ -525,5 +537,21 @@ sbe_messages! {
         field_id: U32 => fieldId,
         /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
         total: WideDecimal8 as block,
+    }
+}
+
+sbe_message_structs! {
+    /// [`LeaseRequest`] with the fields of version 1. `read` takes the message of any version, and
+    /// leaves absent fields zero.
+    pub struct LeaseRequestV1 = 55, 19 bytes, version 1 {
+        request_id: U32 => requestId,
+        /// 0: the one that holds.
+        epoch: U32,
+        /// For how long; 0: no more.
+        seconds: U16,
+        /// From the last Lease; 0: none yet.
+        token: U64,
+        /// 1: send no snapshots. Any other value: send them too.
+        lines_only: u8 => linesOnly,
     }
 }

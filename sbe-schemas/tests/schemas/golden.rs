@@ -74,7 +74,13 @@ fn every_message() -> Vec<Known> {
         grouped!("order-entry" order_entry NewOrderList NewOrderListEncoder: orders),
     ];
     messages.extend(every_block());
+    messages.extend(every_grown_message());
     messages
+}
+
+/// The further structs of messages that have grown.
+fn every_grown_message() -> Vec<Known> {
+    all! { "market-data" market_data: LeaseRequestV1; }
 }
 
 fn every_block() -> Vec<Known> {
@@ -118,7 +124,7 @@ fn every_block() -> Vec<Known> {
             InstrumentDescription TickBand
             SnapshotBegin SnapshotOrder SnapshotEnd SnapshotRecap
             ReplayRequest ReplayReject ReplayBegin ReplayEnd SlowConsumer
-            LeaseRequest Lease ViewRequest TopOfBook BookDepth Statistics ExactTotal;
+            LeaseRequest Lease EchoRequest Echo ViewRequest TopOfBook BookDepth Statistics ExactTotal;
     }
 }
 
@@ -142,7 +148,7 @@ fn every_message_has_a_golden_image_and_every_image_a_message() {
     let messages = every_message();
     let named = [journal::name, order_entry::name, market_data::name];
     let named = named.map(|name| (0..=u16::MAX).filter(|id| name(*id).is_some()).count());
-    assert_eq!(messages.len(), named.iter().sum::<usize>());
+    assert_eq!(messages.len(), named.iter().sum::<usize>() + every_grown_message().len());
     let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
     let images = fs::read_dir(golden).unwrap().filter(|entry| {
         entry.as_ref().unwrap().path().extension().is_some_and(|extension| extension == "hex")

@@ -10,8 +10,8 @@ use crate::test_schema::{v0, v1};
 use proptest::prelude::*;
 use sbe_schemas::header::{DecodeError, Message};
 use v1::quotes::{
-    Basket, BasketEncoder, BasketParts, Ping, Quote, QuoteEncoder, QuoteLegs, QuoteLegsFills,
-    QuoteLegsV1, QuoteV1, QuoteView,
+    Basket, BasketEncoder, BasketParts, Ping, PingV1, Quote, QuoteEncoder, QuoteLegs,
+    QuoteLegsFills, QuoteLegsV1, QuoteV1, QuoteView,
 };
 use v1::types::{
     Cents, CentsNull, Clock, Delta, Flags, Kind, KindCode, Level, Origin, Region, Side,
@@ -235,7 +235,7 @@ fn a_plain_message_writes_its_gaps_and_padding_as_zero() {
         flags: Flags::ALL_OR_NONE.with(Flags::HIDDEN),
     };
     let bytes = written(|out| ping.encode(out));
-    assert_eq!(bytes[..8], [16, 0, 3, 0, 77, 0, 1, 0]);
+    assert_eq!(bytes[..8], [16, 0, 3, 0, 77, 0, 0, 0]);
     assert_eq!(bytes[8..], [0, 0, 5, 0, 0, 0, 0, 0, 1, 0, 0, 0x80, 0, 0, 0, 0]);
     // A block may end before its padding, but not before its last field.
     let short = |length: usize| {
@@ -245,6 +245,29 @@ fn a_plain_message_writes_its_gaps_and_padding_as_zero() {
     };
     assert_eq!(short(12), Ok(5));
     assert_eq!(short(11), Err(DecodeError::Block { seen: 11, least: 12 }));
+}
+
+#[test]
+fn a_message_that_has_grown_keeps_its_struct_and_is_read_by_both_versions() {
+    let released = v0::quotes::Ping { at: 5.into(), ..Message::ZERO };
+    let short = written(|out| released.encode(out));
+    assert_eq!(written(|out| Ping { at: 5.into(), ..Ping::ZERO }.encode(out)), short);
+    assert_eq!(PingV1::read(&short), Ok(PingV1 { at: 5.into(), ..PingV1::ZERO }));
+
+    let grown = PingV1 { at: 5.into(), hops: 9.into(), ..PingV1::ZERO };
+    let long = written(|out| grown.encode(out));
+    assert_eq!(long[..8], [20, 0, 3, 0, 77, 0, 1, 0]);
+    assert_eq!(long[24..], [9, 0, 0, 0]);
+    assert_eq!(PingV1::read(&long), Ok(grown));
+    let (read, _, rest) = v0::quotes::Ping::decode(&long).unwrap();
+    assert_eq!((*read, rest), (released, &[][..]));
+
+    for (bytes, has_hops) in [(short, false), (long, true)] {
+        let mut text = String::new();
+        v1::quotes::describe(&bytes, &mut text).unwrap();
+        assert!(text.starts_with("Ping at=5 "), "{text}");
+        assert_eq!(text.ends_with(" hops=9"), has_hops, "{text}");
+    }
 }
 
 #[test]

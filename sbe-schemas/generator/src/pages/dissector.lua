@@ -57,6 +57,8 @@ end
 local function block(buffer, branch, fields_of)
   for _, field in ipairs(fields_of) do
     local name, at, size, kind, names = field[1], field[2], field[3], field[4], field[5]
+    -- The block of an earlier version ends before the appended fields.
+    if at + size > buffer:len() then break end
     local place = buffer(at, size)
     local text, wrong = text_of(place, kind, names)
     local leaf = branch:add(fields.value, place, name .. "=" .. text)
@@ -97,9 +99,9 @@ local function message(buffer, tree)
     return "?"
   end
   local branch = tree:add(fields.template, buffer, known.name)
-  if length ~= known.length or buffer:len() < 8 + length then
+  if length < known.shortest or length > known.length or buffer:len() < 8 + length then
     branch:add_proto_expert_info(malformed, "block of " .. length .. " bytes, not " .. known.length)
-    if length < known.length or buffer:len() < 8 + length then return known.name end
+    if length < known.shortest or buffer:len() < 8 + length then return known.name end
   end
   if length > 0 then block(buffer(8, length), branch, known.fields) end
   if groups(buffer, 8 + length, branch, known.groups) ~= buffer:len() then

@@ -33,9 +33,11 @@ pub(crate) fn dissector(schemas: &[&Schema]) -> String {
 fn one(out: &mut String, schema: &Schema, message: &Message) {
     let level = &message.level;
     let length = level.block_length + level.head_length;
+    let appended = level.fields.iter().find(|field| field.since > level.base);
+    let shortest = appended.map_or(length.into(), |it| usize::from(level.head_length) + it.offset);
     line!(
         out,
-        "    [{}] = {{ name = \"{}\", length = {length}, fields = {{",
+        "    [{}] = {{ name = \"{}\", length = {length}, shortest = {shortest}, fields = {{",
         message.id,
         level.name
     );

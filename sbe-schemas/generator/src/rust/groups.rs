@@ -29,10 +29,9 @@ pub(super) struct Tails {
 }
 
 impl Tails {
-    pub(super) fn message(&mut self, message: &Message) {
+    pub(super) fn message(&mut self, message: &Message, header_version: u16) {
         let last = super::last_change(&message.level);
-        let own =
-            if last > super::FIRST_VERSION { format!(" version {last}") } else { String::new() };
+        let own = if last > header_version { format!(" version {last}") } else { String::new() };
         self.level(&message.level, &format!(" = {}{own}", message.id));
     }
 

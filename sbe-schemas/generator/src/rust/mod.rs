@@ -4,10 +4,12 @@
 //! and numbers are listed, one per line. Offsets are not written: they follow from the order of the
 //! fields and the `_ gap_n` lines, and the macros check that the compiler's layout agrees with the
 //! model.
-//! Next: `groups.rs` (versions, groups, var-data) and `spell.rs` (types, values, comments).
+//! Next: `versions.rs` (messages that grow), `groups.rs` (groups and var-data) and `spell.rs`
+//! (types, values, comments).
 
 mod groups;
 mod spell;
+mod versions;
 
 use std::fmt::Write;
 
@@ -15,11 +17,7 @@ use crate::names::{self, pascal, screaming, snake};
 use crate::schema::{Choice, Def, Field, Level, Message, Prim, Schema, Shape};
 use groups::Tails;
 use spell::{doc, native, since, spell};
-
-/// The version of a message is that of its last field, and at least this one: so no message changes
-/// with a new version of its schema but those that grow, and a log that is replayed has the same
-/// events as when it was written.
-const FIRST_VERSION: u16 = 1;
+use versions::{Layout, Release};
 
 /// Generates the module of all types.
 pub(crate) fn types<'a>(defs: impl Iterator<Item = &'a Def>, files: &str) -> String {
@@ -62,37 +60,62 @@ pub(crate) fn messages(schema: &Schema) -> String {
         schema.messages.iter().partition(|message| groups::needed(&message.level));
     let names: Vec<&str> = grouped.iter().map(|message| message.level.name.as_str()).collect();
     let id = schema.id;
-    let version = schema.version.min(FIRST_VERSION);
+    let release = Release::of(schema);
+    let version = release.header_version;
     let names = names.join(", ");
-    let mut body = format!("    schema {id}, version {version}, groups [{names}];\n");
+    let mut body = format!("    schema {id}, version {version}, groups [{names}]");
     let mut tails = Tails::default();
-    grouped.into_iter().for_each(|message| tails.message(message));
-    for Message { id, level } in plain {
-        let fields: Vec<&Field> = level.fields.iter().filter(|f| !f.is_constant()).collect();
-        let end = fields.last().map_or(0, |field| field.end());
-        let mut terms = format!("= {id}, {end}");
-        if usize::from(level.block_length) > end {
-            let _ = write!(terms, " + {}", usize::from(level.block_length) - end);
+    grouped.into_iter().for_each(|message| tails.message(message, version));
+    let mut released = String::new();
+    let mut grown = String::new();
+    let mut grown_names = Vec::new();
+    for message in plain {
+        let mut layouts = release.layouts(&message.level).into_iter();
+        let first = layouts.next().expect("a message has its first layout");
+        plain_message(&mut released, message, &first, version);
+        for layout in layouts {
+            plain_message(&mut grown, message, &layout, version);
+            // `describe` takes the first one that the sender's version has.
+            grown_names.insert(0, format!("{} of {}", layout.name, first.name));
         }
-        terms += " bytes";
-        let last = last_change(level);
-        if last > version {
-            let _ = write!(terms, ", version {last}");
-        }
-        if level.head_length > 0 {
-            let _ = write!(terms, ", head {}", level.head_length);
-        }
-        let gaps = gaps(&fields, 0);
-        if gaps != "[]" {
-            let _ = write!(terms, ", gaps {gaps}");
-        }
-        line!(body, "");
-        block(&mut body, &level.doc, &level.name, &format!(" {terms}"), &fields, 0);
-        constants(&mut tails.constants, &level.name, &level.fields);
+        constants(&mut tails.constants, &message.level.name, &message.level.fields);
     }
-    call(&mut out, "sbe_messages", &body);
+    if !grown_names.is_empty() {
+        let _ = write!(body, ", grown [{}]", grown_names.join(", "));
+    }
+    call(&mut out, "sbe_messages", &format!("{body};\n{released}"));
+    call(&mut out, "sbe_message_structs", &grown);
     call(&mut out, "sbe_blocks", &tails.blocks);
     out + &tails.calls + &tails.constants
+}
+
+/// Whether a message of the schema has fields that its released struct lacks.
+pub(crate) fn has_grown_message(schema: &Schema) -> bool {
+    let release = Release::of(schema);
+    schema.messages.iter().any(|message| release.layouts(&message.level).len() > 1)
+}
+
+/// Writes one struct of a message without groups and var-data.
+fn plain_message(out: &mut String, message: &Message, layout: &Layout<'_>, header_version: u16) {
+    let Layout { name, doc, version, fields, block_length } = layout;
+    let end = fields.last().map_or(0, |field| field.end());
+    let mut terms = format!(" = {}, {end}", message.id);
+    if *block_length > end {
+        let _ = write!(terms, " + {}", block_length - end);
+    }
+    terms += " bytes";
+    if *version > header_version {
+        let _ = write!(terms, ", version {version}");
+    }
+    if message.level.head_length > 0 {
+        let _ = write!(terms, ", head {}", message.level.head_length);
+    }
+    let gaps = gaps(fields, 0);
+    if gaps != "[]" {
+        let _ = write!(terms, ", gaps {gaps}");
+    }
+    line!(out, "");
+    block(out, doc, name, &terms, fields, 0);
 }
 
 /// The latest version that has added something to a message or group.

@@ -7,7 +7,7 @@ use super::macros::*;
 use super::types::*;
 
 sbe_messages! {
-    schema 77, version 1, groups [Quote, Basket];
+    schema 77, version 0, groups [Quote, Basket], grown [PingV1 of Ping];
 
     /// Ping.
     pub struct Ping = 3, 12 + 4 bytes, gaps [(0, 2), (6, 8)] {
@@ -18,8 +18,21 @@ sbe_messages! {
     }
 
     /// Pong.
-    pub struct Pong = 4, 4 bytes {
+    pub struct Pong = 4, 4 bytes, version 1 {
         at: U32,
+    }
+}
+
+sbe_message_structs! {
+    /// [`Ping`] with the fields of version 1. `read` takes the message of any version, and leaves
+    /// absent fields zero.
+    pub struct PingV1 = 3, 18 + 2 bytes, version 1, gaps [(0, 2), (6, 8), (12, 16)] {
+        _ gap_1: [u8; 2],
+        at: U32,
+        _ gap_2: [u8; 2],
+        flags: Flags,
+        _ gap_3: [u8; 4],
+        hops: U16,
     }
 }
 
@@ -91,7 +104,7 @@ sbe_tail! {
 }
 
 sbe_tail! {
-    Quote = 1, QuoteView, QuoteEncoder to 4: 48 bytes, gaps [(9, 12), (18, 20)];
+    Quote = 1 version 1, QuoteView, QuoteEncoder to 4: 48 bytes, gaps [(9, 12), (18, 20)];
     v1: QuoteV1 since 1, byte 36, gaps [(2, 4)];
     /// What it is made of.
     1 to 2 legs:
@@ -111,7 +124,7 @@ sbe_tail! {
 }
 
 sbe_tail! {
-    Basket = 2, BasketView, BasketEncoder to 3: 7 bytes, gaps [];
+    Basket = 2 version 1, BasketView, BasketEncoder to 3: 7 bytes, gaps [];
     1 to 2 parts:
         group { BasketPartsView, BasketPartsEncoder to 1, 5 bytes, widths (2, 2) };
     2 to 3 extras:
