@@ -77,6 +77,8 @@ pub struct Arbiter {
     time_last: u64,
     /// `Doubt` was the last event reported.
     is_doubted: bool,
+    /// The packets are in order, but old. They end no doubt.
+    is_behind: bool,
 }
 
 impl Arbiter {
@@ -92,6 +94,7 @@ impl Arbiter {
             held_bytes: 0,
             time_last: 0,
             is_doubted: false,
+            is_behind: false,
         }
     }
 
@@ -123,6 +126,7 @@ impl Arbiter {
         let expected = match self.expected {
             Some(expected) => expected,
             None => {
+                self.is_doubted = false;
                 give(Arrival::Joined { sequence: start });
                 self.expected = Some(start);
                 start
@@ -165,8 +169,17 @@ impl Arbiter {
         }
     }
 
+    pub(super) fn set_behind(&mut self, is_behind: bool, give: &mut impl FnMut(Arrival<'_>)) {
+        let was_behind = std::mem::replace(&mut self.is_behind, is_behind);
+        if is_behind {
+            self.begin_doubt(give);
+        } else if was_behind {
+            self.end_doubt(give);
+        }
+    }
+
     fn end_doubt(&mut self, give: &mut impl FnMut(Arrival<'_>)) {
-        if self.is_doubted && !self.has_gap() {
+        if self.is_doubted && !self.is_behind && !self.has_gap() {
             self.is_doubted = false;
             give(Arrival::Whole);
         }

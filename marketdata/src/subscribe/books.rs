@@ -4,6 +4,7 @@
 
 use super::description::Part;
 use super::digest::Digest;
+use super::discovery::Discovery;
 use super::listener::Listener;
 use super::recap::{Stamp, auction_recap};
 use crate::arbiter::Arrival;
@@ -29,8 +30,7 @@ pub(super) struct Books {
     is_doubted: bool,
     /// More messages of the event follow.
     pub(super) is_amid_event: bool,
-    /// Snapshot cycles that must end before all instruments are known.
-    pub(super) cycle_ends_due: u8,
+    pub(super) discovery: Discovery,
     used: Memory,
     auctions: AuctionReader,
 }
@@ -44,7 +44,7 @@ impl Books {
             complete_from: u64::MAX,
             is_doubted: false,
             is_amid_event: false,
-            cycle_ends_due: 0,
+            discovery: Discovery::default(),
             used: Memory::default(),
             auctions: AuctionReader::default(),
         }
@@ -88,8 +88,7 @@ impl Books {
         // Books affected by the lost part of an event are recovered from a snapshot, which is
         // always taken between two events.
         self.complete_from = to;
-        // The next end may be that of a cycle whose beginning was missed.
-        self.cycle_ends_due = if to > 1 { 2 } else { 0 };
+        self.discovery = if to > 1 { Discovery::BEGUN } else { Discovery::default() };
         self.is_doubted = false;
         self.is_amid_event = false;
         for instrument in self.instruments.values_mut() {

@@ -11,6 +11,7 @@ pub mod book;
 mod books;
 pub(crate) mod description;
 mod digest;
+mod discovery;
 pub mod feed_event;
 pub mod gap_recovery;
 pub mod instrument;

@@ -32,17 +32,18 @@ impl SilenceWatch {
             self.intervals_ns[line] =
                 [self.intervals_ns[line][1], time.saturating_sub(time_before)];
         }
-        let intervals = self.intervals_ns.map(|[earlier, later]| earlier.min(later));
-        let automatic_ns = intervals
-            .into_iter()
-            .fold(HEARTBEAT_NS_MIN, u64::max)
-            .saturating_mul(MISSED_HEARTBEATS);
         if header.flags.has(PacketFlags::END_OF_SESSION) {
             self.deadline = Some(now);
         } else {
-            self.deadline = Some(now.saturating_add(self.limit_ns.unwrap_or(automatic_ns)));
+            self.deadline = Some(now.saturating_add(self.limit_ns()));
             self.is_silent = false;
         }
+    }
+
+    pub(super) fn limit_ns(&self) -> u64 {
+        let intervals = self.intervals_ns.map(|[earlier, later]| earlier.min(later));
+        let heartbeat_ns = intervals.into_iter().fold(HEARTBEAT_NS_MIN, u64::max);
+        self.limit_ns.unwrap_or(heartbeat_ns.saturating_mul(MISSED_HEARTBEATS))
     }
 
     /// Returns whether the channel is silent.

@@ -205,6 +205,34 @@ impl Subscriber {
         arbiter.begin_doubt(&mut |arrival| books.on_arrival(arrival, &mut report));
     }
 
+    /// For a source that queues packets without losing any, such as TCP. While it is behind the
+    /// venue, packets are applied, but the books stay stale. Call it before books are read.
+    #[doc(hidden)]
+    pub fn set_behind(&mut self, is_behind: bool, listen: &mut impl FnMut(FeedEvent<'_>)) {
+        let is_behind = is_behind || self.is_silent();
+        let Self { arbiter, books, statistics, .. } = self;
+        let mut report = counted(statistics, listen);
+        arbiter.set_behind(is_behind, &mut |arrival| books.on_arrival(arrival, &mut report));
+    }
+
+    /// The age of the newest packet at which no book is live; `None`: there is no limit.
+    #[doc(hidden)]
+    pub fn age_limit_ns(&self) -> Option<u64> {
+        self.silence.as_ref().map(SilenceWatch::limit_ns)
+    }
+
+    /// Whether messages are missing that may still come.
+    #[doc(hidden)]
+    pub fn has_gap(&self) -> bool {
+        self.arbiter.has_gap()
+    }
+
+    /// Whether no snapshot cycle has ended since a late start or a gap.
+    #[doc(hidden)]
+    pub fn awaits_first_cycle(&self) -> bool {
+        self.books.discovery.awaits_first_end()
+    }
+
     /// The venue's time of the latest packet or heartbeat of the incremental channel; 0 before the
     /// first.
     pub fn time(&self) -> u64 {
@@ -225,7 +253,7 @@ impl Subscriber {
     /// Whether a book waits for a snapshot, or instruments may be unknown after a late start or a
     /// gap. Otherwise the snapshot channel can be left. It takes a step for each instrument.
     pub fn needs_snapshots(&self) -> bool {
-        self.books.cycle_ends_due > 0 || self.instruments().any(|(_, it)| it.needs_snapshot())
+        self.books.discovery.is_running() || self.instruments().any(|(_, it)| it.needs_snapshot())
     }
 
     /// Nanoseconds until [`Self::on_tick`] is due; `None`: only a packet can change anything.
@@ -408,8 +436,8 @@ impl Subscriber {
             fresh
         };
         statistics.duplicates += u64::from(!fresh);
-        if books.cycle_ends_due > 0 && fresh && packet.ends_snapshot_cycle() {
-            books.cycle_ends_due -= 1;
+        if fresh {
+            books.discovery.on_packet(packet);
         }
     }
 }

@@ -47,6 +47,8 @@ pub struct Views {
     is_amid_event: bool,
     /// The end of the last day of which messages are missing.
     partial_day_end: u64,
+    /// Statistics that begin on an earlier day, until they have caught up.
+    recounted: InstrumentMap<Of>,
 }
 
 /// The end of the trading day that a time belongs to, in nanoseconds UTC.
@@ -71,6 +73,7 @@ impl Views {
             keeps_books: true,
             is_amid_event: false,
             partial_day_end: 0,
+            recounted: InstrumentMap::default(),
         }
     }
 
@@ -92,6 +95,34 @@ impl Views {
     /// Messages before `time` are missing, so its day and earlier ones have no statistics.
     pub fn withhold_statistics(&mut self, time: u64) {
         self.partial_day_end = (self.days)(time);
+    }
+
+    /// Counts a packet's trades a second time, apart from the views. The packets must come in order.
+    #[doc(hidden)]
+    pub fn recount(&mut self, packet: &[u8]) {
+        let Ok(packet) = Packet::parse(packet) else { return };
+        let time = packet.header.time.get();
+        for message in packet.messages() {
+            count_trade(&mut self.recounted, message, time, &self.days, self.next);
+        }
+    }
+
+    /// Whether the second count has found a trade.
+    #[doc(hidden)]
+    pub fn has_recounted_trades(&self) -> bool {
+        self.recounted.iter_from(0).any(|(_, of)| of.statistics.daily().has_traded())
+    }
+
+    /// Replaces the statistics by the second count. It must have begun with the day that began at
+    /// `began`, and have reached [`Self::next`].
+    #[doc(hidden)]
+    pub fn adopt_recount(&mut self, began: u64) {
+        for (number, whole) in std::mem::take(&mut self.recounted).iter_mut() {
+            let of = self.instruments.get_or_insert_with(number, Of::default);
+            of.statistics = std::mem::take(&mut whole.statistics);
+            of.traded = self.next;
+        }
+        self.withhold_statistics(began.saturating_sub(1));
     }
 
     /// Handles a packet of the full channel or of the snapshot channel.

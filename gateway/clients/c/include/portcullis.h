@@ -203,7 +203,7 @@ typedef struct pc_feed_direct_options {
   const char *lease;
   // The local address to which the venue or a relay sends. With `lease`, by default a free port.
   const char *unicast;
-  // The replay service of each host. By default that of `tcp` or `lease`.
+  // The replay service of each host. By default that of `lease`; `tcp` needs none.
   const char *replay;
 } pc_feed_direct_options;
 
@@ -576,8 +576,9 @@ int32_t pc_feed_fd(const struct pc_feed *feed);
 // The longest wait for that descriptor before the next poll, in milliseconds.
 int32_t pc_feed_deadline_ms(const struct pc_feed *feed);
 
-// Applies all that has arrived, and takes no event. `PC_NOTHING`: after `timeout_ms` the books are
-// still in the middle of a change.
+// Applies all that has arrived, and takes no event. After a pause it waits, for at most
+// `timeout_ms`, until the feed has caught up. `PC_NOTHING`: the books are still in the middle of a
+// change.
 enum pc_status pc_feed_work(struct pc_feed *feed, uint32_t timeout_ms);
 
 // `PC_NOTHING`: the books are in the middle of a change.

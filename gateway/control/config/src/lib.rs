@@ -292,7 +292,7 @@ impl Config {
     /// The same with so many gateways.
     pub fn open_files_with(&self, gateways: u16) -> u64 {
         let data = self.fix_market_data.as_ref().map_or(0, |table| table.connections_max);
-        let replay = self.feed.replay.map_or(0, |_| self.feed.replay_connections_max);
+        let replay = self.feed.replay.map_or(0, |_| self.feed.replay_connections_needed());
         let connections = [self.fix.connections_max, data, replay].map(u64::from);
         let gateways = u64::from(gateways - 1) * FILES_OF_GATEWAY;
         let health = self.host.ready.map_or(0, |_| app::health::CONNECTIONS_MAX as u64);

@@ -12,6 +12,10 @@ use sys::threads::event_ring::EventReader;
 /// Events taken in one turn.
 const TURN_EVENTS_MAX: usize = 1024;
 
+/// A heartbeat that is overdue by this much shows that the process has hung. Another host may lead
+/// by now, and a heartbeat behind its sequence would announce a new log.
+const HANG_NS: u64 = 500_000_000;
+
 /// Destination of packets. Both lines of a channel get the same bytes.
 pub trait Lines {
     /// Accepts a packet and never blocks. The packet is sent with the next [`Self::flush`] at the
@@ -71,14 +75,22 @@ impl<L: Lines> Publisher<L> {
             self.events.release();
             done += 1;
         }
-        if now >= self.next_heartbeat
-            && let Some(heartbeat) = self.packer.heartbeat(now)
-        {
-            self.lines.send(heartbeat);
-            self.next_heartbeat = now + self.heartbeat_ns;
+        if now >= self.next_heartbeat {
+            self.send_heartbeat(now);
         }
         self.lines.flush();
         done
+    }
+
+    #[cold]
+    fn send_heartbeat(&mut self, now: u64) {
+        let has_hung = self.next_heartbeat != 0 && now - self.next_heartbeat >= HANG_NS;
+        if has_hung {
+            self.next_heartbeat = now + self.heartbeat_ns.min(HANG_NS);
+        } else if let Some(heartbeat) = self.packer.heartbeat(now) {
+            self.lines.send(heartbeat);
+            self.next_heartbeat = now + self.heartbeat_ns;
+        }
     }
 
     /// Publishes the planned stop of the venue, after everything else.
@@ -92,5 +104,43 @@ impl<L: Lines> Publisher<L> {
     /// The destinations.
     pub fn lines(&mut self) -> &mut L {
         &mut self.lines
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sbe_schemas::header::Message;
+    use sbe_schemas::internal::NS_PER_S;
+    use sbe_schemas::types::{EventHead, EventKind};
+    use sys::threads::event_ring::event_ring;
+
+    impl Lines for usize {
+        fn send(&mut self, _: &[u8]) {
+            *self += 1;
+        }
+    }
+
+    fn event_of(kind: EventKind, message: &impl Message) -> Event {
+        let mut event = Event { head: EventHead::ZERO, message: [0; _] };
+        event.write(EventHead { kind: kind.into(), ..EventHead::ZERO }, message);
+        event
+    }
+
+    #[test]
+    fn a_process_that_has_hung_sends_its_next_heartbeat_later() {
+        let events = [
+            event_of(EventKind::Market, &sbe_schemas::market_data::BookClear::ZERO),
+            event_of(EventKind::Control, &sbe_schemas::journal::BatchEnd::ZERO),
+        ];
+        let (_writer, mut readers) = event_ring(2, 1, events[0]);
+        let mut publisher = Publisher::new(readers.remove(0), Packer::new(1, 1), 0, NS_PER_S);
+        publisher.send_again(events.iter(), 0);
+        let hang_end = 9 * NS_PER_S;
+        let turns = [(NS_PER_S, 1), (2 * NS_PER_S, 2), (hang_end, 2), (hang_end + HANG_NS, 3)];
+        for (now, heartbeats) in turns {
+            publisher.turn(now);
+            assert_eq!(*publisher.lines(), heartbeats);
+        }
     }
 }

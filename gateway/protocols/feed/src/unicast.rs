@@ -41,11 +41,24 @@ impl Datagrams for UnicastSocket {
     }
 }
 
+/// What a lease gets.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Channels {
+    Lines,
+    /// The lines and the snapshots.
+    All,
+}
+
+struct Leased {
+    address: SocketAddr,
+    until: u64,
+    channels: Channels,
+}
+
 /// List of addresses; see the top of this file.
 pub struct Fanout {
     fixed: Vec<SocketAddr>,
-    /// Leased addresses with their expiry.
-    leased: Vec<(SocketAddr, u64)>,
+    leased: Vec<Leased>,
     leases_max: usize,
     /// The address that is served first.
     first: usize,
@@ -72,6 +85,11 @@ impl Fanout {
         self.fixed.len() + self.leased.len()
     }
 
+    /// Number of addresses that get the snapshots.
+    pub(crate) fn snapshot_subscribers(&self) -> usize {
+        self.fixed.len() + self.leased.iter().filter(|it| it.channels == Channels::All).count()
+    }
+
     /// Publishes a packet to every address, joined with those that follow before [`Self::flush`].
     pub fn send_joined(&mut self, packet: &[u8], datagrams: &mut impl Datagrams) {
         if self.subscribers() == 0 {
@@ -92,20 +110,34 @@ impl Fanout {
 
     /// Publishes a packet unchanged to every address. The caller flushes `datagrams`.
     pub fn send(&mut self, packet: &[u8], datagrams: &mut impl Datagrams) {
+        self.send_where(packet, datagrams, |_| true);
+    }
+
+    /// The same for the addresses that get the snapshots.
+    pub(crate) fn send_snapshot(&mut self, packet: &[u8], datagrams: &mut impl Datagrams) {
+        self.send_where(packet, datagrams, |lease| lease.channels == Channels::All);
+    }
+
+    fn send_where(
+        &mut self,
+        packet: &[u8],
+        datagrams: &mut impl Datagrams,
+        is_wanted_by: impl Fn(&Leased) -> bool,
+    ) {
         let all = self.subscribers();
         self.first = (self.first + 1) % all.max(1);
         for n in (self.first..all).chain(0..self.first) {
-            let leased = |n: usize| self.leased.get(n).map(|(address, _)| address);
-            let address = self.fixed.get(n).or_else(|| leased(n - self.fixed.len()));
-            if let Some(address) = address {
-                datagrams.publish(packet, *address);
+            match n.checked_sub(self.fixed.len()).map(|n| &self.leased[n]) {
+                None => datagrams.publish(packet, self.fixed[n]),
+                Some(lease) if is_wanted_by(lease) => datagrams.publish(packet, lease.address),
+                Some(_) => {}
             }
         }
     }
 
     /// Removes expired leases.
     pub fn expire(&mut self, now: u64) {
-        self.leased.retain(|(_, until)| *until > now);
+        self.leased.retain(|lease| lease.until > now);
     }
 
     /// Responds to a lease request of `peer`. `next` is the sequence of the next message.
@@ -116,16 +148,29 @@ impl Fanout {
         next: u64,
         now: u64,
     ) -> md::Lease {
+        self.lease_channels(request, Channels::All, peer, next, now)
+    }
+
+    /// The same for a lease of these channels. A renewal may change them.
+    pub(crate) fn lease_channels(
+        &mut self,
+        request: &md::LeaseRequest,
+        channels: Channels,
+        peer: SocketAddr,
+        next: u64,
+        now: u64,
+    ) -> md::Lease {
         let token = self.token(peer, now / TOKEN_NS);
         let before = self.token(peer, (now / TOKEN_NS).wrapping_sub(1));
         let is_his = [token, before].contains(&request.token.get());
         let mut seconds = request.seconds.get().min(SECONDS_MAX);
         let until = now + u64::from(seconds) * NS_PER_S;
         let has_room = self.leased.len() < self.leases_max;
-        match self.leased.iter_mut().find(|(address, _)| *address == peer) {
+        let wanted = Leased { address: peer, until, channels };
+        match self.leased.iter_mut().find(|lease| lease.address == peer) {
             _ if !is_his => seconds = 0,
-            Some(lease) => lease.1 = until,
-            None if has_room => self.leased.push((peer, until)),
+            Some(lease) => *lease = wanted,
+            None if has_room => self.leased.push(wanted),
             None if self.leases_max == 0 => seconds = 0,
             None => {
                 problems::on_reader_limit("feed.unicast_leases_max");
@@ -194,6 +239,22 @@ mod tests {
             assert_eq!(sent.0, [1, 2, 3]);
         }
         assert!((1..=3).all(|port| firsts.iter().filter(|first| **first == port).count() == 10));
+    }
+
+    #[test]
+    fn a_lease_of_the_lines_gets_no_snapshot_until_a_renewal_asks_for_them() {
+        let mut fanout = Fanout::new(vec![address(1)], 1);
+        let token = request(&mut fanout, 2, 0, 0, 0).1.into();
+        let renewal = md::LeaseRequest { token, seconds: 30.into(), ..Message::ZERO };
+        for (channels, ports) in [(Channels::Lines, &[1][..]), (Channels::All, &[1, 2])] {
+            fanout.lease_channels(&renewal, channels, address(2), 9, 0);
+            let (mut lines, mut snapshots) = (Sent::default(), Sent::default());
+            fanout.send(&[1], &mut lines);
+            fanout.send_snapshot(&[2], &mut snapshots);
+            snapshots.0.sort_unstable();
+            assert_eq!((lines.0.len(), &snapshots.0[..]), (2, ports));
+            assert_eq!(fanout.snapshot_subscribers(), ports.len());
+        }
     }
 
     #[test]

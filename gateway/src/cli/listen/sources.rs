@@ -55,11 +55,12 @@ pub(super) fn open_sockets(args: &ListenArgs, sources: &[Source]) -> anyhow::Res
             anyhow::ensure!(!args.lease, "--lease: partition {partition} has no replay service");
             continue;
         };
-        sockets.add_replay(partition, hosts)?;
         if args.tcp {
             // A single source may be the service of any partition.
             let known_partition = (sources.len() > 1).then_some(partition);
             sockets.add_tcp_feed(partition, hosts, known_partition, tcp_start(args))?;
+        } else {
+            sockets.add_replay(partition, hosts)?;
         }
     }
     if args.lease {

@@ -56,7 +56,7 @@ pub struct pc_feed_direct_options {
     pub lease: *const c_char,
     /// The local address to which the venue or a relay sends. With `lease`, by default a free port.
     pub unicast: *const c_char,
-    /// The replay service of each host. By default that of `tcp` or `lease`.
+    /// The replay service of each host. By default that of `lease`; `tcp` needs none.
     pub replay: *const c_char,
 }
 

@@ -22,8 +22,9 @@ pub enum pc_interest {
     PC_INTEREST_TRADES = 3,
 }
 
-/// Applies all that has arrived, and takes no event. `PC_NOTHING`: after `timeout_ms` the books are
-/// still in the middle of a change.
+/// Applies all that has arrived, and takes no event. After a pause it waits, for at most
+/// `timeout_ms`, until the feed has caught up. `PC_NOTHING`: the books are still in the middle of a
+/// change.
 #[unsafe(no_mangle)]
 pub extern "C" fn pc_feed_work(feed: Option<&mut pc_feed>, timeout_ms: u32) -> pc_status {
     guarded(|| Ok(required(feed, "feed")?.feed.work(millis(timeout_ms))?))

@@ -38,7 +38,7 @@ class BaseFeed:
 
     _waiter: ThreadWaiter | LoopWaiter
 
-    # How long a copy waits for the last packet of a change, or for the recovery from a full socket buffer.
+    # How long a copy waits for the last packet of a change, or for a feed that was not read to catch up.
     _COPY_TIMEOUT_MS = 3000
 
     def __init__(

@@ -5,6 +5,7 @@ use marketdata::Line;
 use marketdata::packet::PACKET_BYTES_MAX;
 use std::collections::VecDeque;
 use std::io::{self, Read};
+use std::time::Instant;
 
 /// Further packets wait in the kernel.
 pub(super) const ARRIVALS_MAX: usize = 4096;
@@ -16,6 +17,8 @@ pub(super) enum Arrival {
     Position,
     /// See `Input::Interrupted`. It has no bytes.
     Interrupted,
+    /// See `Input::Current`. It has no bytes.
+    Current(Instant),
 }
 
 pub(super) struct Arrivals {

@@ -20,7 +20,9 @@ pub(super) struct ReplayConnection {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Progress {
     None,
-    /// Bytes were sent or received.
+    /// The request was sent.
+    Sent,
+    /// Bytes were received.
     Moved,
     /// The response is complete, or is a rejection.
     Ended,
@@ -35,7 +37,8 @@ impl ReplayConnection {
         Ok(connection)
     }
 
-    /// Sends a request, with a later step at the latest. The last response must have ended.
+    /// Sends a request, with a later step at the latest. The last response must have ended,
+    /// except for an EchoRequest.
     pub(super) fn request(&mut self, packet: &[u8]) -> io::Result<()> {
         push_framed(packet, &mut self.unsent);
         self.send().map(drop)
@@ -66,7 +69,7 @@ impl ReplayConnection {
                 Err(error) => return Err(error),
             }
         }
-        Ok(Progress::Moved)
+        Ok(Progress::Sent)
     }
 }
 

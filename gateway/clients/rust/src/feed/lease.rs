@@ -1,7 +1,8 @@
 //! Keeps a lease of the unicast feed (docs/wire/feed-replay.md).
 //!
 //! Every host is asked again and again, and only the leader responds. So a renewal, a restart and
-//! a failover are one case.
+//! a failover are one case. Snapshots would fill the socket's buffer, so they are requested only
+//! while they are wanted.
 
 use crate::network::names::Names;
 use crate::notices::Notices;
@@ -25,6 +26,10 @@ pub(super) struct Lease {
     hosts: BTreeMap<SocketAddr, Host>,
     hosts_seen: u32,
     pub(super) due: Instant,
+    /// By source. Until one has said otherwise, they are wanted.
+    wants_snapshots: BTreeMap<u16, bool>,
+    /// How often a host has begun to send the lines or the snapshots.
+    pub(super) starts: u64,
     /// The process that has requested the lease.
     opener_pid: u32,
 }
@@ -35,19 +40,53 @@ struct Host {
     token: u64,
     /// A new token is returned at once, but only once in an interval.
     may_repeat: bool,
+    /// Of the last request.
+    requested_at: Instant,
+    lines_only: bool,
+    /// The next grant begins something that the last one did not cover.
+    is_starting: bool,
     answer: Option<Answer>,
 }
 
 #[derive(Clone, Copy)]
 struct Answer {
     is_granted: bool,
+    /// The time of its request. The answer itself may have waited in the socket.
     at: Instant,
 }
 
 impl Lease {
     pub(super) fn new(socket: UdpSocket, names: Names, now: Instant) -> Self {
         let opener_pid = std::process::id();
-        Self { socket, names, hosts: BTreeMap::new(), hosts_seen: 0, due: now, opener_pid }
+        Self {
+            socket,
+            names,
+            hosts: BTreeMap::new(),
+            hosts_seen: 0,
+            due: now,
+            wants_snapshots: BTreeMap::new(),
+            starts: 0,
+            opener_pid,
+        }
+    }
+
+    pub(super) fn want_snapshots(&mut self, source: u16, are_wanted: bool, now: Instant) {
+        if self.wants_snapshots.insert(source, are_wanted) != Some(are_wanted) {
+            self.due = now;
+        }
+    }
+
+    /// Whether no host has confirmed the lease as it is wanted, shortly before `moment` or later.
+    pub(super) fn is_connecting(&self, moment: Instant) -> bool {
+        let has_responded = |host: &Host| {
+            let is_recent = host.answer.is_some_and(|it| it.at + RENEWAL_INTERVAL > moment);
+            is_recent && !host.is_starting && host.lines_only == self.wants_lines_only()
+        };
+        !self.hosts.values().any(has_responded)
+    }
+
+    fn wants_lines_only(&self) -> bool {
+        !self.wants_snapshots.is_empty() && self.wants_snapshots.values().all(|wanted| !wanted)
     }
 
     /// Sends the requests that are due.
@@ -56,15 +95,21 @@ impl Lease {
             return;
         }
         self.due = now + REQUEST_INTERVAL;
+        let lines_only = self.wants_lines_only();
         let endpoints = self.names.endpoints();
         self.hosts.retain(|address, _| endpoints.iter().any(|it| it.address == *address));
         for endpoint in endpoints {
             let host = self.hosts.entry(endpoint.address).or_insert_with(|| {
                 self.hosts_seen += 1;
-                Host { request_id: self.hosts_seen, token: 0, may_repeat: false, answer: None }
+                Host::new(self.hosts_seen, now)
             });
-            if host.answer.is_none_or(|answer| now >= answer.at + RENEWAL_INTERVAL) {
+            let silence = host.answer.map_or(Duration::MAX, |answer| now - answer.at);
+            let has_changed = std::mem::replace(&mut host.lines_only, lines_only) != lines_only;
+            let has_expired = silence >= Duration::from_secs(LEASE_SECONDS.into());
+            host.is_starting |= has_expired || has_changed && !lines_only;
+            if silence >= RENEWAL_INTERVAL || has_changed || host.is_starting {
                 host.may_repeat = true;
+                host.requested_at = now;
                 host.request(&self.socket, endpoint.address, LEASE_SECONDS);
             }
         }
@@ -79,12 +124,16 @@ impl Lease {
         let is_granted = lease.seconds.get() > 0;
         let sent_token = std::mem::replace(&mut host.token, lease.token.get());
         if !is_granted && sent_token != host.token {
+            host.is_starting = true;
             if std::mem::take(&mut host.may_repeat) {
+                host.requested_at = now;
                 host.request(&self.socket, *address, LEASE_SECONDS);
             }
             return;
         }
-        let before = host.answer.replace(Answer { is_granted, at: now });
+        let was_starting = std::mem::take(&mut host.is_starting);
+        self.starts += u64::from(was_starting && is_granted);
+        let before = host.answer.replace(Answer { is_granted, at: host.requested_at });
         if before.is_some_and(|before| before.is_granted == is_granted) {
             return;
         }
@@ -99,12 +148,25 @@ impl Lease {
 }
 
 impl Host {
+    fn new(request_id: u32, now: Instant) -> Self {
+        Self {
+            request_id,
+            token: 0,
+            may_repeat: false,
+            requested_at: now,
+            lines_only: false,
+            is_starting: true,
+            answer: None,
+        }
+    }
+
     fn request(&self, socket: &UdpSocket, address: SocketAddr, seconds: u16) {
-        let request = md::LeaseRequest {
+        let request = md::LeaseRequestV1 {
             request_id: self.request_id.into(),
             epoch: 0.into(),
             seconds: seconds.into(),
             token: self.token.into(),
+            lines_only: self.lines_only.into(),
         };
         // A failure is a lost request, which is repeated.
         let _ = socket.send_to(ControlPacket::new(0).of(&request, 0), address);

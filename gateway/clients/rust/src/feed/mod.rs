@@ -1,8 +1,10 @@
 //! The books and trades of one partition: `options.rs` and `sockets.rs` ─► `marketdata::Subscriber`
-//! ─► `events.rs` ─► `readers.rs`. This file has what a program calls, and `receive.rs` the work.
+//! ─► `events.rs` ─► `readers.rs`. This file has what a program calls, `receive.rs` applies packets,
+//! and `work.rs` waits for them.
 //!
 //! A book is state: every read applies all that has arrived. Only events wait for a slow reader.
 
+mod age;
 mod arrivals;
 mod backlog;
 mod connection;
@@ -15,12 +17,15 @@ pub(crate) mod readers;
 mod receive;
 mod replay;
 pub(crate) mod sockets;
+mod tcp_age;
 pub(crate) mod tcp_feed;
 mod tcp_snapshots;
+mod work;
 
 use crate::notices::{Notice, Notices};
 use crate::waiting::{nanos, wait_for_descriptors};
 use crate::{Error, Waitable};
+use age::Age;
 use diagnosis::Diagnosis;
 use events::{Events, MarketEvent};
 use marketdata::{Book, Line, State, Subscriber, SubscriberLimits};
@@ -50,13 +55,17 @@ pub struct Feed {
     event_time: u64,
     /// When the sockets were last read.
     received_at: u64,
+    /// When they last had something.
+    input_at: u64,
+    /// `None`: the source is not TCP, so its packets show their age when they arrive.
+    age: Option<Age>,
+    /// The source sends nothing before a response to this program's requests.
+    needs_handshake: bool,
     overflows: u64,
     /// Without any packet the feed is silent from this time on. `None`: it is, or it has had one.
     start_deadline: Option<u64>,
     is_silent: bool,
     silence_advice: &'static str,
-    /// Packets that may have waited for this time prove no book current.
-    stale_after_ns: u64,
     expects_snapshots: bool,
     lacks_snapshots: bool,
     /// When to check again whether snapshots are needed.
@@ -89,11 +98,13 @@ impl Feed {
             notices: Notices::default(),
             event_time: 0,
             received_at: 0,
+            input_at: 0,
+            age: options.tcp.as_ref().map(|_| Age::default()),
+            needs_handshake: options.tcp.is_some() || options.lease.is_some(),
             overflows: 0,
             start_deadline: (!is_offline).then_some(START_TIMEOUT_NS),
             is_silent: false,
             silence_advice: options.silence_advice(),
-            stale_after_ns: START_TIMEOUT_NS,
             expects_snapshots: options.expects_snapshots(),
             lacks_snapshots: false,
             snapshot_check_due: 0,
@@ -102,11 +113,10 @@ impl Feed {
         })
     }
 
-    /// Sets the silence after which no book is live. By default that is three heartbeats and at
-    /// least 3 s, and never for a feed without sockets.
+    /// Sets the silence, or the age of the newest packet, after which no book is live. By default
+    /// that is three heartbeats and at least 3 s, and never for a feed without sockets.
     pub fn set_stale_after(&mut self, silence: Duration) {
         self.subscriber.watch_for_silence(Some(nanos(silence)));
-        self.stale_after_ns = nanos(silence);
         self.start_deadline = self.start_deadline.and(Some(nanos(silence)));
     }
 
@@ -125,24 +135,6 @@ impl Feed {
                 return Ok(None);
             }
         }
-    }
-
-    /// Applies all that has arrived, and takes no event. If the books are in the middle of a change,
-    /// or the socket has just overflowed, it waits for them for at most `timeout`. Returns
-    /// [`Self::is_whole`].
-    ///
-    /// # Errors
-    /// An error of the operating system.
-    pub fn work(&mut self, timeout: Duration) -> Result<bool, Error> {
-        let started = Instant::now();
-        let overflows = self.overflows;
-        self.receive()?;
-        while (!self.is_whole() || self.overflows > overflows && self.is_recovering())
-            && self.wait(started, timeout)?
-        {
-            self.receive()?;
-        }
-        Ok(self.is_whole())
     }
 
     /// Whether the books may be read. In the middle of a change a book may be crossed, so events
@@ -198,7 +190,10 @@ impl Feed {
         let now_ns = self.now_ns();
         let start_in_ns = self.start_deadline.map(|deadline| deadline.saturating_sub(now_ns));
         let tick_in_ns = self.subscriber.next_tick_in(now_ns).or(start_in_ns);
-        tick_in_ns.map_or(Duration::MAX, Duration::from_nanos).min(self.sockets.next_deadline())
+        let tick_in = tick_in_ns.map_or(Duration::MAX, Duration::from_nanos);
+        let too_old_at = self.age.as_ref().and_then(|age| age.deadline(self.age_limit()));
+        let too_old_in = too_old_at.map_or(Duration::MAX, |at| at - Instant::now());
+        tick_in.min(too_old_in).min(self.sockets.next_deadline())
     }
 
     /// The next line for the program's log: a gap, a silence, a slow reader, or why no book is live.
@@ -245,12 +240,8 @@ impl Feed {
         Ok(())
     }
 
-    fn is_recovering(&self) -> bool {
-        !self.is_silent
-            && self
-                .subscriber
-                .instruments()
-                .any(|(_, instrument)| instrument.state() != State::Live)
+    fn age_limit(&self) -> Duration {
+        Duration::from_nanos(self.subscriber.age_limit_ns().unwrap_or(START_TIMEOUT_NS))
     }
 
     /// No time passes for the readers of an offline feed.

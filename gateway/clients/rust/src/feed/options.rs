@@ -20,7 +20,8 @@ pub struct FeedOptions {
     pub snapshot: Option<String>,
     /// The address of the interface that gets the groups; `None`: the kernel chooses.
     pub interface: Option<Ipv4Addr>,
-    /// The replay service of each host, separated by commas. By default that of `tcp` or `lease`.
+    /// The replay service of each host, separated by commas. By default that of `lease`.
+    /// A feed over TCP needs none.
     pub replay: Option<String>,
     /// Receives the feed over TCP from the replay service of any of these hosts.
     pub tcp: Option<String>,
@@ -120,7 +121,7 @@ impl FeedOptions {
     }
 
     fn replay_hosts(&self) -> Option<&String> {
-        self.replay.as_ref().or(self.tcp.as_ref()).or(self.lease.as_ref())
+        self.replay.as_ref().or(self.lease.as_ref())
     }
 
     fn check(&self) -> Result<(), Error> {

@@ -1,5 +1,6 @@
 //! Applies the packets that have arrived, and hands their events to the readers.
 
+use super::age::Age;
 use super::events::MarketEvent;
 use super::sockets::Input;
 use super::{Feed, SOURCE};
@@ -7,6 +8,7 @@ use crate::Error;
 use crate::waiting::nanos;
 use marketdata::{Line, Way};
 use sbe_schemas::internal::NS_PER_MS;
+use std::time::Duration;
 
 /// After such a pause, the packets in the sockets may be old, and the newest may be dropped.
 const BACKLOG_AFTER_NS: u64 = 20 * NS_PER_MS;
@@ -15,6 +17,9 @@ const BACKLOG_AFTER_NS: u64 = 20 * NS_PER_MS;
 const OVERTIME_NS: u64 = 5 * NS_PER_MS;
 /// The check takes a step for each instrument.
 const SNAPSHOT_CHECK_INTERVAL_NS: u64 = 100 * NS_PER_MS;
+/// A handshake stands still while the feed is not read. So only this much of a pause counts towards
+/// the wait for the first packet.
+const HANDSHAKE_PAUSE_NS_MAX: u64 = 500 * NS_PER_MS;
 
 impl Feed {
     pub(super) fn receive(&mut self) -> Result<(), Error> {
@@ -26,12 +31,20 @@ impl Feed {
         if pause_ns >= BACKLOG_AFTER_NS {
             self.sockets.begin_backlog();
         }
+        if self.needs_handshake
+            && let Some(deadline) = &mut self.start_deadline
+        {
+            *deadline += pause_ns.saturating_sub(HANDSHAKE_PAUSE_NS_MAX);
+        }
+        let age_limit = self.age_limit();
+        self.sockets.limit_age(age_limit);
 
         let mut now_ns = begun_at;
         while self.apply_input(now_ns).map_err(|error| Error::system("feed", error))? {
             self.publish_events(now_ns);
             self.request_missing();
             now_ns = self.now_ns();
+            self.input_at = now_ns;
             if now_ns - begun_at > pause_ns + OVERTIME_NS && self.is_whole() {
                 break;
             }
@@ -48,11 +61,16 @@ impl Feed {
             self.subscriber.on_overflow(listen);
             self.notices.warn("the socket buffer has overflowed; read the feed more often, or raise net.core.rmem_max");
         }
-        if pause_ns >= self.stale_after_ns && self.sockets.renew_tcp_feeds() {
-            self.overflows += 1;
+        // The books have ended at the gap, which may be as old as the pause.
+        if pause_ns >= nanos(age_limit) && self.subscriber.has_gap() {
             self.subscriber.on_overflow(listen);
         }
         self.subscriber.on_tick(now_ns, listen);
+        if let Some(age) = &mut self.age {
+            let now = self.started + Duration::from_nanos(now_ns);
+            age.check(age_limit, self.input_at >= begun_at, now);
+            self.subscriber.set_behind(age.is_behind, listen);
+        }
         self.start_deadline
             .take_if(|deadline| now_ns >= *deadline || self.subscriber.channel().is_some());
         self.publish_events(now_ns);
@@ -87,9 +105,16 @@ impl Feed {
                 self.subscriber.on_packet(line, packet, now_ns, listen)
             }
             Some(Input::Position(heartbeat)) => {
+                self.age.iter_mut().for_each(Age::begin_anew);
                 self.subscriber.on_packet(Line::Tcp, heartbeat, now_ns, listen)
             }
-            Some(Input::Interrupted) => self.subscriber.on_overflow(listen),
+            Some(Input::Interrupted) => {
+                self.age.iter_mut().for_each(Age::begin_anew);
+                self.subscriber.set_behind(true, listen);
+            }
+            Some(Input::Current(moment)) => {
+                self.age.iter_mut().for_each(|age| age.on_current(moment))
+            }
             Some(Input::TcpFailed(..)) => self.subscriber.on_unavailable(Way::Tcp),
             None => return Ok(false),
         }
@@ -108,15 +133,22 @@ impl Feed {
     pub(super) fn publish_events(&mut self, now_ns: u64) {
         self.report_silence();
         let has_started = self.subscriber.channel().is_some();
+        let is_late = self.is_late();
         for timed in self.events.fresh.drain(..) {
             self.readers.distribute(timed, &self.subscriber, now_ns);
             match timed.event {
                 MarketEvent::Gap => {
+                    self.snapshot_check_due = 0;
                     self.notices.warn("gap: messages are lost, and books recover from snapshots")
                 }
                 MarketEvent::Reset => {
+                    self.snapshot_check_due = 0;
                     self.notices.warn("the venue has a new log, and all books begin anew")
                 }
+                MarketEvent::Silent if is_late => self.notices.warn(
+                    "the feed is behind the venue, and no book is live until it has caught up; if \
+                     that lasts, read it more often or with a timeout, or use a faster path",
+                ),
                 MarketEvent::Silent if has_started => {
                     self.notices.warn("the feed is silent, and no book is live")
                 }
@@ -129,6 +161,10 @@ impl Feed {
         }
     }
 
+    fn is_late(&self) -> bool {
+        self.age.as_ref().is_some_and(|age| age.is_late)
+    }
+
     fn report_silence(&mut self) {
         let lacks_snapshots = self.expects_snapshots && self.subscriber.lacks_snapshots();
         if lacks_snapshots && !self.lacks_snapshots {
@@ -139,7 +175,7 @@ impl Feed {
         let has_never_started = !self.sockets.is_offline()
             && self.start_deadline.is_none()
             && self.subscriber.channel().is_none();
-        let is_silent = self.subscriber.is_silent() || has_never_started;
+        let is_silent = self.subscriber.is_silent() || has_never_started || self.is_late();
         if is_silent != self.is_silent {
             self.events.push(if is_silent { MarketEvent::Silent } else { MarketEvent::Resumed });
         }

@@ -33,6 +33,8 @@ pub enum Input<'a> {
     Position(&'a [u8]),
     /// A feed over TCP has lost its connection.
     Interrupted,
+    /// The packets of a feed over TCP so far are all that the venue had at this moment.
+    Current(Instant),
     /// A packet from this source.
     Response(u16, Line, &'a [u8]),
     /// This source cannot be reached by TCP.
@@ -141,10 +143,14 @@ impl FeedSockets {
         Ok(())
     }
 
-    /// Whether the feed of this source, if it comes over TCP, includes the snapshot channel.
+    /// Whether the feed of this source, if it comes over TCP or with a lease, includes the snapshot
+    /// channel.
     pub fn want_snapshots(&mut self, source: u16, are_wanted: bool) {
         if let Some(feed) = self.tcp_feeds.get_mut(&source) {
             feed.wants_snapshots = are_wanted;
+        }
+        if let Some(lease) = &mut self.lease {
+            lease.want_snapshots(source, are_wanted, Instant::now());
         }
     }
 
@@ -153,13 +159,26 @@ impl FeedSockets {
         self.tcp_feeds.values_mut().any(|feed| feed.is_unavailable(timeout, Instant::now()))
     }
 
-    /// Connects the feeds over TCP anew, which shows what they lack. `false`: there is none.
-    pub(super) fn renew_tcp_feeds(&mut self) -> bool {
-        let mut is_renewed = false;
-        for feed in self.tcp_feeds.values_mut() {
-            is_renewed |= feed.renew(&mut self.arrivals, Instant::now());
-        }
-        is_renewed
+    /// Makes the feeds over TCP report their age often enough for this limit.
+    pub(super) fn limit_age(&mut self, limit: Duration) {
+        self.tcp_feeds.values_mut().for_each(|feed| feed.age_limit = Some(limit));
+    }
+
+    /// Whether packets from before `moment` may still be on their way over TCP.
+    pub(super) fn may_have_backlog(&self, moment: Instant) -> bool {
+        self.tcp_feeds.values().any(|feed| feed.may_have_backlog(moment))
+    }
+
+    /// Whether a connection or a lease that is needed since `moment` has no response yet.
+    pub(super) fn is_connecting(&self, moment: Instant) -> bool {
+        self.tcp_feeds.values().any(TcpFeed::is_connecting)
+            || self.lease.as_ref().is_some_and(|lease| lease.is_connecting(moment))
+    }
+
+    /// How often a host has begun to send the lines or the snapshots on request.
+    pub(super) fn starts(&self) -> u64 {
+        let over_tcp: u64 = self.tcp_feeds.values().map(|feed| feed.starts).sum();
+        over_tcp + self.lease.as_ref().map_or(0, |lease| lease.starts)
     }
 
     /// The next line for the program's log.
@@ -222,6 +241,7 @@ impl FeedSockets {
             Arrival::Packet(line) => Input::Packet(line, packet),
             Arrival::Position => Input::Position(packet),
             Arrival::Interrupted => Input::Interrupted,
+            Arrival::Current(moment) => Input::Current(moment),
         }))
     }
 

@@ -5,17 +5,18 @@
 //!    ▲                       │                        │
 //!    └───────────────────────┴─ closed, or silent ────┘
 //! ```
-//! A new connection begins with the venue's next message. So what was missed is an ordinary gap:
-//! no book is live until `replay.rs` has filled it. Next: `tcp_snapshots.rs`.
+//! A new connection continues where the last one has ended, so there is a gap only if the venue no
+//! longer has the messages. Next: `tcp_age.rs` and `tcp_snapshots.rs`.
 
 use super::arrivals::{Arrival, Arrivals};
 use super::connection::{Progress, ReplayConnection, control_message, header_of, is_control};
+use super::tcp_age::TcpAge;
 use super::tcp_snapshots::{SnapshotOutcome, TcpSnapshots};
 use crate::network::names::Names;
 use crate::notices::Notices;
 use crate::waiting::Poller;
 use marketdata::packet::PacketBuffer;
-use marketdata::replay::OPEN;
+use marketdata::replay::{ControlPacket, OPEN};
 use marketdata::{GapRequest, Line, Way};
 use sbe_schemas::internal::PARTITIONS_MAX;
 use sbe_schemas::market_data as md;
@@ -39,7 +40,7 @@ const SHORT_HISTORY_MESSAGES: u64 = 100_000;
 pub enum TcpStart {
     /// The venue's next one.
     Live,
-    /// The oldest that it keeps. A new connection continues where the last one has ended.
+    /// The oldest that it keeps.
     Oldest,
     /// `Oldest` if the history is short, or if the venue has no snapshots over TCP. Otherwise `Live`.
     Quickest,
@@ -65,6 +66,10 @@ pub(super) struct TcpFeed {
     silent_host: Option<SocketAddr>,
     snapshots: TcpSnapshots,
     pub(super) wants_snapshots: bool,
+    /// The age at which the reader takes no book for live; `None`: it does not ask for the age.
+    pub(super) age_limit: Option<Duration>,
+    /// How often a host has begun to send the lines or the snapshots.
+    pub(super) starts: u64,
     /// When the feed was last lost; `None`: no host has served it yet.
     lost_at: Option<Instant>,
     /// The last attempt has ended with another cause than a timeout.
@@ -82,6 +87,16 @@ struct Link {
     host: SocketAddr,
     connection: ReplayConnection,
     is_served: bool,
+    age: TcpAge,
+}
+
+/// What one read has brought.
+#[derive(Default)]
+struct Received {
+    response: Option<Response>,
+    /// A packet other than an Echo, which the venue also sends while it publishes nothing.
+    has_news: bool,
+    current_at: Option<Instant>,
 }
 
 enum Response {
@@ -113,6 +128,8 @@ impl TcpFeed {
             silent_host: None,
             snapshots: TcpSnapshots::new(now),
             wants_snapshots: start == TcpStart::Live,
+            age_limit: None,
+            starts: 0,
             lost_at: None,
             is_refused: false,
             last_warning: String::new(),
@@ -138,18 +155,20 @@ impl TcpFeed {
 
     /// When [`Self::turn`] has work, even if no socket is ready.
     pub(super) fn due(&self) -> Instant {
-        self.snapshot_host().map_or(self.due, |_| self.due.min(self.snapshots.due))
+        let snapshots_due = self.snapshot_host().map(|_| self.snapshots.due);
+        let age_due = self.link.as_ref().zip(self.age_limit).map(|(it, limit)| it.age.due(limit));
+        [snapshots_due, age_due].into_iter().flatten().fold(self.due, Instant::min)
     }
 
-    /// Connects anew, because packets that have waited in the sockets do not show their age.
-    /// `false`: there is no connection.
-    pub(super) fn renew(&mut self, arrivals: &mut Arrivals, now: Instant) -> bool {
-        if self.link.take_if(|link| link.is_served).is_none() {
-            return false;
-        }
-        arrivals.push(Arrival::Interrupted, &[]);
-        self.due = now;
-        self.open_link(now).is_ok()
+    /// Whether a connection that is needed has no response yet.
+    pub(super) fn is_connecting(&self) -> bool {
+        let is_served = self.link.as_ref().is_some_and(|link| link.is_served);
+        !is_served || self.needs_snapshots() && !self.snapshots.has_begun
+    }
+
+    /// Whether packets from before `moment` may still be on their way.
+    pub(super) fn may_have_backlog(&self, moment: Instant) -> bool {
+        self.link.as_ref().is_some_and(|link| link.age.awaits_echo(moment))
     }
 
     /// Whether all hosts refuse the feed: from the start, or for `timeout` since it was lost.
@@ -169,20 +188,21 @@ impl TcpFeed {
     }
 
     fn connect(&mut self, notices: &mut Notices, now: Instant) {
-        if let Err((host, error)) = self.open_link(now) {
-            self.fail(host, &error, notices, now);
-        }
-    }
-
-    fn open_link(&mut self, now: Instant) -> Result<(), (SocketAddr, io::Error)> {
         // A name keeps its last addresses.
         let endpoints = self.names.endpoints();
         let host = endpoints[self.host % endpoints.len()].address;
-        let connection = ReplayConnection::open(host, &self.poller, &self.request());
-        let connection = connection.map_err(|error| (host, error))?;
-        self.link = Some(Link { host, connection, is_served: false });
-        self.due = now + self.response_timeout();
-        Ok(())
+        match self.open_link(host, now) {
+            Ok(link) => {
+                self.link = Some(link);
+                self.due = now + self.response_timeout();
+            }
+            Err(error) => self.fail(host, &error, notices, now),
+        }
+    }
+
+    fn open_link(&self, host: SocketAddr, now: Instant) -> io::Result<Link> {
+        let connection = ReplayConnection::open(host, &self.poller, &self.request())?;
+        Ok(Link { host, connection, is_served: false, age: TcpAge::new(now) })
     }
 
     fn response_timeout(&mut self) -> Duration {
@@ -191,10 +211,11 @@ impl TcpFeed {
     }
 
     fn request(&self) -> Vec<u8> {
-        let Position { epoch, next } = match self.start {
-            TcpStart::Live | TcpStart::Quickest => Position { epoch: 0, next: OPEN },
-            TcpStart::Oldest => self.position.unwrap_or(Position { epoch: 0, next: 0 }),
+        let first = match self.start {
+            TcpStart::Live | TcpStart::Quickest => OPEN,
+            TcpStart::Oldest => 0,
         };
+        let Position { epoch, next } = self.position.unwrap_or(Position { epoch: 0, next: first });
         GapRequest { way: Way::Tcp, from: next, to: OPEN }.to_packet(1, self.channel, epoch)
     }
 
@@ -206,13 +227,14 @@ impl TcpFeed {
         now: Instant,
     ) -> io::Result<()> {
         let position_before = self.position;
-        let mut response = None;
-        let progress = link.connection.step(|packet| {
-            if let Some(found) = self.on_packet(packet, arrivals) {
-                response = Some(found);
-            }
-        })?;
-        match response {
+        let mut received = Received::default();
+        let Link { connection, age, .. } = link;
+        let progress =
+            connection.step(|packet| self.on_packet(packet, age, arrivals, &mut received, now))?;
+        if let Some(moment) = received.current_at {
+            arrivals.push(Arrival::Current(moment), &[]);
+        }
+        match received.response {
             Some(Response::Begin(position)) => {
                 let was_quiet = self.silent_host.take() == Some(link.host);
                 if was_quiet && position_before == Some(position) {
@@ -229,31 +251,63 @@ impl TcpFeed {
             }
             None => {}
         }
-        if progress != Progress::None {
-            self.due =
-                now + if link.is_served { self.silence_max } else { self.response_timeout() };
+        if link.is_served && received.has_news {
+            self.due = now + self.silence_max;
+        } else if !link.is_served && progress != Progress::None {
+            self.due = now + self.response_timeout();
+        }
+        if matches!(progress, Progress::None | Progress::Sent) {
+            link.age.on_empty(now);
+        }
+        // A write to a closed connection fails, so all that has arrived is read before it.
+        if progress == Progress::None
+            && let Some(limit) = self.age_limit
+            && let Some(request) = link.age.take_echo_request(limit, now)
+        {
+            link.connection.request(ControlPacket::new(0).of(&request, 0))?;
         }
         Ok(())
     }
 
-    fn on_packet(&mut self, packet: &[u8], arrivals: &mut Arrivals) -> Option<Response> {
-        let PacketHeader { epoch, sequence, message_count, time, .. } = *header_of(packet)?;
+    fn on_packet(
+        &mut self,
+        packet: &[u8],
+        age: &mut TcpAge,
+        arrivals: &mut Arrivals,
+        received: &mut Received,
+        now: Instant,
+    ) {
+        let Some(&PacketHeader { epoch, sequence, message_count, time, .. }) = header_of(packet)
+        else {
+            return;
+        };
+        if let Some(echo) = control_message::<md::Echo>(packet) {
+            received.current_at = Some(age.on_echo(&echo, now));
+            return;
+        }
+        received.has_news = true;
         let epoch = epoch.get();
         if let Some(begin) = control_message::<md::ReplayBegin>(packet) {
             let position = Position { epoch, next: begin.from.get() };
+            let accepted_at = age.on_begin(time.get());
             if self.start == TcpStart::Live {
                 let mut heartbeat = PacketBuffer::new(self.channel, epoch, PacketFlags::EMPTY);
                 arrivals.push(Arrival::Position, heartbeat.heartbeat(position.next, time.get()));
-                self.position = Some(position);
+                let has_skipped_history = self.position.replace(position).is_none();
+                if has_skipped_history {
+                    received.current_at = Some(accepted_at);
+                }
             }
-            return Some(Response::Begin(position));
-        }
-        if !is_control(packet) && self.start != TcpStart::Quickest {
+            received.response = Some(Response::Begin(position));
+        } else if let Some(reject) = control_message::<md::ReplayReject>(packet) {
+            received.response = Some(Response::Reject(reject.reason));
+        } else if !is_control(packet) && self.start != TcpStart::Quickest {
             let next = sequence.get().saturating_add(message_count.get().into());
             self.position = Some(Position { epoch, next });
             arrivals.push(Arrival::Packet(Line::Tcp), packet);
+            let estimate = age.on_packet(time.get(), message_count.get() == 0, now);
+            received.current_at = estimate.or(received.current_at);
         }
-        control_message::<md::ReplayReject>(packet).map(|reject| Response::Reject(reject.reason))
     }
 
     fn on_begin(
@@ -264,6 +318,7 @@ impl TcpFeed {
         now: Instant,
     ) -> io::Result<()> {
         link.is_served = true;
+        self.starts += 1;
         self.is_channel_known = true;
         self.is_refused = false;
         self.failures = 0;
@@ -273,8 +328,7 @@ impl TcpFeed {
         self.lost_at.get_or_insert(now);
         if self.start == TcpStart::Quickest && position.next <= SHORT_HISTORY_MESSAGES {
             self.start = TcpStart::Oldest;
-            link.connection = ReplayConnection::open(link.host, &self.poller, &self.request())?;
-            link.is_served = false;
+            *link = self.open_link(link.host, now)?;
         }
         Ok(())
     }
@@ -339,7 +393,8 @@ impl TcpFeed {
     ) {
         let outcome = self.snapshots.turn(host, self.channel + 1, &self.poller, arrivals, now);
         match (outcome, self.start) {
-            (None, _) | (Some(SnapshotOutcome::Begun), TcpStart::Live | TcpStart::Oldest) => {}
+            (None, _) => {}
+            (Some(SnapshotOutcome::Begun), TcpStart::Live | TcpStart::Oldest) => self.starts += 1,
             (Some(outcome), TcpStart::Quickest) => {
                 self.wants_snapshots = matches!(outcome, SnapshotOutcome::Begun);
                 self.start = if self.wants_snapshots { TcpStart::Live } else { TcpStart::Oldest };

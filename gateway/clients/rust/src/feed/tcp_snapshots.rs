@@ -17,7 +17,7 @@ const RETRY_AFTER_REJECTION: Duration = Duration::from_secs(10);
 
 pub(super) struct TcpSnapshots {
     connection: Option<ReplayConnection>,
-    has_begun: bool,
+    pub(super) has_begun: bool,
     /// When to connect, or to give up the connection.
     pub(super) due: Instant,
 }
@@ -71,7 +71,7 @@ impl TcpSnapshots {
             }
         });
         match progress {
-            Ok(Progress::Moved) => self.due = now + SILENCE_MAX,
+            Ok(Progress::Sent | Progress::Moved) => self.due = now + SILENCE_MAX,
             Ok(Progress::None) if now >= self.due => self.close(now),
             Ok(Progress::None) => {}
             Ok(Progress::Ended) => {

@@ -79,9 +79,10 @@ pub struct Feed {
     ///
     /// Default: off.
     pub replay: Option<SocketAddr>,
-    /// TCP connections to the replay service.
+    /// TCP connections to the replay service. One address gets half of them, and each takes up to
+    /// 260 KiB. If the limit of open files does not allow the default, it is 32.
     ///
-    /// Default: 32.
+    /// Default: 128.
     /// Range: 1 to 4096.
     #[serde(default = "replay_connections_max")]
     pub replay_connections_max: u16,
@@ -147,7 +148,7 @@ fn history_mib() -> u64 {
 }
 
 fn replay_connections_max() -> u16 {
-    32
+    128
 }
 
 fn replay_mib_s() -> u32 {
@@ -156,4 +157,15 @@ fn replay_mib_s() -> u32 {
 
 fn replay_slow_ms() -> u64 {
     10_000
+}
+
+/// The default of releases before 0.7.0, for which a host's limit of open files may be set.
+const REPLAY_CONNECTIONS_OF_FEW_FILES: u16 = 32;
+
+impl Feed {
+    /// The connections of the replay service without which the venue does not start.
+    pub fn replay_connections_needed(&self) -> u16 {
+        let is_default = self.replay_connections_max == replay_connections_max();
+        if is_default { REPLAY_CONNECTIONS_OF_FEW_FILES } else { self.replay_connections_max }
+    }
 }

@@ -25,13 +25,29 @@ pub enum Request {
     Lease(md::LeaseRequest),
 }
 
-/// Decodes the request in a packet; `None`: the packet has none.
-pub fn request_in(bytes: &[u8]) -> Option<Request> {
+/// The message of a control packet.
+fn message_in(bytes: &[u8]) -> Option<&[u8]> {
     let packet = Packet::parse(bytes).ok()?;
-    let message = packet.messages().next()?;
     if !packet.header.flags.has(PacketFlags::CONTROL) {
         return None;
     }
+    packet.messages().next()
+}
+
+/// Whether the LeaseRequest in a packet declines the snapshots.
+pub(super) fn wants_lines_only(bytes: &[u8]) -> bool {
+    let request = message_in(bytes).map(md::LeaseRequestV1::read);
+    matches!(request, Some(Ok(md::LeaseRequestV1 { lines_only: 1, .. })))
+}
+
+/// The EchoRequest in a packet. It belongs to a running request, so it is no [`Request`].
+pub(super) fn echo_request_in(bytes: &[u8]) -> Option<md::EchoRequest> {
+    md::EchoRequest::decode(message_in(bytes)?).ok().map(|(request, ..)| *request)
+}
+
+/// Decodes the request in a packet; `None`: the packet has none.
+pub fn request_in(bytes: &[u8]) -> Option<Request> {
+    let message = message_in(bytes)?;
     if let Ok((request, ..)) = md::ReplayRequest::decode(message) {
         return Some(Request::Replay(*request));
     }

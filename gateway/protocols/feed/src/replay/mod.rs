@@ -1,6 +1,7 @@
 //! Replay of feed messages that subscribers have lost, by UDP and TCP, on one cold thread.
 
 pub mod control;
+mod earlier_days;
 pub mod rate_limit;
 pub mod recent_packets;
 pub mod service;

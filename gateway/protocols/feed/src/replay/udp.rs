@@ -6,12 +6,12 @@
 //! answers.
 
 use crate::replay::control::{
-    ControlPacket, FRAMED_BYTES_MAX, OPEN, Request, is_epoch, request_in,
+    ControlPacket, FRAMED_BYTES_MAX, OPEN, Request, is_epoch, request_in, wants_lines_only,
 };
 use crate::replay::rate_limit::{Bucket, Rates};
 use crate::replay::source::Supply;
 pub use crate::unicast::Datagrams;
-use crate::unicast::Fanout;
+use crate::unicast::{Channels, Fanout};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::ReplayRefusal;
 use std::net::SocketAddr;
@@ -78,10 +78,15 @@ impl<D: Disk, U: Datagrams> UdpReplay<D, U> {
         let before = self.counts.answered;
         for _ in 0..TURN_REQUESTS_MAX {
             let Some((length, peer)) = self.datagrams.receive(&mut buffer) else { break };
-            match buffer.get(..length).and_then(request_in) {
+            let datagram = buffer.get(..length).unwrap_or_default();
+            match request_in(datagram) {
                 Some(Request::Replay(request)) => self.respond(&request, peer, supply, now, utc),
-                Some(Request::Lease(request)) => {
-                    self.lease(&request, peer, supply, fanout, now, utc);
+                Some(Request::Lease(request)) if self.admits_lease(&request, peer, now) => {
+                    let channels =
+                        if wants_lines_only(datagram) { Channels::Lines } else { Channels::All };
+                    let next = supply.window.next().unwrap_or(0);
+                    let lease = fanout.lease_channels(&request, channels, peer, next, now);
+                    self.datagrams.send(self.control.of(&lease, utc), peer);
                 }
                 _ => self.counts.ignored += 1, // May not be a request at all: no response.
             }
@@ -99,24 +104,9 @@ impl<D: Disk, U: Datagrams> UdpReplay<D, U> {
         &mut self.datagrams
     }
 
-    fn lease(
-        &mut self,
-        request: &md::LeaseRequest,
-        peer: SocketAddr,
-        supply: &Supply,
-        fanout: &mut Fanout,
-        now: u64,
-        utc: u64,
-    ) {
+    fn admits_lease(&mut self, request: &md::LeaseRequest, peer: SocketAddr, now: u64) -> bool {
         let allowed = self.rates.of(peer.ip(), now).map_or(0, |bucket| bucket.take(1, now));
-        if allowed == 0 || !is_epoch(request.epoch.get(), self.epoch) || self.all.take(1, now) == 0
-        {
-            self.counts.ignored += 1;
-            return;
-        }
-        let next = supply.window.next().unwrap_or(0);
-        let lease = fanout.lease(request, peer, next, now);
-        self.datagrams.send(self.control.of(&lease, utc), peer);
+        allowed > 0 && is_epoch(request.epoch.get(), self.epoch) && self.all.take(1, now) > 0
     }
 
     fn respond(

@@ -12,6 +12,7 @@
 
 use crate::book_requests::{BookRequester, Received};
 use crate::day_start::{find_day_start, time_of};
+use crate::replay::earlier_days::EarlierDays;
 use crate::replay::source::Supply;
 use codecs::trading_day::TradingDay;
 use marketdata::packet::PacketBuffer;
@@ -40,6 +41,7 @@ pub struct Viewer<D: Disk> {
     next: Option<u64>,
     /// It has reached the live feed since the start.
     has_caught_up: bool,
+    earlier_days: EarlierDays,
     /// `None`: the books are always kept, and restored by the snapshot channel.
     on_demand: Option<Box<BooksOnDemand>>,
 }
@@ -47,7 +49,15 @@ pub struct Viewer<D: Disk> {
 impl<D: Disk> Viewer<D> {
     /// For a channel whose old messages are in the history of `reader`.
     pub fn new(views: Views, reader: HistoryReader<D>, trading_day: TradingDay) -> Self {
-        Self { views, reader, trading_day, next: None, has_caught_up: false, on_demand: None }
+        Self {
+            views,
+            reader,
+            trading_day,
+            next: None,
+            has_caught_up: false,
+            earlier_days: EarlierDays::Done,
+            on_demand: None,
+        }
     }
 
     /// Keeps the books of this channel only while views are wanted, and gets them from `requester`.
@@ -98,6 +108,14 @@ impl<D: Disk> Viewer<D> {
         on_demand.turn(&mut self.views, next, now)
     }
 
+    /// Reads a piece of the earlier days, after the current one. Returns the amount of work done.
+    pub(super) fn read_earlier_days(&mut self, supply: &mut Supply) -> usize {
+        if !self.has_caught_up || self.next != Some(self.views.next()) {
+            return 0;
+        }
+        self.earlier_days.turn(&mut self.views, supply, &mut self.reader, &self.trading_day)
+    }
+
     pub(super) fn turn(
         &mut self,
         supply: &mut Supply,
@@ -134,21 +152,33 @@ impl<D: Disk> Viewer<D> {
         if newest == 1 {
             return Some(1);
         }
+        let began = self.trading_day.begun(utc);
         let start = match time_of(&mut self.reader, newest - 1) {
             Ok(None) => return None,
-            Ok(Some(_)) => find_day_start(&mut self.reader, self.trading_day.begun(utc)),
+            Ok(Some(_)) => find_day_start(&mut self.reader, began),
             Err(error) => Err(error),
         };
-        let first = start.unwrap_or_else(|error| {
-            self.withhold_statistics(&error, utc);
-            // The kept part of the day still has the last trades.
-            self.reader.first_seq().ok().flatten().unwrap_or(newest)
-        });
+        let first = match start {
+            Ok(first) => {
+                // A start sends its last packets again, and they may be the end of an earlier day.
+                if first > 1 {
+                    self.views.withhold_statistics(began.saturating_sub(1));
+                }
+                self.earlier_days = EarlierDays::Before(first);
+                first
+            }
+            Err(error) => {
+                self.withhold_statistics(&error, utc);
+                // The kept part of the day still has the last trades.
+                self.reader.first_seq().ok().flatten().unwrap_or(newest)
+            }
+        };
         Some(first.min(newest))
     }
 
     fn withhold_statistics(&mut self, error: &HistoryError, utc: u64) {
         self.views.withhold_statistics(utc);
+        self.earlier_days = EarlierDays::Done;
         tracing::warn!(
             "feed: the views have no statistics until the next trading day: {error}\n  fix: let \
              feed.history_mib cover a day"

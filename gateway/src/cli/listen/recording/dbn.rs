@@ -7,7 +7,7 @@
 //! OrderReduce                        M, the quantity that is left
 //! OrderDelete                        C, all of it
 //! OrderExecute                       T (aggressor's side), F (resting order), C of what has traded
-//! Trade                              T
+//! Trade, or any without a book       T
 //! BookClear                          R
 //! a book that was recovered          R, and then A with F_SNAPSHOT for each of its orders
 //! ```
@@ -21,9 +21,12 @@ use dbn::encode::dbn::MetadataEncoder;
 use dbn::flags::{LAST, SNAPSHOT};
 use dbn::{MboMsg, Metadata, RecordHeader, SType, SymbolMappingMsg};
 use dbn::{UNDEF_PRICE, UNDEF_TIMESTAMP, rtype};
-use marketdata::{BookMessage, FeedEvent, RestingOrder, SnapshotUse, State, VenueSubscriber};
+use marketdata::{
+    BookMessage, FeedEvent, PublicTrade, RestingOrder, SnapshotUse, State, TradeReader,
+    VenueSubscriber,
+};
 use sbe_schemas::market_data as md;
-use sbe_schemas::types::{Decimal8, Phase, PhaseCode, Side};
+use sbe_schemas::types::{Decimal8, Side};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
@@ -43,8 +46,10 @@ pub(in crate::cli::listen) struct Dbn {
     time: u64,
     sequence: u64,
     received: u64,
-    /// Of the last trade in a book message.
-    trade_id: u64,
+    /// By partition.
+    trades: BTreeMap<u16, TradeReader>,
+    /// Trades of instruments whose symbol and lot are not known yet.
+    early_trades: BTreeMap<u32, Vec<EarlyTrade>>,
     /// Per instrument, the position in the buffer of the last record of the current event.
     last: Vec<(u32, usize)>,
     /// A size that DBN cannot express.
@@ -54,9 +59,14 @@ pub(in crate::cli::listen) struct Dbn {
 struct Instrument {
     symbol: [u8; 16],
     lot: Decimal8,
-    phase: PhaseCode,
     /// The whole book must be written after this packet.
     rebuild: bool,
+}
+
+struct EarlyTrade {
+    trade: PublicTrade,
+    time: u64,
+    sequence: u64,
 }
 
 /// Record of an order or a trade.
@@ -90,14 +100,15 @@ impl Dbn {
             time: 0,
             sequence: 0,
             received: now,
-            trade_id: 0,
+            trades: BTreeMap::new(),
+            early_trades: BTreeMap::new(),
             last,
             too_large: None,
         })
     }
 
-    /// Handles one event of the packet.
-    pub(in crate::cli::listen) fn on_event(&mut self, event: &FeedEvent<'_>) {
+    /// Handles one event of a packet of this partition.
+    pub(in crate::cli::listen) fn on_event(&mut self, partition: u16, event: &FeedEvent<'_>) {
         match *event {
             FeedEvent::Message { sequence, time, .. } => {
                 self.sequence = sequence;
@@ -106,21 +117,8 @@ impl Dbn {
             }
             FeedEvent::EndOfEvent { .. } | FeedEvent::Gap { .. } => self.close_event(),
             FeedEvent::Defined { definition } => self.on_definition(definition),
-            FeedEvent::Phase { status } => {
-                if let Some(known) = self.instruments.get_mut(&status.instrument.get()) {
-                    known.phase = status.phase;
-                }
-            }
             FeedEvent::Changed { instrument, message, before } => {
                 self.on_change(instrument, message, before);
-            }
-            FeedEvent::Trade { trade } => {
-                let side = match trade.aggressor {
-                    1 => b'B',
-                    2 => b'A',
-                    _ => b'N',
-                };
-                self.trade(trade.instrument.get(), side, trade.price, trade.qty);
             }
             // A stale book is right up to its last message, and the next ones continue it.
             FeedEvent::State { instrument, state: State::Recovering }
@@ -135,6 +133,9 @@ impl Dbn {
             }
             FeedEvent::Reset { .. } => self.instruments.values_mut().for_each(|i| i.rebuild = true),
             _ => {}
+        }
+        if let Some(trade) = self.trades.entry(partition).or_default().on_event(event) {
+            self.on_trade(trade);
         }
     }
 
@@ -167,17 +168,22 @@ impl Dbn {
     /// Writes everything to the kernel.
     ///
     /// # Errors
-    /// An error of the file system.
+    /// An error of the file system, or trades of an instrument that the feed has not defined.
     pub(in crate::cli::listen) fn finish(mut self) -> io::Result<()> {
         self.close_event();
-        self.file.flush()
+        self.file.flush()?;
+        match self.early_trades.values().map(Vec::len).sum() {
+            0_usize => Ok(()),
+            count => Err(io::Error::other(format!(
+                "it lacks {count} trades, because no snapshot has defined their instruments"
+            ))),
+        }
     }
 
     fn on_definition(&mut self, definition: &md::InstrumentDefinition) {
         let number = definition.instrument.get();
         let symbol = definition.symbol;
-        let known =
-            Instrument { symbol, lot: definition.lot_size, phase: definition.phase, rebuild: true };
+        let known = Instrument { symbol, lot: definition.lot_size, rebuild: true };
         let before = self.instruments.insert(number, known);
         let is_new = before.as_ref().is_none_or(|before| before.symbol != symbol);
         if let (Some(known), Some(before)) = (self.instruments.get_mut(&number), before) {
@@ -201,12 +207,27 @@ impl Dbn {
         .expect("DBN allows longer symbols than the venue");
         mapping.hd.publisher_id = PUBLISHER;
         self.file.run.extend(mapping.as_ref());
+        self.write_early_trades(number);
+    }
+
+    fn write_early_trades(&mut self, instrument: u32) {
+        let current_time = self.time;
+        let current_sequence = self.sequence;
+        self.received = utc_now_ns();
+        for early in self.early_trades.remove(&instrument).unwrap_or_default() {
+            self.time = early.time;
+            self.sequence = early.sequence;
+            self.on_trade(early.trade);
+            self.close_event();
+        }
+        self.time = current_time;
+        self.sequence = current_sequence;
     }
 
     fn on_change(&mut self, instrument: u32, message: &BookMessage, before: Option<RestingOrder>) {
-        let Some(known) = self.instruments.get(&instrument) else { return };
-        let is_rebuilt = known.rebuild;
-        let phase = known.phase.known();
+        if self.instruments.get(&instrument).is_none_or(|known| known.rebuild) {
+            return;
+        }
         let record = |action, side: Side, order_id, price, qty| {
             let side = letter(side);
             Mbo { instrument, action, side, order_id, price: Some(price), qty, flags: 0 }
@@ -228,29 +249,23 @@ impl Dbn {
             (BookMessage::Reduce(m), Some(o)) => record(b'M', o.side, o.order_id, o.price, m.qty),
             (BookMessage::Delete(_), Some(o)) => record(b'C', o.side, o.order_id, o.price, o.qty),
             (BookMessage::Execute(m), Some(o)) => {
-                let aggressor = match (phase, o.side) {
-                    (Some(Phase::Continuous), Side::Buy) => b'A',
-                    (Some(Phase::Continuous), Side::Sell) => b'B',
-                    _ => b'N',
-                };
-                // An auction publishes the trade once for each side that is shown.
-                if std::mem::replace(&mut self.trade_id, m.trade_id.get()) != m.trade_id.get() {
-                    self.trade(instrument, aggressor, m.price, m.qty);
-                }
                 self.put(&record(b'F', o.side, o.order_id, m.price, m.qty));
                 record(b'C', o.side, o.order_id, o.price, m.qty)
             }
             _ => return,
         };
-        if !is_rebuilt {
-            self.put(&record);
-        }
+        self.put(&record);
     }
 
-    fn trade(&mut self, instrument: u32, side: u8, price: Decimal8, qty: Decimal8) {
-        let price = Some(price);
-        let action = b'T';
-        self.put(&Mbo { instrument, action, side, order_id: 0, price, qty, flags: 0 });
+    fn on_trade(&mut self, trade: PublicTrade) {
+        let PublicTrade { instrument, qty, .. } = trade;
+        if !self.instruments.contains_key(&instrument) {
+            let early = EarlyTrade { trade, time: self.time, sequence: self.sequence };
+            return self.early_trades.entry(instrument).or_default().push(early);
+        }
+        let side = trade.aggressor.map_or(b'N', letter);
+        let price = Some(trade.price);
+        self.put(&Mbo { instrument, action: b'T', side, order_id: 0, price, qty, flags: 0 });
     }
 
     /// Writes a clear record and all orders of a book. One that is recovering is only cleared.

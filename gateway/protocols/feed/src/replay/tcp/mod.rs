@@ -8,8 +8,9 @@
 //! ```
 //! A connection has a position in the sequence and gets what follows, as fast as it reads but no
 //! faster than its rate limit. The transport's buffer bounds what waits for it. A connection has
-//! one request at a time: nothing is read from it until that one gets its response.
+//! one request at a time: until that one has its response, only EchoRequests are read (`echo.rs`).
 
+mod echo;
 mod snapshots;
 mod viewing;
 
@@ -21,6 +22,7 @@ use crate::replay::control::{
 };
 use crate::replay::rate_limit::Bucket;
 use crate::replay::source::Supply;
+use echo::LineActivity;
 use marketdata::views::Views;
 use net::{BoxedTransport, Close, ConnId, NetEvent};
 use sbe_schemas::header::Message;
@@ -96,6 +98,8 @@ struct Running<D: Disk> {
     bucket: Bucket,
     /// Number of the last heartbeat that was forwarded.
     heartbeat: u64,
+    /// The Echo that is due when the connection has everything.
+    echo: Option<md::Echo>,
 }
 
 /// Bytes that the client must have read, and since when it has had the chance.
@@ -163,6 +167,7 @@ pub struct TcpReplay<D: Disk> {
     piece: Vec<u8>,
     last_piece: LastPiece,
     cycles: Cycles,
+    lines: LineActivity,
     /// The connection that is served first in this turn.
     first: usize,
     counts: Counts,
@@ -189,6 +194,7 @@ impl<D: Disk> TcpReplay<D> {
             piece: Vec::with_capacity(PIECE_ROOM),
             last_piece: LastPiece::default(),
             cycles: Cycles::default(),
+            lines: LineActivity::default(),
             first: 0,
             counts: Counts::default(),
         }
@@ -202,6 +208,7 @@ impl<D: Disk> TcpReplay<D> {
             self.on_event(self.events[at], now);
         }
         self.last_piece.bounds = None;
+        self.lines.observe(&supply.window, now);
         let places = self.peers.len();
         self.first = (self.first + 1) % places.max(1);
         for n in 0..places {
@@ -209,6 +216,7 @@ impl<D: Disk> TcpReplay<D> {
             let Some(mut peer) = self.peers.get_mut(slot).and_then(Option::take) else { continue };
             done += self.listen(&mut peer, supply, now, utc);
             done += self.feed(&mut peer, supply, now, utc);
+            self.echo(&mut peer, supply, now, utc);
             done += self.show(&mut peer, supply, views, now, utc);
             done += self.send_snapshots(&mut peer, now);
             if self.keeps(&mut peer, now, utc) {
@@ -263,11 +271,24 @@ impl<D: Disk> TcpReplay<D> {
                 let state = State::Idle { since: now };
                 *place = Some(Peer { conn, address, state, committed: 0, due, is_over: false });
             }
-            _ => self.transport.close(conn, Close::Now),
+            _ => {
+                self.transport.close(conn, Close::Now);
+                self.report_address_limit();
+            }
         }
         if self.peers.iter().all(Option::is_some) {
             problems::on_reader_limit("feed.replay_connections_max");
         }
+    }
+
+    /// The text has no address, because each new text is logged.
+    fn report_address_limit(&self) {
+        let text = format!(
+            "feed.replay has refused a connection, because its address has {} already\n  fix: \
+             raise feed.replay_connections_max; one address gets half of it",
+            self.settings.per_address_max
+        );
+        problems::ProblemKind::SetupIsLimited.raise_briefly("feed.replay_connections_max", text);
     }
 
     /// Reads a request, if one has arrived and none is being served.
@@ -363,6 +384,7 @@ impl<D: Disk> TcpReplay<D> {
             reader,
             bucket: self.new_bucket(now),
             heartbeat: 0,
+            echo: None,
         }));
         let begin =
             md::ReplayBegin { request_id: request_id.into(), from: from.into(), to: to.into() };

@@ -4,6 +4,7 @@
 //! share of the bandwidth. `world.rs` simulates a feed whose history lags behind and whose packet
 //! buffer drops; the other files have the tests.
 
+mod echo;
 mod tcp;
 mod udp;
 mod unicast;

@@ -178,6 +178,7 @@ pub enum Got {
     End(u64),
     Reject(u8, u64, u64),
     Slow(u32),
+    Echo(u64),
 }
 
 /// Reads a packet.
@@ -206,6 +207,9 @@ fn control(message: &[u8]) -> Got {
     }
     if let Ok((m, ..)) = md::SlowConsumer::decode(message) {
         return Got::Slow(m.left_ms.get());
+    }
+    if let Ok((m, ..)) = md::Echo::decode(message) {
+        return Got::Echo(m.token.get());
     }
     let (m, ..) = md::ReplayReject::decode(message).unwrap();
     Got::Reject(m.reason.0, m.first.get(), m.next.get())
