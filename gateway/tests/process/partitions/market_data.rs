@@ -100,3 +100,20 @@ fn trades_statistics_lists_and_an_outage_of_the_second_partition_reach_the_clien
     cable.mend();
     client.expect_skipping("35=W 55=ACME 270=10");
 }
+
+#[test]
+fn each_of_many_snapshot_requests_gets_the_statistics_of_the_second_partition() {
+    let (one, _two, _cable) = start(&setup());
+    let mut trader = one.log_on("CLIENT1");
+    [1, 2].into_iter().for_each(|side| enter(&mut trader, "ACME", side, 10));
+    let mut client = log_on(one.market_data(), "CLIENT2");
+    let mut has_volume = |name: &str| {
+        client.send("V", &format!("262={name}|263=0|264=1|267=1|269=B|146=1|55=ACME|"));
+        client.expect_skipping(&format!("35=W 262={name}")).has("269=B|271=1")
+    };
+    let mut early = 0..;
+    testkit::wait_until("the history has the trade", || {
+        has_volume(&format!("early{}", early.next().unwrap()))
+    });
+    assert!((0..30).all(|n| has_volume(&format!("r{n}"))));
+}

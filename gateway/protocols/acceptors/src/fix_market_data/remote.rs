@@ -127,17 +127,11 @@ fn read(
     Ok(())
 }
 
-struct Remote {
-    shared: Arc<Shared>,
-    /// The books have statistics of the day from this connection.
-    has_figures: bool,
-}
-
 /// The gateway's end.
 pub(super) struct Remotes {
     entrance: FeedEntrance,
     news: Receiver<(Arc<Shared>, RemoteEvent)>,
-    connected: BTreeMap<u8, Remote>,
+    connected: BTreeMap<u8, Arc<Shared>>,
 }
 
 impl Remotes {
@@ -159,44 +153,34 @@ impl Remotes {
             self.on_event(shared, news, books, now);
             done += 1;
         }
-        for (partition, remote) in &mut self.connected {
+        for (partition, shared) in &self.connected {
             if wanted.packets {
                 books.join_partition(*partition, now);
             }
-            if !wanted.figures && std::mem::take(&mut remote.has_figures) {
-                books.await_figures(*partition);
-            }
             let snapshots = wanted.packets && books.needs_snapshots_of(*partition);
-            remote.shared.wanted.store(Wanted { snapshots, ..wanted }.bits(), Ordering::Relaxed);
+            // A connection sends all figures once, and then only changes. So they stay wanted.
+            let before = Wanted::from_bits(shared.wanted.load(Ordering::Relaxed));
+            let figures = wanted.figures || before.figures;
+            shared.wanted.store(Wanted { snapshots, figures, ..wanted }.bits(), Ordering::Relaxed);
         }
         done
     }
 
     fn on_event(&mut self, shared: Arc<Shared>, news: RemoteEvent, books: &mut Books, now: u64) {
         let partition = shared.partition;
-        let current = self
-            .connected
-            .get_mut(&partition)
-            .filter(|connection| Arc::ptr_eq(&connection.shared, &shared));
-        match (news, current) {
-            (RemoteEvent::Connected, _) => {
-                if let Some(old) =
-                    self.connected.insert(partition, Remote { shared, has_figures: false })
-                {
-                    old.shared.is_replaced.store(true, Ordering::Relaxed);
+        let is_current = self.connected.get(&partition).is_some_and(|it| Arc::ptr_eq(it, &shared));
+        match news {
+            RemoteEvent::Connected => {
+                if let Some(old) = self.connected.insert(partition, shared) {
+                    old.is_replaced.store(true, Ordering::Relaxed);
                 }
                 books.lose_partition(partition);
                 books.await_figures(partition);
             }
-            (_, None) => {}
-            (RemoteEvent::Packet(line, packet), Some(_)) => {
-                books.on_packet_of(partition, line, &packet, now);
-            }
-            (RemoteEvent::Figures(changed), Some(remote)) => {
-                remote.has_figures = true;
-                books.add_day_parts(partition, changed);
-            }
-            (RemoteEvent::Ended, _) => {
+            _ if !is_current => {}
+            RemoteEvent::Packet(line, packet) => books.on_packet_of(partition, line, &packet, now),
+            RemoteEvent::Figures(changed) => books.add_day_parts(partition, changed),
+            RemoteEvent::Ended => {
                 self.connected.remove(&partition);
                 books.lose_partition(partition);
             }

@@ -4,9 +4,10 @@ use super::super::day_parts::{DayPart, DayParts};
 use super::{Books, OWN};
 
 impl Books {
-    /// Forgets what all partitions have reported, because no client wants it.
+    /// Forgets the figures of the books, because no client wants them. The parts of the other
+    /// partitions stay, and keep arriving.
     pub(in crate::fix_market_data) fn withdraw_figures(&mut self) {
-        self.day_parts.clear();
+        self.day_parts.remove(&OWN);
         self.listed.values_mut().for_each(|listed| listed.figures = None);
         self.version += 1;
     }
