@@ -4,7 +4,7 @@
 use crate::server::startup::open_feed::open_follower_line;
 use cluster::venue_log::VenueLog;
 use config::Config;
-use engine::Partition;
+use engine::{Log, Partition};
 use feed::channels::OutLines;
 use feed::publisher::Lines;
 use marketdata::packer::Packer;
@@ -15,6 +15,9 @@ use storage::membership::Shared;
 
 /// A leader with the same pacing has ended a packet long before this.
 const HELD_NS_MAX: u64 = 1_000_000_000;
+
+/// For so long after it has heard the leader, a follower may say that nothing is missing.
+const LEADER_CONTACT_NS_MAX: u64 = 250_000_000;
 
 /// The line; see the top of this file.
 pub(super) struct LineB {
@@ -59,6 +62,7 @@ impl LineB {
             self.held = (held_until, now);
         }
         let is_overdue = held_until.is_some() && now > self.held.1 + HELD_NS_MAX;
+        let is_current = is_current(partition, now);
         let events = partition.recent_events_mut();
         if self.elsewhere.load(Ordering::Relaxed) {
             if self.packer.take().is_some() {
@@ -102,6 +106,7 @@ impl LineB {
             });
         }
         if now >= *next_heartbeat
+            && is_current
             && let Some(heartbeat) = packer.heartbeat(now)
         {
             line.send(heartbeat);
@@ -109,4 +114,13 @@ impl LineB {
         }
         line.flush();
     }
+}
+
+/// Whether this host may send a heartbeat. It may lack the last commit of a leader that has failed,
+/// until it has applied the start of the next term. A heartbeat behind line A's sequence, a second
+/// later, would announce a new log.
+fn is_current(partition: &Partition<VenueLog>, now: u64) -> bool {
+    let log = partition.log();
+    let hears_leader = log.leader_contact().is_some_and(|at| now <= at + LEADER_CONTACT_NS_MAX);
+    hears_leader && log.replica().is_some_and(|it| partition.engine().term() >= it.term())
 }

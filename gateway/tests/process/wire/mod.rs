@@ -7,6 +7,7 @@ mod dbn;
 mod direct_feed;
 mod extremes;
 mod gateways;
+mod line_b;
 mod long_sessions;
 mod message_log;
 mod metrics;
