@@ -49,6 +49,7 @@ pub struct Views {
     partial_day_end: u64,
     /// Statistics that begin on an earlier day, until they have caught up.
     recounted: InstrumentMap<Of>,
+    has_adopted_recount: bool,
 }
 
 /// The end of the trading day that a time belongs to, in nanoseconds UTC.
@@ -74,6 +75,7 @@ impl Views {
             is_amid_event: false,
             partial_day_end: 0,
             recounted: InstrumentMap::default(),
+            has_adopted_recount: false,
         }
     }
 
@@ -123,6 +125,13 @@ impl Views {
             of.traded = self.next;
         }
         self.withhold_statistics(began.saturating_sub(1));
+        self.has_adopted_recount = true;
+    }
+
+    /// Whether [`Self::adopt_recount`] has changed the last trades, which no sequence shows.
+    #[doc(hidden)]
+    pub fn has_adopted_recount(&self) -> bool {
+        self.has_adopted_recount
     }
 
     /// Handles a packet of the full channel or of the snapshot channel.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import time
 import unittest
 
 from loops import on_both_loops, until
@@ -54,6 +55,16 @@ class DirectFeed(unittest.TestCase):
             with host.running():
                 rest_bid(host, 12)
                 expect_bids(12, 11, 10)
+
+    def test_a_copy_after_a_poll_continues_its_catch_up(self) -> None:
+        host, replay, _ = create_host()
+        with host.running(), Feed(tcp=replay) as feed:
+            rest_bid(host, 10)
+            wait_until(lambda: bids_of(feed) == [10], "the bid")
+            # The pause exceeds the age limit, and the poll returns before the venue's Echo.
+            time.sleep(3.2)
+            feed.poll(0)
+            self.assertEqual(bids_of(feed), [10])
 
     @on_both_loops
     async def test_an_async_feed_delivers_trades(self) -> None:

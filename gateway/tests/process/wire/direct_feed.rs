@@ -266,6 +266,8 @@ fn the_views_have_the_whole_last_day_with_trades_after_restarts_on_later_days() 
             ("FAKETIME_DONT_FAKE_MONOTONIC", "1".into()),
         ];
         venue.launch();
+        let mut top = venue.listen(&["--replay", venue.replay(), "--view", "top"]);
+        top.wait_for("the last trade", |line| line["lastPrice"] == "10");
         let mut view = venue.listen(&["--replay", venue.replay(), "--view", "stats"]);
         let first = view.wait_for("the statistics", |line| !line["volume"].is_null());
         assert_eq!((&first["open"], &first["volume"]), (&"11".into(), &"160".into()), "{first}");

@@ -12,6 +12,7 @@ from collections import deque
 from collections.abc import Callable, Collection, Iterator, Sequence
 from ctypes import c_char_p, c_uint64
 from enum import IntEnum
+from typing import TypeVar
 
 from ._convert import to_text
 from ._handle import FEED, Handle
@@ -20,6 +21,11 @@ from ._native import library, pc_feed_details, pc_feed_event, pc_instrument
 # In place of a reader's number: it is ready when no book is in the middle of a change.
 WHOLE_BOOKS = -1
 DEFINITION_TIMEOUT_S = 5
+# Between two slices of a catch-up, Ctrl-C acts and other threads get the feed.
+_WORK_SLICE_MS = 10
+_LOCK_HANDOVER_S = 0.0002
+
+_Copy = TypeVar("_Copy")
 
 
 class Interest(IntEnum):
@@ -72,16 +78,24 @@ class FeedInput:
             self._on_read()
             return is_whole
 
-    def catch_up(self, age_max_s: float, timeout_ms: int) -> bool:
-        """Whether the caller, who holds the lock, may copy books."""
-        if self.is_offline:
-            return True
-        is_whole = self.handle.call(library.pc_feed_is_whole)
-        if is_whole and time.monotonic() - self._read_at < age_max_s:
-            return True
-        if self._reading_process != os.getpid():
-            return is_whole
-        return self.work(timeout_ms)
+    def copy_current(self, copy: Callable[[], _Copy | None], age_max_s: float, timeout_ms: int) -> _Copy | None:
+        """Calls `copy` between two changes, once the feed has caught up. It returns `None` for what is not live."""
+        with self.handle.lock:
+            is_whole = self.is_offline or self.handle.call(library.pc_feed_is_whole)
+            if self.is_offline or self._reading_process != os.getpid():
+                return copy() if is_whole else None
+            if is_whole and time.monotonic() - self._read_at < age_max_s and (result := copy()) is not None:
+                return result
+        deadline = time.monotonic() + timeout_ms / 1000
+        while True:
+            with self.handle.lock:
+                begun = time.monotonic()
+                is_whole = self.work(_WORK_SLICE_MS)
+                ended = time.monotonic()
+                has_caught_up = ended - begun < _WORK_SLICE_MS / 1000
+                if has_caught_up or ended >= deadline:
+                    return copy() if is_whole else None
+            time.sleep(_LOCK_HANDOVER_S)
 
     def _on_read(self) -> None:
         self._read_at = time.monotonic()

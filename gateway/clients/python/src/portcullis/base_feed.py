@@ -27,6 +27,7 @@ from .market_data import Bands, Book, BookOrder, Event, Line, Statistics
 from .messages import Side
 from .subscriptions import BaseSubscription
 
+_Copy = TypeVar("_Copy")
 _Iteration = TypeVar("_Iteration", bound=BaseSubscription[Event])
 
 # A copy first reads the sockets if they have not been read for this time.
@@ -107,19 +108,16 @@ class BaseFeed:
 
     def book(self, symbol: str, depth: int | None = None) -> Book | None:
         """The best `depth` levels of each side, or all. `None`: the book is unknown, or is not live."""
-        with self._handle.lock:
-            return copy_book(self._handle, symbol, depth) if self._catch_up() else None
+        return self._copy_current(lambda: copy_book(self._handle, symbol, depth))
 
     def orders(self, symbol: str, side: Side, depth: int | None = None) -> tuple[BookOrder, ...] | None:
         """The first `depth` orders of a side by priority, or all. `None` as for `book`."""
         side = to_member(Side, side)
-        with self._handle.lock:
-            return copy_orders(self._handle, symbol, side, depth) if self._catch_up() else None
+        return self._copy_current(lambda: copy_orders(self._handle, symbol, side, depth))
 
     def bands(self, symbol: str) -> Bands | None:
         """The price bands. `None`: the feed has sent none for this symbol."""
-        with self._handle.lock:
-            return copy_bands(self._handle, symbol) if self._catch_up() else None
+        return self._copy_current(lambda: copy_bands(self._handle, symbol))
 
     def put_packet(self, line: Line, packet: bytes | None, now_ns: int) -> None:
         """Passes a UDP payload to an offline feed; then read its events. `None` only passes the time.
@@ -136,8 +134,8 @@ class BaseFeed:
     def _limit_wait(self, timeout: float | None) -> float | None:
         return 0 if self._input.is_offline else timeout
 
-    def _catch_up(self) -> bool:
-        return self._input.catch_up(_BOOK_AGE_MAX_S, self._COPY_TIMEOUT_MS)
+    def _copy_current(self, copy: Callable[[], _Copy | None]) -> _Copy | None:
+        return self._input.copy_current(copy, _BOOK_AGE_MAX_S, self._COPY_TIMEOUT_MS)
 
     def _open_reader(self, interest: Interest, symbols: Sequence[str]) -> EventReader:
         reader = EventReader(self._input)

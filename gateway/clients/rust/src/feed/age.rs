@@ -36,7 +36,7 @@ impl Age {
             self.late_since = None;
             self.is_late = false;
         } else if has_packets {
-            self.is_late = now >= *self.late_since.get_or_insert(now) + REPORT_AFTER;
+            self.is_late |= now >= *self.late_since.get_or_insert(now) + REPORT_AFTER;
         }
     }
 

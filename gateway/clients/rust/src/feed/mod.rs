@@ -19,6 +19,7 @@ mod replay;
 pub(crate) mod sockets;
 mod tcp_age;
 pub(crate) mod tcp_feed;
+mod tcp_patience;
 mod tcp_snapshots;
 mod work;
 
@@ -61,6 +62,8 @@ pub struct Feed {
     age: Option<Age>,
     /// The source sends nothing before a response to this program's requests.
     needs_handshake: bool,
+    /// What the next call of `work` continues.
+    catch_up: Option<work::CatchUp>,
     overflows: u64,
     /// Without any packet the feed is silent from this time on. `None`: it is, or it has had one.
     start_deadline: Option<u64>,
@@ -101,6 +104,7 @@ impl Feed {
             input_at: 0,
             age: options.tcp.as_ref().map(|_| Age::default()),
             needs_handshake: options.tcp.is_some() || options.lease.is_some(),
+            catch_up: None,
             overflows: 0,
             start_deadline: (!is_offline).then_some(START_TIMEOUT_NS),
             is_silent: false,

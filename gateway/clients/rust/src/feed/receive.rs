@@ -3,6 +3,7 @@
 use super::age::Age;
 use super::events::MarketEvent;
 use super::sockets::Input;
+use super::work::LONG_PAUSE_NS;
 use super::{Feed, SOURCE};
 use crate::Error;
 use crate::waiting::nanos;
@@ -17,9 +18,6 @@ const BACKLOG_AFTER_NS: u64 = 20 * NS_PER_MS;
 const OVERTIME_NS: u64 = 5 * NS_PER_MS;
 /// The check takes a step for each instrument.
 const SNAPSHOT_CHECK_INTERVAL_NS: u64 = 100 * NS_PER_MS;
-/// A handshake stands still while the feed is not read. So only this much of a pause counts towards
-/// the wait for the first packet.
-const HANDSHAKE_PAUSE_NS_MAX: u64 = 500 * NS_PER_MS;
 
 impl Feed {
     pub(super) fn receive(&mut self) -> Result<(), Error> {
@@ -31,10 +29,14 @@ impl Feed {
         if pause_ns >= BACKLOG_AFTER_NS {
             self.sockets.begin_backlog();
         }
+        if pause_ns >= LONG_PAUSE_NS {
+            self.begin_catch_up();
+        }
+        // A handshake stands still while the feed is not read, so that is no wait for the venue.
         if self.needs_handshake
             && let Some(deadline) = &mut self.start_deadline
         {
-            *deadline += pause_ns.saturating_sub(HANDSHAKE_PAUSE_NS_MAX);
+            *deadline += pause_ns.saturating_sub(LONG_PAUSE_NS);
         }
         let age_limit = self.age_limit();
         self.sockets.limit_age(age_limit);

@@ -115,7 +115,9 @@ impl TcpAge {
     /// Whether an Echo will show that nothing has waited since before `moment`.
     pub(super) fn awaits_echo(&self, moment: Instant) -> bool {
         match self.evidence {
-            Evidence::Echoes { answered, .. } => answered + ECHO_INTERVAL_MAX < moment,
+            Evidence::Echoes { answered, round_trip } => {
+                answered + round_trip + ECHO_INTERVAL_MAX < moment
+            }
             Evidence::None | Evidence::Clock { .. } => false,
         }
     }
@@ -154,7 +156,7 @@ mod tests {
         let second = echo_of(age.take_echo_request(LIMIT, at(200)));
         assert_eq!(age.on_packet(VENUE_NS, true, at(13_000)), None, "a heartbeat proves nothing");
         assert_eq!(age.on_echo(&second, at(13_000)), at(220));
-        assert!(age.awaits_echo(at(13_000)) && !age.awaits_echo(at(400)));
+        assert!(age.awaits_echo(at(13_000)) && !age.awaits_echo(at(420)));
     }
 
     #[test]

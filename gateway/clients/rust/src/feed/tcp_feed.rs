@@ -11,6 +11,7 @@
 use super::arrivals::{Arrival, Arrivals};
 use super::connection::{Progress, ReplayConnection, control_message, header_of, is_control};
 use super::tcp_age::TcpAge;
+use super::tcp_patience::{Patience, SILENCE_MIN};
 use super::tcp_snapshots::{SnapshotOutcome, TcpSnapshots};
 use crate::network::names::Names;
 use crate::notices::Notices;
@@ -27,9 +28,6 @@ use std::time::{Duration, Instant};
 
 /// The wait for a host's response. It grows with each round of failures, up to `SILENCE_MIN`.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
-/// Three heartbeats by default. It doubles whenever the venue turns out to have been only quiet.
-const SILENCE_MIN: Duration = Duration::from_secs(3);
-const SILENCE_MAX: Duration = Duration::from_secs(600);
 /// The pause after all hosts have failed.
 const ROUND_PAUSE: Duration = Duration::from_millis(100);
 /// A history of so many messages is read in less time than a snapshot cycle takes.
@@ -61,9 +59,7 @@ pub(super) struct TcpFeed {
     host: usize,
     /// Since a host last served the feed.
     failures: usize,
-    silence_max: Duration,
-    /// The host that was last left for its silence.
-    silent_host: Option<SocketAddr>,
+    patience: Patience,
     snapshots: TcpSnapshots,
     pub(super) wants_snapshots: bool,
     /// The age at which the reader takes no book for live; `None`: it does not ask for the age.
@@ -124,8 +120,7 @@ impl TcpFeed {
             due: now,
             host: 0,
             failures: 0,
-            silence_max: SILENCE_MIN,
-            silent_host: None,
+            patience: Patience::default(),
             snapshots: TcpSnapshots::new(now),
             wants_snapshots: start == TcpStart::Live,
             age_limit: None,
@@ -226,33 +221,30 @@ impl TcpFeed {
         notices: &mut Notices,
         now: Instant,
     ) -> io::Result<()> {
-        let position_before = self.position;
         let mut received = Received::default();
-        let Link { connection, age, .. } = link;
-        let progress =
-            connection.step(|packet| self.on_packet(packet, age, arrivals, &mut received, now))?;
+        let Link { connection, age, host, .. } = link;
+        let progress = connection.step(|packet| {
+            self.patience.on_packet(packet, *host);
+            self.on_packet(packet, age, arrivals, &mut received, now);
+        })?;
         if let Some(moment) = received.current_at {
             arrivals.push(Arrival::Current(moment), &[]);
         }
         match received.response {
             Some(Response::Begin(position)) => {
-                let was_quiet = self.silent_host.take() == Some(link.host);
-                if was_quiet && position_before == Some(position) {
-                    self.silence_max = SILENCE_MAX.min(2 * self.silence_max);
-                }
                 self.on_begin(link, position, notices, now)?;
             }
             Some(Response::Reject(reason)) => self.on_reject(link, reason)?,
             None if progress == Progress::None && now >= self.due => {
                 if link.is_served {
-                    self.silent_host = Some(link.host);
+                    self.patience.on_silence(link.host);
                 }
                 return Err(io::Error::new(ErrorKind::TimedOut, "it does not respond"));
             }
             None => {}
         }
         if link.is_served && received.has_news {
-            self.due = now + self.silence_max;
+            self.due = now + self.patience.silence_max();
         } else if !link.is_served && progress != Progress::None {
             self.due = now + self.response_timeout();
         }

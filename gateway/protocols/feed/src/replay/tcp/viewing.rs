@@ -31,6 +31,8 @@ pub(super) struct Viewing {
     at: u32,
     /// Per instrument, the sequence below which the client has seen every change.
     seen: BTreeMap<u32, u64>,
+    /// What it has seen includes the last trades of earlier days.
+    has_earlier_days: bool,
     packet: PacketBuffer,
     sequence: u64,
     bucket: Bucket,
@@ -100,6 +102,10 @@ impl Viewing {
         piece: &mut Vec<u8>,
     ) {
         let allowed = self.bucket.take(PIECE_BYTES as u64, now) as usize;
+        if self.view == View::Top && !self.has_earlier_days && views.has_adopted_recount() {
+            self.has_earlier_days = true;
+            self.seen.clear();
+        }
         let is_one = self.instrument != 0;
         self.at = self.at.max(self.instrument);
         while piece.len() + 2 * PACKET_BYTES_MAX <= allowed {
@@ -149,6 +155,7 @@ impl<D: Disk> TcpReplay<D> {
             due: now,
             at: 0,
             seen: BTreeMap::new(),
+            has_earlier_days: false,
             packet: PacketBuffer::new(CHANNEL_VIEWS, epoch, PacketFlags::EMPTY),
             sequence: 1,
             bucket: self.new_bucket(now),
