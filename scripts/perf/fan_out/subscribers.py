@@ -71,6 +71,8 @@ class Subscribers(ExitStack, ABC):
 
 
 class Unicast(Subscribers):
+    lines_only = False
+
     def __init__(self, count: int) -> None:
         super().__init__(count)
         self.packets: dict[socket.socket, list[wire.Packet]] = {}
@@ -87,7 +89,7 @@ class Unicast(Subscribers):
             tokens.append(read_lease(receiver)[1])
         # All leases begin together: an overloaded service would take long to grant one after the other.
         for receiver, token in zip(receivers, tokens, strict=True):
-            receiver.sendto(wire.lease_request(token), REPLAY)
+            receiver.sendto(wire.lease_request(token, lines_only=self.lines_only), REPLAY)
         for receiver in receivers:
             seconds, _ = read_lease(receiver)
             if seconds != wire.LEASE_S:
@@ -169,6 +171,12 @@ class Connections(Subscribers):
                 capture.stream.chunks.append(bytes(self.buffer[:length]))
                 capture.read()
                 self.last_read_s = time.monotonic()
+
+
+class UnicastLines(Unicast):
+    """Leases without the snapshots, as the client libraries have while their books are live."""
+
+    lines_only = True
 
 
 class TcpFeed(Connections):

@@ -9,10 +9,10 @@ from pathlib import Path
 from ..processes import Process, Servers, fail
 from . import wire
 from .delivery import Delivery, Published, compare
-from .subscribers import FixClients, Subscribers, TcpFeed, Unicast
+from .subscribers import FixClients, Subscribers, TcpFeed, Unicast, UnicastLines
 from .venue import SESSIONS, SYMBOLS, Options, Venue, read_next_sequence
 
-FEEDS: dict[str, type[Unicast | TcpFeed]] = {"unicast": Unicast, "tcp": TcpFeed}
+FEEDS: dict[str, type[Unicast | TcpFeed]] = {"unicast": Unicast, "unicast-lines": UnicastLines, "tcp": TcpFeed}
 # MarketDepth (264).
 FIX_DEPTHS = {"fix-ten": 10, "fix-full": 0}
 KINDS = [*FEEDS, *FIX_DEPTHS]

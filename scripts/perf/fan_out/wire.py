@@ -68,8 +68,9 @@ def control_packet(template: int, body: bytes) -> bytes:
     return header + struct.pack("<6H", length, SBE_ENCODING, len(body), template, SCHEMA, 0) + body
 
 
-def lease_request(token: int) -> bytes:
-    return control_packet(LEASE_REQUEST, struct.pack("<IIHQ", 1, 0, LEASE_S, token))
+def lease_request(token: int, *, lines_only: bool = False) -> bytes:
+    """A venue before 0.7.0 ignores the last field."""
+    return control_packet(LEASE_REQUEST, struct.pack("<IIHQ?", 1, 0, LEASE_S, token, lines_only))
 
 
 def live_feed_request() -> bytes:
