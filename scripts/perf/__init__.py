@@ -16,10 +16,11 @@ history.py        a log with trades on each of 400 days
 realistic_log.py  the realistic flow on a demo venue, for the recorder and the web gateway
 tables.py         Markdown tables and their figures
 page.py           the generated blocks of a Markdown page
+cpu.py            the CPU that each block names
 rivals.py         builds the programs in perf/rival; JVM options and warm-up
 
 realistic.py      latency of the realistic flow at a fixed rate, beside its floor
-rate_search/      the saturation rate: the highest that the venue sustains
+rate_search/      the saturation rate: the highest with a p99 of at most 10 ms; latency against rate
 sustained.py      latency of long open-loop runs at a fixed rate, beside their floor
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py

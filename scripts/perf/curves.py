@@ -78,6 +78,11 @@ def plot(python: Path, curves: Curves, image: Path, panels: Sequence[str] = PANE
         }
 
     data = {name: [figures(at) for at in curve if not is_disturbed(name, at)] for name, curve in curves.items()}
+    draw(python, data, image, panels)
+
+
+def draw(python: Path, data: dict[str, list[dict[str, float]]], image: Path, panels: Sequence[str]) -> None:
+    """Each point has its `rate`, whether it was `sustained`, and a time in µs for each panel."""
     image.parent.mkdir(exist_ok=True)
     script = Path(__file__).with_name("plot.py")
     run([python, "-I", script, image], stdin=json.dumps({"panels": panels, "curves": data}))

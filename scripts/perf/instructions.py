@@ -3,6 +3,7 @@
 from . import tables
 from .bench import ROOT
 
+NOTE = "Counted on the CPU that valgrind simulates, so the speed of the machine has no effect."
 CASES = {
     "book": "Order book operation",
     "engine/unfunded": "Engine operation",
@@ -22,4 +23,5 @@ CASES = {
 
 def generate() -> str:
     counts = dict(line.split() for line in (ROOT / "scripts/instructions.txt").read_text().splitlines())
-    return tables.table(["operation", "instructions"], ([title, counts[key]] for key, title in CASES.items()))
+    table = tables.table(["operation", "instructions"], ([title, counts[key]] for key, title in CASES.items()))
+    return f"{table}\n\n{NOTE}"

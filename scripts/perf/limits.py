@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import page, readme, records, stores, tables, threads, web
+from . import cpu, page, readme, records, stores, tables, threads, web
 from .fan_out import block as fan_out
+from .rate_search.report import RATE
 from .readme import median, numbers
 
 BLOCK = "limits"
@@ -40,13 +41,14 @@ def write(main: Path) -> None:
 
 
 def generate(main: Path) -> str:
-    rows = []
+    rows: list[tuple[list[str], str | None]] = []
     for part, limit, remedy in parts(main):
         if limit:
-            rows.append([part, limit.rate, limit.cause, remedy, f"[{limit.basis}]({SOURCES[limit.block]})"])
+            cells = [part, limit.rate, limit.cause, remedy, f"[{limit.basis}]({SOURCES[limit.block]})"]
+            rows.append((cells, cpu.of_block(main, limit.block)))
         else:
-            rows.append([part, "–", "–", remedy, "not measured"])
-    return tables.table(HEADER, rows)
+            rows.append(([part, "–", "–", remedy, "not measured"], None))
+    return cpu.derived_table(HEADER, rows)
 
 
 def parts(main: Path) -> Iterator[tuple[str, Limit | None, str]]:
@@ -56,7 +58,8 @@ def parts(main: Path) -> Iterator[tuple[str, Limit | None, str]]:
     partitions = "Partitions, with [direct sessions](partitions.md#sessions)"
     yield "Partition", slowest_thread(main, "single", *engines), partitions
     yield "Partition in a cluster of three", slowest_thread(main, "cluster", *engines), partitions
-    yield "Partition and its clients on this machine", saturation(main), "More cores, with placement `split`"
+    part = f"Partition and its clients on one machine, p99 within {readme.P99_LIMIT}"
+    yield part, saturation(main), "More cores, with placement `split`"
 
     remedy = "[Pacing](wire/feed.md#pacing); another [`feed.transport`](wire/feed.md#transports)"
     yield "Multicast, any number of subscribers", slowest_thread(main, "single", "publisher"), remedy
@@ -108,10 +111,10 @@ def slowest_thread(main: Path, case: str, *names: str) -> Limit | None:
 
 
 def saturation(main: Path) -> Limit | None:
-    if not (row := find_row(main, "realistic-rate", readme.RATE, readme.MAIN_CASE)):
+    if not (row := readme.saturation(main)):
         return None
-    cause = row["limited by"]
-    return Limit(median(row[readme.RATE]), cause[0].upper() + cause[1:], "measured", "realistic-rate")
+    cause = f"{row['limited by']}: the p99 is {readme.saturation_p99(row)} at this rate"
+    return Limit(median(row[RATE]), cause[0].upper() + cause[1:], "measured", "realistic-rate")
 
 
 def subscribers(main: Path, kind: str) -> Limit | None:

@@ -29,6 +29,12 @@ def has_table(page: Path, name: str) -> bool:
     return "\n|" in text[start:end]
 
 
+def content(page: Path, name: str) -> str:
+    text = read(page)
+    start, end = locate(page, text, name)
+    return text[start:end]
+
+
 def replace(page: Path, name: str, content: str) -> None:
     """Reads the page again, so that edits made during the measurement are kept."""
     text = read(page)

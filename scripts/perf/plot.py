@@ -43,11 +43,12 @@ def draw(axes: Any, panel: str, curves: dict[str, list[dict[str, float]]]) -> No
     for (name, points), colour, marker in zip(curves.items(), COLOURS, MARKERS, strict=False):
         rates = [point["rate"] / 1000 for point in points]
         latencies = [point[panel] for point in points]
-        sustained = sum(bool(point["sustained"]) for point in points)
         style = {"color": colour, "marker": marker}
-        axes.plot(rates[:sustained], latencies[:sustained], label=name, **style)
-        last = max(sustained - 1, 0)
-        axes.plot(rates[last:], latencies[last:], linestyle=":", markerfacecolor="none", **style)
+        # The line is solid up to the highest sustained rate. Only sustained rates have a filled marker.
+        sustained = [index for index, point in enumerate(points) if point["sustained"]]
+        last = max(sustained, default=0)
+        axes.plot(rates, latencies, linestyle=":", markerfacecolor="none", **style)
+        axes.plot(rates[: last + 1], latencies[: last + 1], markevery=sustained, label=name, **style)
     axes.set_title(panel, loc="left", fontweight="bold", fontsize=11)
     axes.set_yscale("log")
     axes.yaxis.set_major_locator(ticker.LogLocator(numticks=10))

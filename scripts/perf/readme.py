@@ -5,8 +5,10 @@ Each cell has one value, and a median has its p99. The closed-loop FIX rates are
 
 from pathlib import Path
 
-from . import components, fix_open_loop, fix_servers, page, realistic, shadow, tables
+from . import components, cpu, fix_open_loop, fix_servers, page, realistic, shadow, tables
 from .processes import fail
+from .rate_search.report import RATE
+from .rate_search.verdict import P99_NS_MAX, limit_text
 
 BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
@@ -14,7 +16,7 @@ SOURCES = {realistic.BLOCK, "realistic-rate", "fix-open-loop", "failover"}
 VENUE = fix_servers.SERVERS["portcullis"].name
 # The compared systems by their names in the page's tables, with the headings of their columns.
 COLUMNS = {VENUE: "portcullis", "Artio with its log": "Artio", "Philadelphia": "Philadelphia"}
-RATE = "saturation rate, requests/s"
+P99_LIMIT = limit_text(P99_NS_MAX)
 MAIN_CASE = "FIX, process"
 NO_FIGURE = "–"
 
@@ -24,8 +26,16 @@ def write(readme: Path, source: Path) -> None:
 
 
 def headline(source: Path) -> str:
-    rows = [*compared_rows(source), *realistic_rows(source), *saturation_rows(source), *failover_rows(source)]
-    return tables.table(["measurement", *COLUMNS.values()], rows)
+    # The subject and the rows of each source.
+    groups = {
+        "fix-open-loop": ("round trip", compared_rows(source)),
+        realistic.BLOCK: (f"busy market at {tables.figure(realistic.RATE)} requests/s", realistic_rows(source)),
+        "realistic-rate": ("highest rate", saturation_rows(source)),
+        "failover": ("failover", failover_rows(source)),
+    }
+    table = tables.table(["measurement", *COLUMNS.values()], (row for _, rows in groups.values() for row in rows))
+    cpus = {subject: cpu.of_block(source, block) for block, (subject, rows) in groups.items() if rows}
+    return cpu.with_summary(table, cpus)
 
 
 def column(source: Path, block: str, heading: str) -> dict[str, str]:
@@ -79,18 +89,25 @@ def realistic_rows(source: Path) -> list[list[str]]:
     return [row(f"{title}, median latency", realistic.P50), row(f"{title}, 99th percentile", realistic.P99)]
 
 
+def saturation(source: Path) -> dict[str, str] | None:
+    """The page's row of the highest rate within 10 ms, if that is measured."""
+    rows = page.rows(source, "realistic-rate") if page.has_table(source, "realistic-rate") else []
+    return next((row for row in rows if row["case"] == MAIN_CASE and row.get("p99 limit") == P99_LIMIT), None)
+
+
+def saturation_p99(row: dict[str, str]) -> str:
+    return f"{tables.tenths(max(numbers(row[realistic.P99])) / 1000)} ms"
+
+
 def saturation_rows(source: Path) -> list[list[str]]:
-    """Requests queue at that rate, so it is not shown without its latency."""
-    rates = column(source, "realistic-rate", RATE) if page.has_table(source, "realistic-rate") else {}
-    if MAIN_CASE not in rates:
-        fail(f"{source} has no saturation rate for {MAIN_CASE}", "measure it with --only realistic-rate")
-    lowest, *higher = median(rates[MAIN_CASE]).split(" to ")
+    """The rate is never shown without its latency."""
+    if not (row := saturation(source)):
+        return []
+    lowest, *higher = median(row[RATE]).split(" to ")
     rate = f"at least {lowest}" if higher else lowest
-    p99_us = max(numbers(column(source, "realistic-rate", realistic.P99)[MAIN_CASE]))
-    p99 = f"{p99_us / 1e6:.1f} s" if p99_us >= 1e6 else f"{tables.tenths(p99_us / 1000)} ms"
     return [
-        own_row("Busy market, saturation rate", f"{rate} requests/s"),
-        own_row("Busy market at that rate, 99th percentile", p99),
+        own_row(f"Busy market, highest rate with p99 within {P99_LIMIT}", f"{rate} requests/s"),
+        own_row("Busy market at that rate, 99th percentile", saturation_p99(row)),
     ]
 
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
 
-from . import page, tables
+from . import cpu, page
 from .readme import VENUE, numbers
 
 BLOCK = "standing"
@@ -81,14 +81,14 @@ def write(source: Path) -> None:
 
 
 def generate(source: Path) -> str:
-    comparisons = [
-        *latencies(measured_rows(source, "fix-open-loop"), FIX_SERVERS),
-        *closed_loop(source),
-        *engines(source),
-        *latencies(measured_rows(source, "cluster-latency"), CLUSTERS),
-    ]
-    header = ["comparison", *(place.value for place in Place)]
-    return tables.table(header, [comparison.row() for comparison in comparisons])
+    by_block = {
+        "fix-open-loop": latencies(measured_rows(source, "fix-open-loop"), FIX_SERVERS),
+        "fix-servers": closed_loop(source),
+        "engines": engines(source),
+        "cluster-latency": latencies(measured_rows(source, "cluster-latency"), CLUSTERS),
+    }
+    rows = [(each.row(), cpu.of_block(source, block)) for block, found in by_block.items() for each in found]
+    return cpu.derived_table(["comparison", *(place.value for place in Place)], rows)
 
 
 def measured_rows(source: Path, block: str) -> list[dict[str, str]]:

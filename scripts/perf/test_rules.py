@@ -400,7 +400,6 @@ def trial(
 ) -> Trial:
     """`lag_s`: the lag by elapsed time. `snapshot_s`: the snapshot interval; one also precedes the load."""
     result = venue(responder(rate=rate), catch_up_ms=round(1000 * lag_s(seconds))) | {"book": 1000}
-    result["spread"]["latency_p99"] = {"each_ns": [900_000] * 30}
     result["venue_cpu_ns_per_request_by_thread"] = {"portcullis": 2000, "shadow engine": 2500, "snapshots": 100}
 
     def sample(at_s: float) -> Sample:
@@ -453,10 +452,9 @@ class SustainedVerdict(unittest.TestCase):
         dropped = self.changed(market_data_catch_up_ms=0, market_data_failure="the venue has closed the connection")
         self.assertEqual(dropped.failure, MARKET_DATA_BEHIND)
 
-    def test_a_growing_queue_fails_and_a_stall_does_not(self) -> None:
-        growing = [second * 10_000_000 for second in range(30)]
-        self.assertIn("queue", self.changed(spread={"latency_p99": {"each_ns": growing}}).failure)
-        self.assertEqual(self.changed(spread={"latency_p99": {"each_ns": [1000] * 29 + [10**9]}}).failure, "")
+    def test_a_p99_above_ten_milliseconds_fails(self) -> None:
+        for p99_us, failure in ((10_000, ""), (10_001, "the p99 is above 10 ms"), (435_000, "the p99 is above 10 ms")):
+            self.assertEqual(self.changed(latency=times(900, p99_us)).failure, failure)
 
     def test_a_missed_rate_fails_and_names_its_bottleneck(self) -> None:
         for hot_ns, generator_ns, expected in (
@@ -516,7 +514,7 @@ class SustainedSearch(Planted):
 
     def test_the_tables_have_the_limit_and_the_computed_rate(self) -> None:
         text = self.publish(self.search(222_000))
-        self.assertIn("| FIX, disk | 219 000 | 12 | 57 | 30 | 4 | 229 000 | shadow engine |", text)
+        self.assertIn("| FIX, disk | 10 ms | 219 000 | 12 | 57 | 30 | 4 | 229 000 | shadow engine |", text)
         self.assertIn("| `snapshots` | 0.10 |", text)
         self.assertRegex(text, r"Computed: .* 400 000 \(`shadow engine`\)")
 
@@ -535,18 +533,14 @@ class SustainedSearch(Planted):
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
         page.replace(file, "realistic-rate", "Not measured yet.")
-        self.assert_rejected(lambda: readme.headline(file), "has no saturation rate")
+        self.assertNotIn("highest rate", readme.headline(file))
 
         brackets = [Bracket(trial(rate)) for rate in (90_000, 60_000, 70_000)]
-        brackets[2].held.result["latency"] = times(900, 12_000)
+        brackets[2].held.result["latency"] = times(900, 7500)
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
-        self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 12 000 |", file.read_text())
-        self.assertIn("saturation rate | 70 000 requests/s |", readme.headline(file))
-        self.assertIn("at that rate, 99th percentile | 12 ms |", readme.headline(file))
-
-        brackets[2].held.result["latency"] = times(900, 1_260_000)
-        page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
-        self.assertIn("at that rate, 99th percentile | 1.3 s |", readme.headline(file))
+        self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 7500 |", file.read_text())
+        self.assertIn("highest rate with p99 within 10 ms | 70 000 requests/s |", readme.headline(file))
+        self.assertIn("at that rate, 99th percentile | 7.5 ms |", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held

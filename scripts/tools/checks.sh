@@ -66,7 +66,7 @@ check lint                 full     computing job scripts/lint
 check alert-rules          full     computing job_with promtool promtool test rules docs/examples/alerts_test.yml
 check inhibit-rules        full     computing job scripts/tools/test-inhibit-rules
 check benchmark-rules      full     computing job python3 -B -m unittest \
-    scripts.perf.test_{rules,quick,fan_out,availability,faults}
+    scripts.perf.test_{rules,rate,quick,fan_out,availability,faults}
 check test-runner          slow     computing job python3 -B -m unittest scripts.tools.test_runner
 check instructions-growth  full     computing job_with valgrind scripts/instructions-growth
 check instructions         full     computing instructions_job

@@ -20,7 +20,7 @@ COMMANDS = {
     "realistic": "latency of the realistic flow, pinned and unpinned; compares two builds",
     "records": "the recorder and its databases; compares layouts or releases",
     "rival": "other FIX servers, exchange-core and Aeron Cluster",
-    "sustained": "the saturation rate: the highest that holds, with snapshots and the shadow engine keeping up",
+    "sustained": "the saturation rate: the highest with a p99 of at most 10 ms, in a run with a snapshot",
     "threads": "CPU time of the busiest threads on the realistic flow; compares two builds",
     "web": "the web gateway",
 }

@@ -5,10 +5,11 @@ One whose floor stays disturbed is written without the floor and the ratios to i
 The run continues in both cases, lists these blocks at its end, and exits with status 1.
 
 Without --only, the run is a sitting: it tries failed blocks again if they fit in --minutes, and otherwise notes in them
-that their figures are older. With the default loads, --minutes is then 51.
+that their figures are older. With the default loads, --minutes is then 55.
 
 `curves`, `disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is
-`realistic-rate` with a lighter flow. These run only with --only, and are printed unless the page has a block for them.
+`realistic-rate` with a lighter flow and no curve. These run only with --only, and are printed unless the page has a
+block for them. Each measured block names the CPU of this machine.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 `fix-open-loop` has 20 rounds of 0.2 s for each of --rounds.
 Other rounds of latency last 10 s, or --seconds if that is longer.
@@ -21,7 +22,6 @@ comparisons need.
 
 import math
 import platform
-import re
 import signal
 import time
 import traceback
@@ -36,6 +36,7 @@ from .. import (
     cluster,
     cluster_latency,
     components,
+    cpu,
     curves,
     disk,
     engines,
@@ -73,13 +74,14 @@ from ..bench import (
 from ..fan_out import block as fan_out
 from ..open_loop import OpenLoop
 from ..processes import OutOfTime, fail, run, warn
+from ..rate_search import block as rate_block
 from ..rate_search import options as rate_options
 from ..rate_search import report as rate_report
 from ..rate_search.search import FLOWS, Plan
 
 README = "readme"
 DERIVED = (limits.BLOCK, standing.BLOCK, README)
-SITTING_MINUTES = 51
+SITTING_MINUTES = 55
 STALE = "These figures are from an earlier build than the other tables."
 FAILED, NOT_STARTED = "failed", "not started"
 # With --minutes, a block may take this many times its estimate: with repeated rounds, and at most.
@@ -96,10 +98,9 @@ class Block:
 
 
 def machine(bench: Bench) -> str:
-    model = re.search(r"^Model name:\s*(.+)", run(["env", "LC_ALL=C", "lscpu"]), re.MULTILINE)
-    cpu = f"{model[1]} ({platform.machine()})" if model else platform.machine()
     version = " ".join(run([bench.portcullis, "--version"]).split()[:2])
-    row = [cpu, str(bench.cores), f"{platform.system()} {platform.release()}", version]
+    model = f"{cpu.model()} ({platform.machine()})"
+    row = [model, str(bench.cores), f"{platform.system()} {platform.release()}", version]
     return tables.table(["CPU", "cores", "kernel", "version"], [row])
 
 
@@ -119,9 +120,8 @@ def replicated_latency(bench: Bench, args: Namespace) -> str:
     return cluster_latency.generate(bench, args.rates or cluster_latency.RATES, bench.latency_seconds)
 
 
-def sustained_rate(bench: Bench, args: Namespace, flow: str) -> str:
-    plan = replace(rate_options.plan(args, flow), book=bench.scaled(Plan.book, FLOWS[flow].book_min))
-    return rate_report.generate(bench, plan)
+def rate_plan(bench: Bench, args: Namespace, flow: str) -> Plan:
+    return replace(rate_options.plan(args, flow), book=bench.scaled(Plan.book, FLOWS[flow].book_min))
 
 
 # In the order of a run: by importance, in case the time runs out.
@@ -135,7 +135,7 @@ BLOCKS = {
     "web": Block(150, lambda bench, _: web.generate(bench)),
     fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),
     "cluster-latency": Block(450, replicated_latency),
-    "realistic-rate": Block(230, lambda bench, args: sustained_rate(bench, args, "realistic")),
+    "realistic-rate": Block(450, lambda it, args: rate_block.generate(it, rate_plan(it, args, "realistic"), args.page)),
     "fix-open-loop": Block(335, lambda it, args: fix_open_loop.generate_block(it, loop(it, args), args.page)),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
     "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
@@ -153,10 +153,13 @@ BLOCKS = {
     "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
     "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
     "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
-    "sustained-rate": Block(230, lambda bench, args: sustained_rate(bench, args, "market")),
+    "sustained-rate": Block(350, lambda bench, args: rate_report.generate(bench, rate_plan(bench, args, "market"))),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts", stores.BLOCK}
-NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", "fix-open-loop", "curves", stores.BLOCK}
+NEED_PLOTS = {"realistic-rate", "fix-open-loop", "curves"}
+NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", stores.BLOCK, *NEED_PLOTS}
+# The first has the CPU in its table, and the second is not measured on this machine.
+WITHOUT_CPU_NOTE = {"machine", "instructions"}
 UNPUBLISHED = {"cluster", "curves", "disk", "sustained", "sustained-rate"}
 
 
@@ -242,6 +245,8 @@ def measure(opened: Bench, args: Namespace, names: list[str], deadline: float, p
         bench = replace(opened, scale_down=args.scale_down, repeat_until=repeat_until, omitted_floors=[])
         with isolated(name, problems, min(TIMEOUT_FACTOR * allowed_s, deadline - now)):
             text = block.generate(bench, args)
+            if name not in WITHOUT_CPU_NOTE:
+                text = cpu.with_note(text, cpu.model())
             if file := page_of(name, args.page):
                 page.replace(file, name, text)
             else:

@@ -1,7 +1,8 @@
-"""Searches the saturation rate, the highest that the venue sustains, in about six minutes for each flow and case.
+"""Searches the saturation rate, the highest that holds, in about ten minutes for each flow and case.
 
-A rate holds if no request is lost, no queue grows, and the shadow engine keeps up. A run without a snapshot is
-repeated for up to four times as long. If it still has none, its rate is marked, and the exit status is 1.
+A rate holds if the end-to-end p99 of the whole run is at most 10 ms, no request is lost, and the shadow engine keeps
+up. A rate that misses only the p99 is tried a second time. A run without a snapshot is repeated for up to four times
+as long. If it still has none, its rate is marked, and the exit status is 1.
 The result is the median of three searches, with the latency and the CPU times of its run.
 docs/performance.md has the rules; `benchmark docs --only realistic-rate` writes its tables.
 """

@@ -1,14 +1,18 @@
 """The tables of a search. All figures of a case but its limit are from the run that confirmed its median rate."""
 
+from collections.abc import Sequence
+
 from .. import tables
 from ..bench import Bench
 from ..processes import fail
 from .search import RATE_MIN, Bracket, Case, Plan, measure, median
-from .verdict import Trial
+from .verdict import P99_NS_MAX, ShortTrial, Trial, limit_text
 
+RATE = "highest rate, requests/s"
 HEADER = [
     "case",
-    "saturation rate, requests/s",
+    "p99 limit",
+    RATE,
     "end-to-end p50 µs",
     "end-to-end p99 µs",
     "run, s",
@@ -21,7 +25,7 @@ LISTED_NS_MIN = 5
 
 
 def generate(bench: Bench, plan: Plan) -> str:
-    """The block of the page, which takes only confirmed rates."""
+    """A block without a curve. Takes only confirmed rates."""
     searches = measure(bench, plan)
     text = render(bench, plan, searches)
     require_confirmed(searches, evidence=f"\n\n{text}\n")
@@ -39,8 +43,8 @@ def require_confirmed(searches: dict[Case, list[Bracket]], evidence: str = "") -
             fail(cause, "run longer, or --set a lower host.snapshot_commands")
 
 
-def render(bench: Bench, plan: Plan, searches: dict[Case, list[Bracket]]) -> str:
-    rows = ([", ".join(case), *rate_cells(brackets, bench.cores)] for case, brackets in searches.items())
+def render(bench: Bench, plan: Plan, searches: dict[Case, list[Bracket]], more_rows: Sequence[list[str]] = ()) -> str:
+    rows = [*(rate_row(case, P99_NS_MAX, brackets, bench.cores) for case, brackets in searches.items()), *more_rows]
     held = {", ".join(case): trial for case, brackets in searches.items() if (trial := median(brackets).held)}
     return "\n\n".join([tables.table(HEADER, rows), *([thread_table(held)] if held else []), notes(bench, plan)])
 
@@ -57,6 +61,10 @@ def notes(bench: Bench, plan: Plan) -> str:
     )
 
 
+def rate_row(case: Case, p99_ns_max: int, brackets: list[Bracket], cores: int) -> list[str]:
+    return [", ".join(case), limit_text(p99_ns_max), *rate_cells(brackets, cores)]
+
+
 def rate_cells(brackets: list[Bracket], cores: int) -> list[str]:
     bracket = median(brackets)
     limit = ["", "range of the search"]
@@ -66,9 +74,9 @@ def rate_cells(brackets: list[Bracket], cores: int) -> list[str]:
     if not held:
         return ["none", "", "", "", "", *limit]
     rate = tables.with_range((each.rate for each in brackets), tables.whole)
-    if not held.snapshots:
+    if not held.snapshots and not isinstance(held, ShortTrial):
         rate += " (unconfirmed: no snapshot)"
-    times = [tables.figure(tables.latency_us([held.result], at)) for at in ("p50", "p99")]
+    times = [tables.figure(held.latency_us(at)) for at in ("p50", "p99")]
     return [rate, *times, f"{held.seconds:g}", str(held.snapshots), *limit]
 
 

@@ -5,7 +5,7 @@ The search is repeated, starting from the first one's result, and the median cou
 
 import math
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from .. import tables, throughput
 from ..bench import Bench, Cores
@@ -38,6 +38,8 @@ STEPS = (1.2, 1.2, 1.44, 2)
 NEAR_STEP_SHARE = 0.8
 RATE_MIN = 1000
 RATE_MAX = 10_000_000
+# Of a rate that misses only the p99: one stall of the machine can cause that.
+ATTEMPTS = 2
 # A run without a snapshot is doubled, up to this multiple of its duration.
 LENGTHENING_MAX = 4
 DEFAULT_ORDERS_MAX = 262_144
@@ -89,10 +91,23 @@ class Bracket:
 
     held: Trial | None = None
     failed: Trial | None = None
+    # The deciding trial of each rate that was tried.
+    trials: list[Trial] = field(default_factory=list)
 
     @property
     def rate(self) -> int:
         return self.held.rate if self.held else 0
+
+    def add(self, trial: Trial) -> None:
+        """The trial's rate must lie between those that have held and failed so far."""
+        self.trials.append(trial)
+        if trial.failure:
+            self.failed = trial
+        else:
+            self.held = trial
+
+    def is_within(self, precision_percent: float) -> bool:
+        return self.failed is not None and self.failed.rate <= self.rate * (1 + precision_percent / 100)
 
 
 def median(brackets: Sequence[Bracket]) -> Bracket:
@@ -112,14 +127,19 @@ def measure_case(bench: Bench, plan: Plan, title: str, venue: Command) -> list[B
         if not samples:
             fail("the shadow engine's lag could not be sampled", f"see the messages above, or adapt {lag.__file__}")
         trial = Trial(rate, seconds, result, samples)
-        outcome = trial.failure or f"held; snapshots: {trial.snapshots}"
-        warn(f"{plan.flow} flow, {title}: {tables.whole(rate)} requests/s for {seconds:g} s: {outcome}")
+        announce(f"{plan.flow} flow, {title}", trial)
         return trial
 
     if plan.first_rate:
         return repeat_search(plan, plan.first_rate, run_trial)
     estimate = bench.load([*venue, *throughput.WORKLOAD.split()], seconds=ESTIMATE_S)
     return repeat_search(plan, round_rate(FLOWS[plan.flow].estimate_share * estimate["answered_per_s"]), run_trial)
+
+
+def announce(title: str, trial: Trial) -> None:
+    times = ", ".join(f"{at} {tables.figure(trial.latency_us(at))} µs" for at in ("p50", "p99"))
+    outcome = trial.failure or f"held; snapshots: {trial.snapshots}"
+    warn(f"{title}: {tables.whole(trial.rate)} requests/s for {trial.seconds:g} s: {times}: {outcome}")
 
 
 def repeat_search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial]) -> list[Bracket]:
@@ -138,18 +158,15 @@ def search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial], earl
     tried = set()
     while rate not in tried:
         tried.add(rate)
-        trial = run_trial(rate, seconds)
+        trial = attempt(rate, seconds, run_trial)
         # Later trials keep the longer duration, because their rates are similar.
         while not trial.failure and not trial.snapshots and seconds < LENGTHENING_MAX * plan.seconds:
             seconds *= 2
-            trial = run_trial(rate, seconds)
-        if trial.failure:
-            bracket.failed = trial
-        else:
-            bracket.held = trial
+            trial = attempt(rate, seconds, run_trial)
+        bracket.add(trial)
 
         if bracket.held and bracket.failed:
-            if bracket.failed.rate <= bracket.held.rate * (1 + plan.precision_percent / 100):
+            if bracket.is_within(plan.precision_percent):
                 break
             rate = round_rate(math.sqrt(bracket.held.rate * bracket.failed.rate))
         elif bracket.held:
@@ -157,6 +174,15 @@ def search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial], earl
         else:
             rate = round_rate(min(rate / next(steps, STEPS[-1]), trial.result["answered_per_s"]))
     return bracket
+
+
+def attempt(rate: int, seconds: float, run_trial: Callable[[int, float], Trial]) -> Trial:
+    """Repeats a run that misses only the p99. The last run counts."""
+    for _ in range(ATTEMPTS):
+        trial = run_trial(rate, seconds)
+        if not trial.misses_only_p99:
+            break
+    return trial
 
 
 def round_rate(rate: float) -> int:

@@ -6,18 +6,19 @@ A snapshot pauses the shadow engine, so its lag is a sawtooth. The troughs show 
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from .. import shadow
+from .. import shadow, tables
 from ..bench import WARM_UP_S, Result
 from ..open_loop import SUSTAINED_SHARE
 from .lag import Sample
 
+# The end-to-end p99 of the whole run, at a rate that holds.
+P99_NS_MAX = 10_000_000
 # Lags are in seconds of the offered load. Sampling can miss a trough by one interval.
 CAUGHT_UP_S = shadow.SAMPLE_INTERVAL_S
 # A run may end with this multiple of the highest lag that it has recovered from.
 PEAK_FACTOR_MAX = 2
 # Samples this close to the end may be from after the load, when any shadow engine catches up.
 END_MARGIN_S = 0.1
-QUEUE_GROWTH_NS_MAX = 50_000_000
 # A thread, or all cores together, count as the limit from this utilisation on.
 UTILISATION_LIMIT = 0.85
 # A thread that fell behind lacked a core if it waited for this share of the time.
@@ -29,6 +30,10 @@ MARKET_DATA_BEHIND = "FIX market data fell behind"
 MARKET_DATA_LAG_MS_MAX = 250
 # The thread that each of these failures concerns.
 LAGGING_THREADS = {SHADOW_BEHIND: SHADOW_THREAD, MARKET_DATA_BEHIND: "market-data"}
+
+
+def limit_text(p99_ns_max: int) -> str:
+    return f"{p99_ns_max / 1e6:g} ms"
 
 
 @dataclass(frozen=True)
@@ -47,17 +52,25 @@ class Trial:
     rate: int
     seconds: float
     result: Result
-    samples: Sequence[Sample]
+    samples: Sequence[Sample] = ()
+    p99_ns_max: int = P99_NS_MAX
 
     @property
     def failure(self) -> str:
         """Why the rate did not hold. Empty if it held."""
+        return f"the p99 is above {limit_text(self.p99_ns_max)}" if self.misses_only_p99 else self.overload
+
+    @property
+    def misses_only_p99(self) -> bool:
+        return not self.overload and self.result["latency"]["p99_ns"] > self.p99_ns_max
+
+    @property
+    def overload(self) -> str:
+        """How the venue failed to keep up, whatever its latency. Empty if it kept up."""
         if self.result["lost"]:
             return f"{self.result['lost']} requests were lost"
         if self.result["answered_per_s"] < SUSTAINED_SHARE * self.result["due_per_s"]:
             return "the offered rate was not achieved"
-        if self._has_growing_queue():
-            return "the queue of requests grew"
         if self.result.get("market_data_failure"):
             return MARKET_DATA_BEHIND
         if (self.result.get("market_data_catch_up_ms") or 0) > MARKET_DATA_LAG_MS_MAX:
@@ -81,6 +94,10 @@ class Trial:
         key = "client_cpu_ns_per_request" if self.result.get("tick_us") else "client_busy_ns_per_request"
         return int(self.result[key])
 
+    def latency_us(self, percentile: str) -> float:
+        """End-to-end, of the whole run."""
+        return tables.latency_us([self.result], percentile)
+
     def bottleneck(self, cores: int) -> str:
         """Of a trial that failed. A thread is slow if a core of its own would hardly have sufficed."""
         cpu_ns = self.cpu_ns_by_thread
@@ -102,19 +119,13 @@ class Trial:
             return f"{least_idle.role} waiting for a core"
         if self._share(sum(cpu_ns.values()) + self.generator_cpu_ns) >= cores * UTILISATION_LIMIT:
             return "shared cores"
-        return "I/O or stalls"
+        return "tail latency" if self.misses_only_p99 else "I/O or stalls"
 
     def _usage(self, role: str, cpu_ns: int, wait_ns: int) -> Usage:
         return Usage(role, self._share(cpu_ns), self._share(wait_ns))
 
     def _share(self, ns_per_request: int) -> float:
         return float(ns_per_request * self.result["answered_per_s"] / 1e9)
-
-    def _has_growing_queue(self) -> bool:
-        """Compares the best seconds of the first and the last third, which a single stall does not change."""
-        p99s_ns = [ns for ns in self.result["spread"]["latency_p99"]["each_ns"] if ns is not None]
-        third = max(len(p99s_ns) // 3, 1)
-        return bool(min(p99s_ns[-third:]) > min(p99s_ns[:third]) + QUEUE_GROWTH_NS_MAX)
 
     def _has_growing_lag(self) -> bool:
         recovered = self._until_last_caught_up()
@@ -141,3 +152,10 @@ class Trial:
         while samples and samples[-1].lag > CAUGHT_UP_S * self.rate:
             samples.pop()
         return samples
+
+
+class ShortTrial(Trial):
+    """A run without snapshots. Its lag is no sawtooth, so the generator's own figures suffice, without samples."""
+
+    def _has_growing_lag(self) -> bool:
+        return shadow.is_behind(self.result)
