@@ -78,14 +78,25 @@ class FeedInput:
             self._on_read()
             return is_whole
 
+    def catch_up(self, age_max_s: float) -> bool:
+        """Whether the caller, who holds the lock, may copy books. It does not wait."""
+        if self.is_offline:
+            return True
+        is_whole = self.handle.call(library.pc_feed_is_whole)
+        if is_whole and time.monotonic() - self._read_at < age_max_s:
+            return True
+        if self._reading_process != os.getpid():
+            return is_whole
+        return self.work()
+
     def copy_current(self, copy: Callable[[], _Copy | None], age_max_s: float, timeout_ms: int) -> _Copy | None:
         """Calls `copy` between two changes, once the feed has caught up. It returns `None` for what is not live."""
         with self.handle.lock:
-            is_whole = self.is_offline or self.handle.call(library.pc_feed_is_whole)
-            if self.is_offline or self._reading_process != os.getpid():
-                return copy() if is_whole else None
-            if is_whole and time.monotonic() - self._read_at < age_max_s and (result := copy()) is not None:
-                return result
+            can_wait = not self.is_offline and self._reading_process == os.getpid()
+            if not can_wait or time.monotonic() - self._read_at < age_max_s:
+                result = copy() if self.catch_up(age_max_s) else None
+                if result is not None or not can_wait:
+                    return result
         deadline = time.monotonic() + timeout_ms / 1000
         while True:
             with self.handle.lock:

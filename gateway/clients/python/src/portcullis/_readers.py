@@ -82,7 +82,7 @@ class BookReader(Reader[BookChange]):
                 self._unchecked.extend(symbols or _read_instruments(self._handle, library.pc_feed_next_instrument))
 
     def take(self) -> BookChange | None:
-        while self._find_unchecked() and self._source.catch_up(CHANGE_AGE_MAX_S, 0):
+        while self._find_unchecked() and self._source.catch_up(CHANGE_AGE_MAX_S):
             symbol = self._unchecked[0]
             book = copy_book(self._handle, symbol, self._depth)
             has_changed = book != self._last.get(symbol)
