@@ -170,6 +170,15 @@ pub trait DiskFile: Clone + Send + Sync + 'static {
         self.write_at(&vec![0; (range.end - range.start) as usize], range.start)
     }
 
+    /// Keeps the space of a range, but spares later writes the read of its old contents. The range
+    /// then has zeros, or what it had if the file system cannot do that.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn forget_contents(&self, _range: std::ops::Range<u64>) -> io::Result<()> {
+        Ok(())
+    }
+
     /// Releases the space of a range that is never read again. The length stays.
     ///
     /// # Errors
@@ -226,6 +235,15 @@ pub trait FileMapping: Send + Sync {
     /// # Errors
     /// An error of the kernel, such as a full disk.
     fn prepare(&self, range: std::ops::Range<u64>) -> io::Result<()>;
+
+    /// Drops the unchanged pages from `offset` on from the kernel's cache. A reader may have left
+    /// large ones there, each of which a copy would make the device write as a whole.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn drop_cache_from(&self, _offset: u64) -> io::Result<()> {
+        Ok(())
+    }
 
     /// Copies the pieces in their order. If the process dies meanwhile, any bytes of one piece
     /// are written, and none of the later ones.

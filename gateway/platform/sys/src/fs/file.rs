@@ -244,6 +244,15 @@ impl DiskFile for RealFile {
         }
     }
 
+    fn forget_contents(&self, range: Range<u64>) -> io::Result<()> {
+        let bytes = range.end - range.start;
+        match fallocate(&self.file, FallocateFlags::ZERO_RANGE, range.start, bytes) {
+            // tmpfs has no such call, and no device to read.
+            Err(Errno::OPNOTSUPP | Errno::NOSYS) => Ok(()),
+            zeroed => Ok(zeroed?),
+        }
+    }
+
     fn discard(&self, range: Range<u64>) -> io::Result<()> {
         if !range.is_empty() {
             let hole = FallocateFlags::PUNCH_HOLE | FallocateFlags::KEEP_SIZE;

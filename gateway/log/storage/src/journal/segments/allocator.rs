@@ -186,11 +186,13 @@ impl<D: Disk> SegmentAllocator<D> {
             self.fill_first()?;
         }
         let is_there = self.waiting.front() == Some(&number);
+        let mut is_reused = false;
         if !is_there {
             match self.old.front().copied().filter(|old| self.is_free(*old)) {
                 Some(old) => {
                     self.disk.rename(&self.layout.path(old), &path)?;
                     self.old.pop_front();
+                    is_reused = true;
                 }
                 None => self.create(&path)?,
             }
@@ -203,6 +205,11 @@ impl<D: Disk> SegmentAllocator<D> {
             self.create(&path)?;
             self.disk.sync_dir(&self.layout.directory)?;
             file = self.disk.open(&path, access(self.durability))?;
+        }
+        // A page fault would read the old block, and a batch could wait for that. The old name is
+        // gone for good by now, so no crash leaves it with zeros.
+        if is_reused && self.mapped.is_some() {
+            file.forget_contents(0..self.layout.segment_bytes)?;
         }
         if self.is_replicated {
             // The kernel locks the pages that it writes back, and an append would wait for them.

@@ -57,6 +57,11 @@ impl<F: DiskFile> MappedSegment<F> {
         Ok(())
     }
 
+    /// Makes the pages from `offset` on small ones again. None of them is ready.
+    pub(super) fn drop_cache_from(&self, offset: u64) -> io::Result<()> {
+        self.mapping()?.drop_cache_from(offset)
+    }
+
     /// Sends the next batches to `pwrite`.
     pub(super) fn withdraw_readiness(&self) {
         self.ready_end.store(0, Ordering::Relaxed);
