@@ -14,4 +14,5 @@ pub mod quota;
 pub mod signal;
 pub mod stopwatch;
 pub mod thread;
+pub mod time_slice;
 pub mod topology;

@@ -27,10 +27,6 @@ use sys::threads::idle::Waiting;
 use sys::threads::neighbours::{PinnedThread, pinned_neighbours};
 use sys::threads::{cpu, stopwatch, thread};
 
-/// Some tens of milliseconds. No other thread needs the core, and a sleep in a short pause of the
-/// traffic can take milliseconds to end, since a hypervisor gives a halted CPU to others.
-const ON_RESERVED_CORE: Waiting = Waiting { spins: 50_000, yields: 0 };
-
 /// Longest time for which a busy venue holds a packet of the feed.
 const HELD_NS_MAX: u64 = 100_000;
 
@@ -118,7 +114,7 @@ impl Layout {
     pub(super) fn leader_waiting(&self, config: &Config) -> Waiting {
         let waiting = waiting(config, self.cores);
         if self.is_exclusive && waiting != Waiting::POLL {
-            ON_RESERVED_CORE
+            Waiting::ON_RESERVED_CORE
         } else if self.placement == Placement::Fused && config.cluster.is_some() {
             waiting.of_leader(self.cores)
         } else {
