@@ -1,8 +1,11 @@
 //! The mapped log on a real disk, with the preparer's turns in the hands of the test.
 
 use super::{append, directory, drain, first_segment, lead, open, remove};
+use engine::Log;
 use std::fs::File;
+use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::PathBuf;
+use std::process::Command;
 use std::time::SystemTime;
 use storage::internal::PagePreparer;
 use storage::journal::{Durability, Journal, SegmentAllocator, Settings};
@@ -84,6 +87,28 @@ fn a_busy_log_needs_no_write_call_across_its_segments_and_a_quiet_one_uses_pwrit
     let settings = Settings::new(1, Durability::Process).for_log_in(&RealDisk, &log.path).unwrap();
     let reopened = Journal::open(RealDisk, &log.path, settings, None).unwrap();
     assert_eq!(reopened.recovered().commands, log.batches);
+}
+
+#[test]
+fn a_reused_segment_has_no_old_blocks_that_a_page_fault_would_read() {
+    let Some(mut log) = MappedLog::open("mapped-reuse") else { return };
+    let file_system = Command::new("stat").args(["-fc", "%T"]).arg(&log.path).output().unwrap();
+    if file_system.stdout == b"tmpfs\n" {
+        return testkit::tier::skip_for_kernel("tmpfs has no blocks");
+    }
+    (0..25).for_each(|_| _ = log.busy_turn());
+    let first = File::open(first_segment(&log.path)).unwrap();
+    let first_word = || {
+        let mut word = [0; 8];
+        first.read_exact_at(&mut word, 0).unwrap();
+        word
+    };
+    assert_ne!(first_word(), [0; 8]);
+    log.journal.snapshot_taken(log.batches);
+    // The allocator is two segments ahead, so the log does not reach the reused file.
+    (0..12).for_each(|_| _ = log.busy_turn());
+    assert!(!first_segment(&log.path).exists());
+    assert_eq!((first.metadata().unwrap().nlink(), first_word()), (1, [0; 8]));
 }
 
 #[test]
