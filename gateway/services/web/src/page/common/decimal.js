@@ -13,22 +13,78 @@ export function parse(text) {
   return BigInt(sign + whole + fraction.padEnd(PLACES, "0"));
 }
 
+/** `1,500` or `1.500`: 1500 in one notation, and 1.5 in the other. */
+const AMBIGUOUS = /^(-?[1-9]\d{0,2})([.,])(\d{3})$/;
+const GROUPED_BY_COMMAS = /^-?[1-9]\d{0,2}(,\d{3})+\.\d*$/;
+const GROUPED_BY_POINTS = /^-?[1-9]\d{0,2}(\.\d{3})+,\d*$/;
+
+/** Whether the browser's locale has a decimal comma. */
+function hasDecimalComma() {
+  try {
+    return (0.5).toLocaleString(navigator.language).includes(",");
+  } catch {
+    return false; // The language is not a valid tag, such as `en-US@posix`.
+  }
+}
+
 /**
- * A decimal that a user has typed. Commas need a point too, since `1,500` could also mean 1.5.
+ * The pages write 1500 as `1,500` in every locale. So a reader who is used to a decimal comma can
+ * take either mark in either sense.
  * @param {string} text
- * @param {string} name Begins the error message.
  */
-export function parseTyped(text, name) {
-  let digits = text.trim().replace(/^\./, "0.");
-  if (/^-?[1-9]\d{0,2}(,\d{3})+\.\d*$/.test(digits)) digits = digits.replaceAll(",", "");
+const isAmbiguous = (text) => AMBIGUOUS.test(text) && hasDecimalComma();
+
+/**
+ * Rewrites a typed decimal with a point and without thousands separators. Leaves other text alone.
+ * @param {string} typed
+ * @param {string} name Begins the error message.
+ * @param {bigint} [limit] Nobody can mean a greater magnitude. That can resolve an ambiguity.
+ */
+export function withPoint(typed, name, limit) {
+  const text = typed.trim();
+  if (GROUPED_BY_COMMAS.test(text)) return text.replaceAll(",", "");
+  if (!hasDecimalComma()) return text;
+  if (GROUPED_BY_POINTS.test(text)) return text.replaceAll(".", "").replace(",", ".");
+  if (isAmbiguous(text)) {
+    const [, whole, mark, rest] = AMBIGUOUS.exec(text) ?? [];
+    const canBeThousands = limit === undefined || abs(parse(whole + rest)) <= limit;
+    if (canBeThousands) {
+      const cause = `the ${mark === "," ? "comma" : "point"} in ${text} can be a thousands separator or a decimal mark`;
+      const small = rest === "000" ? whole : `${whole},${rest.endsWith("0") ? rest.replace(/0+$/, "") : `${rest}0`}`;
+      throw new Error(`${name} is ambiguous: ${cause}. Write ${whole}${rest} or ${small}.`);
+    }
+  }
+  return /^-?\d*,\d*$/.test(text) ? text.replace(",", ".") : text;
+}
+
+/**
+ * A decimal that a user has typed. The parameters are those of `withPoint`.
+ * @param {string} text
+ * @param {string} name
+ * @param {bigint} [limit]
+ */
+export function parseTyped(text, name, limit) {
+  const digits = withPoint(text, name, limit).replace(/^\./, "0.");
   if (!digits) throw new Error(`${name} is required.`);
-  if (!/^-?\d+(\.\d*)?$/.test(digits)) throw new Error(`${name} must be a number such as 1500.25.`);
+  if (!/^-?\d+(\.\d*)?$/.test(digits)) {
+    throw new Error(`${name} must be a number such as ${hasDecimalComma() ? "1500,25" : "1500.25"}.`);
+  }
   if (/\.\d{8}0*[1-9]/.test(digits)) throw new Error(`${name} has more than ${PLACES} decimal places.`);
   return parse(digits);
 }
 
 /**
- * For requests and input fields: at least `places` decimals, and more if the value needs them.
+ * In a locale with a decimal comma, `1.500` becomes `1.5000`,
+ * and `1,500` becomes `1,500.00`.
+ * @param {string} text From `plain` or `format`.
+ */
+export function unambiguous(text) {
+  if (!isAmbiguous(text)) return text;
+  return text.includes(".") ? `${text}0` : `${text}.00`;
+}
+
+/**
+ * For requests: at least `places` decimals, and more if the value needs them.
  * @param {bigint} value
  */
 export function plain(value, places = 0) {
@@ -36,6 +92,12 @@ export function plain(value, places = 0) {
   const fraction = digits.slice(-PLACES).replace(/0+$/, "").padEnd(places, "0");
   return `${value < 0n ? "-" : ""}${digits.slice(0, -PLACES)}${fraction && "."}${fraction}`;
 }
+
+/**
+ * For input fields: `parseTyped` reads it back in every locale.
+ * @param {bigint} value
+ */
+export const editable = (value, places = 0) => unambiguous(plain(value, places));
 
 /**
  * Adds thousands separators to a decimal of any precision.

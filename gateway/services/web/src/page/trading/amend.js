@@ -1,6 +1,6 @@
 // The dialog that amends an open order. It says beforehand whether the order keeps its priority.
 
-import { parse, plain } from "../common/decimal.js";
+import { editable, parse, plain } from "../common/decimal.js";
 import { field, openForm } from "../common/dialog.js";
 import { toast } from "../common/toast.js";
 import { h, setText } from "../shared.js";
@@ -23,7 +23,7 @@ export async function openAmend(order) {
     (isWaiting || order.type.startsWith("LIMIT"));
   /** @type {(value: bigint, places: number, isEditable: boolean) => HTMLInputElement} */
   const box = (value, places, isEditable) =>
-    h("input", { value: plain(value, places), inputmode: "decimal", disabled: !isEditable });
+    h("input", { value: editable(value, places), inputmode: "decimal", disabled: !isEditable });
   const boxes = {
     stopPrice: box(stopPrice, instrument.pricePlaces, isReplaceable),
     price: box(price, instrument.pricePlaces, isReplaceable),
@@ -34,8 +34,10 @@ export async function openAmend(order) {
     const quantity = instrument.readQuantity(boxes.quantity.value);
     /** @type {Record<string, string>} */
     const terms = { quantity: plain(quantity) };
-    if (isReplaceable) terms.price = plain(instrument.readPrice(boxes.price.value, "Price"));
-    if (isReplaceable && isWaiting) terms.stopPrice = plain(instrument.readPrice(boxes.stopPrice.value, "Stop price"));
+    if (isReplaceable) terms.price = plain(instrument.readPrice(boxes.price.value, "Price", price));
+    if (isReplaceable && isWaiting) {
+      terms.stopPrice = plain(instrument.readPrice(boxes.stopPrice.value, "Stop price", stopPrice));
+    }
     const isRepriced = Object.entries({ price, stopPrice }).some(
       ([name, value]) => terms[name] && terms[name] !== plain(value),
     );
@@ -62,10 +64,10 @@ export async function openAmend(order) {
     const now = await current(order);
     if (!["NEW", "PENDING_NEW", "PARTIALLY_FILLED"].includes(now.status)) throw new Error("The order is no longer open.");
     if (now.executedQty === order.executedQty && now.origQty === order.origQty) return;
-    const isEdited = boxes.quantity.value !== plain(open, 0);
+    const isEdited = boxes.quantity.value !== editable(open);
     [order, filled] = [now, parse(now.executedQty)];
     open = parse(now.origQty) - filled;
-    if (!isEdited) boxes.quantity.value = plain(open, 0);
+    if (!isEdited) boxes.quantity.value = editable(open);
     showProgress();
     showEffect();
     const rest = `${instrument.quantity(open)} ${instrument.base}`;

@@ -1,7 +1,10 @@
 // An instrument's rules, and the formats and input checks that follow from them.
 
-import { format, parse, parseTyped, placesOf } from "../common/decimal.js";
+import { abs, format, parse, parseTyped, placesOf } from "../common/decimal.js";
 import { get, PartitionDown } from "../common/rest.js";
+
+/** The two readings of `1,085` differ by a factor of 1000. Its square root selects the nearer one. */
+const PLAUSIBLE_FACTOR = 32n;
 
 export class Instrument {
   /** @param {any} info An entry of `exchangeInfo`. */
@@ -56,26 +59,31 @@ export class Instrument {
   /**
    * @param {string} text
    * @param {string} name
+   * @param {bigint} [current] A price of the market, or of the amended order.
    */
-  readPrice(text, name) {
-    return read(text, name, this.tick, this.priceRange);
+  readPrice(text, name, current) {
+    // With a tick of 0.001, `1,085` is an everyday price. It is clear if nobody can mean 1085.
+    const [min, max] = this.priceRange.map(abs);
+    const rangeLimit = min > max ? min : max;
+    const limit = current ? abs(current) * PLAUSIBLE_FACTOR : rangeLimit;
+    const price = parseTyped(text, name, this.pricePlaces >= 3 ? limit : undefined);
+    return checked(price, name, this.tick, this.priceRange);
   }
 
   /** @param {string} text */
   readQuantity(text) {
-    return read(text, "Quantity", this.lot, this.quantityRange);
+    return checked(parseTyped(text, "Quantity"), "Quantity", this.lot, this.quantityRange);
   }
 }
 
 /**
  * Throws rather than rounds: an order has exactly the values that were typed.
- * @param {string} text
+ * @param {bigint} value
  * @param {string} name
  * @param {bigint} step
  * @param {bigint[]} range
  */
-function read(text, name, step, [min, max]) {
-  const value = parseTyped(text, name);
+function checked(value, name, step, [min, max]) {
   if (value % step !== 0n) throw new Error(`${name} must be a multiple of ${format(step)}.`);
   if (value < min || value > max) throw new Error(`${name} must be between ${format(min)} and ${format(max)}.`);
   return value;

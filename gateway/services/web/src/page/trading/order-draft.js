@@ -1,6 +1,6 @@
 // Turns the ticket's fields into a request, and estimates its total and fee.
 
-import { abs, divide, floorTo, format, multiply, ONE, plain } from "../common/decimal.js";
+import { abs, divide, floorTo, format, multiply, ONE, parse, plain } from "../common/decimal.js";
 
 /**
  * @typedef {object} Draft The ticket's fields, as typed.
@@ -19,6 +19,7 @@ import { abs, divide, floorTo, format, multiply, ONE, plain } from "../common/de
  * @property {import("./instrument.js").Instrument} instrument
  * @property {import("./book.js").Book} book
  * @property {{maker: bigint, taker: bigint} | undefined} fees
+ * @property {bigint | undefined} last The last price.
  */
 
 /** @type {(draft: Draft, context: Context) => Context["book"]["bids"]} */
@@ -29,10 +30,10 @@ const opposite = ({ side }, { book }) => (side === "BUY" ? book.asks : book.bids
  * @param {Draft} draft
  * @param {Context} context
  */
-function limitOf({ type, price, stopLimit }, { instrument }) {
+function limitOf({ type, price, stopLimit }, { instrument, last }) {
   const prices = [];
-  if (type === "limit" || type === "oco") prices.push(instrument.readPrice(price, "Price"));
-  if (type === "stop" || type === "oco") prices.push(instrument.readPrice(stopLimit, "Stop limit"));
+  if (type === "limit" || type === "oco") prices.push(instrument.readPrice(price, "Price", last));
+  if (type === "stop" || type === "oco") prices.push(instrument.readPrice(stopLimit, "Stop limit", last));
   return prices.reduce((a, b) => (a > b ? a : b));
 }
 
@@ -42,11 +43,11 @@ function limitOf({ type, price, stopLimit }, { instrument }) {
  * @param {Context} context
  * @returns {{path: string, parameters: Record<string, string>}}
  */
-export function toRequest(draft, { instrument }) {
+export function toRequest(draft, { instrument, last }) {
   const { side, type, execution } = draft;
-  const price = () => plain(instrument.readPrice(draft.price, "Price"));
-  const stopPrice = () => plain(instrument.readPrice(draft.stopPrice, "Stop price"));
-  const stopLimit = () => plain(instrument.readPrice(draft.stopLimit, "Stop limit"));
+  const price = () => plain(instrument.readPrice(draft.price, "Price", last));
+  const stopPrice = () => plain(instrument.readPrice(draft.stopPrice, "Stop price", last));
+  const stopLimit = () => plain(instrument.readPrice(draft.stopLimit, "Stop limit", last));
   /** @type {Record<string, string>} */
   let terms = { type: "MARKET" };
   if (type === "limit") {
@@ -64,7 +65,7 @@ export function toRequest(draft, { instrument }) {
       [`${stop}Price`]: stopLimit(),
       [`${stop}TimeInForce`]: "GTC",
     };
-    const isAbove = instrument.readPrice(draft.price, "Price") > instrument.readPrice(draft.stopPrice, "Stop price");
+    const isAbove = parse(price()) > parse(stopPrice());
     if (isAbove !== (side === "SELL")) throw new Error(`Price must be ${limit} the stop price.`);
   }
   const quantity = plain(instrument.readQuantity(draft.quantity));

@@ -1,7 +1,7 @@
 // The order ticket.
 
 import { account, available } from "../account.js";
-import { format, parse, plain } from "../common/decimal.js";
+import { editable, format, parse } from "../common/decimal.js";
 import { tabs } from "../common/tabs.js";
 import { toast } from "../common/toast.js";
 import { element, facts, input, messageOf, oncePerFrame, setChildren, setText } from "../shared.js";
@@ -25,7 +25,9 @@ function draft() {
 function context() {
   const { instrument, book } = market;
   if (!instrument) throw new Error("No instrument is selected.");
-  return { instrument, book, fees: account.fees?.symbol === instrument.symbol ? account.fees : undefined };
+  const fees = account.fees?.symbol === instrument.symbol ? account.fees : undefined;
+  const last = market.trades.length ? parse(market.trades[0].price) : undefined;
+  return { instrument, book, fees, last };
 }
 
 /** The asset that the order spends; empty if the instrument has no balances. */
@@ -77,7 +79,7 @@ function onEdit() {
 
 /** @param {bigint} price */
 export function setPrice(price) {
-  input(type === "stop" ? "stop-limit" : "price").value = plain(price, market.instrument?.pricePlaces);
+  input(type === "stop" ? "stop-limit" : "price").value = editable(price, market.instrument?.pricePlaces);
   onEdit();
 }
 
@@ -98,7 +100,7 @@ function setShare(percent) {
     if (!account.isLoaded) throw new Error("Log in first.");
     if (account.balancesGap) throw new Error(account.balancesGap);
     const funds = available(spentAsset());
-    input("quantity").value = plain(affordable((funds * BigInt(percent)) / 100n, draft(), context()));
+    input("quantity").value = editable(affordable((funds * BigInt(percent)) / 100n, draft(), context()));
     onEdit();
   } catch (error) {
     showProblem(error);
@@ -147,7 +149,7 @@ export function startTicket() {
   on(["instrument"], () => {
     for (const field of element("ticket").querySelectorAll("input")) field.value = "";
     const [last] = market.trades;
-    if (last) input("price").value = plain(parse(last.price), market.instrument?.pricePlaces);
+    if (last) input("price").value = editable(parse(last.price), market.instrument?.pricePlaces);
     onEdit();
   });
   on(["book", "account"], oncePerFrame(show));

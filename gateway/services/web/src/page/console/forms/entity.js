@@ -1,5 +1,6 @@
 // Forms with all fields of an entity. They are generated from the OpenAPI document, so they follow the venue's version.
 
+import { withPoint } from "../../common/decimal.js";
 import { request } from "../api.js";
 import { valueText } from "../widgets.js";
 import { integer } from "./controls.js";
@@ -42,9 +43,12 @@ function controlOf(name, property, schemas) {
     ...Object.fromEntries(names.map((/** @type {string} */ one) => [one, one])),
   };
   const isJson = type === "array" || type === "object";
+  // To the schema, a decimal is a string like any other.
+  const isDecimal = property.description?.includes("Type: a decimal.");
   /** @param {string} text */
   const read = (text) => {
     if (type === "integer") return integer(text, name);
+    if (isDecimal) return withPoint(text, name);
     try {
       return isJson || type === "boolean" ? JSON.parse(text) : text;
     } catch {

@@ -1,6 +1,6 @@
 // The form for deposits, withdrawals, transfers and the other ledger entries, and for their reversal.
 
-import { format, parse } from "../../common/decimal.js";
+import { editable, format, parse, unambiguous } from "../../common/decimal.js";
 import { facts, h, messageOf, randomHex } from "../../shared.js";
 import { dryRun, isRejection, pathOf, query, singlePartition } from "../api.js";
 import { describeChanges, difference } from "../changes.js";
@@ -51,7 +51,7 @@ const entryOf = ({ kind, source, target, payee, asset, amount, hold, reference }
 /** @param {any} entry */
 export const entryFacts = ({ amount, asset, from, to, hold, reference }) =>
   facts([
-    ["Amount", h("b", {}, `${format(parse(amount))} ${asset}`)],
+    ["Amount", h("b", {}, `${unambiguous(format(parse(amount)))} ${asset}`)],
     ["From", from],
     ["To", to],
     ["Hold", hold],
@@ -118,7 +118,8 @@ export function reverseEntry() {
 
 /** @param {any} hold A row of `state/holds`. */
 export async function releaseHold({ account, asset, held, reference, partition }) {
-  const values = { kind: "release", source: account, asset, amount: held, hold: reference, partition };
+  const amount = editable(parse(held));
+  const values = { kind: "release", source: account, asset, amount, hold: reference, partition };
   await review(await planEntry({ ...values, reference: `manual-${randomHex(6)}` }));
 }
 
