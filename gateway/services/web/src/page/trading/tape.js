@@ -2,12 +2,15 @@
 
 import { parse } from "../common/decimal.js";
 import { createTable } from "../common/table.js";
-import { clock } from "../common/time.js";
+import { dateTime, shortDateTime } from "../common/time.js";
 import { element, h, oncePerFrame } from "../shared.js";
 import { on } from "./events.js";
 import { market } from "./market.js";
 
 /** @typedef {import("./market.js").Trade} Trade */
+
+/** A quiet market's trades get their date this long after midnight at most. */
+const REDRAW_MS = 10_000;
 
 /** @param {Trade} trade */
 function price({ price: text, isBuyerMaker }) {
@@ -16,16 +19,21 @@ function price({ price: text, isBuyerMaker }) {
 }
 
 export function startTape() {
-  const table = createTable("Market trades", [
+  /** @type {import("../common/table.js").Column<Trade & {timeText: string}>[]} */
+  const columns = [
     { title: "Price", cell: price },
     { title: "Quantity", style: "number", cell: ({ qty }) => market.instrument?.quantity(parse(qty)) },
-    { title: "Time", style: "number muted", cell: ({ time }) => clock(time) },
-  ]);
+    { title: "Time", style: "number muted", cell: ({ time, timeText }) => h("time", { title: dateTime(time) }, timeText) },
+  ];
+  const table = createTable("Market trades", columns);
   element("trades").append(table.element);
-  on(
-    ["trades"],
-    oncePerFrame(() =>
-      table.show(market.trades, market.tradesProblem || (market.trades.length ? "" : "No trades yet")),
-    ),
-  );
+  const draw = oncePerFrame(() => {
+    // The text is a part of the row, because the table redraws only rows that have changed.
+    const rows = market.trades.map((trade) => ({ ...trade, timeText: shortDateTime(trade.time) }));
+    table.show(rows, market.tradesProblem || (rows.length ? "" : "No trades yet"));
+  });
+  on(["trades"], draw);
+  setInterval(() => {
+    if (market.trades.length) draw();
+  }, REDRAW_MS);
 }
