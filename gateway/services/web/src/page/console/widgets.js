@@ -59,6 +59,9 @@ export const gapNotices = (gaps) => gaps.map((gap) => h("p", { class: "notice wa
 /** @param {number | string | null | undefined} value */
 export const number = (value) => (value === null || value === undefined ? "–" : grouped(value));
 
+/** Compares the digits in names as numbers, so that `4/MAIN` comes before `30/MAIN`. */
+export const compareNames = new Intl.Collator("en", { numeric: true }).compare;
+
 /** @type {(title: string, name: string) => Column} */
 export const textColumn = (title, name) => ({ title, cell: (row) => String(row[name] ?? "–") });
 
