@@ -79,7 +79,8 @@ pub const FILES: &[File] = files! {
         "console/views/order-search.js" "console/views/order.js"
         "console/views/account-activity.js" "console/partitions.js" "trading/balances.js"
         "console/problems.js" "console/schedule.js" "console/forms/schedule.js"
-        "console/forms/schedule-row.js";
+        "console/forms/schedule-row.js" "console/forms/rows.js" "console/fees.js"
+        "console/forms/fees.js" "console/holidays.js" "console/forms/holidays.js";
 };
 
 /// The admin token of a demo.

@@ -1,6 +1,8 @@
 // Shows what a command would change, or has changed.
 
 import { h } from "../shared.js";
+import { tierText } from "./fees.js";
+import { holidayText } from "./holidays.js";
 import { scheduleDifference } from "./schedule.js";
 import { number, sentence, valueText } from "./widgets.js";
 
@@ -15,15 +17,59 @@ export const difference = (name, before, after, isNew) =>
     h("span", {}, !isNew && h("del", {}, valueText(before)), h("ins", {}, valueText(after))),
   );
 
+/**
+ * The entries that `others` lacks. Each of the others cancels only one of several equal entries.
+ * @template Entry
+ * @param {Entry[]} entries
+ * @param {Entry[]} others
+ */
+export function without(entries, others) {
+  const unmatched = others.map((entry) => JSON.stringify(entry));
+  const lacking = [];
+  for (const entry of entries) {
+    const at = unmatched.indexOf(JSON.stringify(entry));
+    if (at < 0) lacking.push(entry);
+    else unmatched.splice(at, 1);
+  }
+  return lacking;
+}
+
+/**
+ * The removed and the added entries of a list. An edited entry is both.
+ * @template Entry
+ * @param {string} name
+ * @param {Entry[]} before
+ * @param {Entry[]} after
+ * @param {(entry: Entry) => string} textOf
+ */
+function listDifference(name, before, after, textOf) {
+  const removed = without(before, after).map((entry) =>
+    h("li", {}, h("span", { class: "down" }, "Removed"), h("del", {}, textOf(entry))),
+  );
+  const added = without(after, before).map((entry) =>
+    h("li", {}, h("span", { class: "up" }, "Added"), h("ins", {}, textOf(entry))),
+  );
+  return h(
+    "div",
+    {},
+    h("ul", { class: "line-changes", "aria-label": `Changed ${name}` }, ...removed, ...added),
+    h("p", { class: "muted" }, `Unchanged ${name}: ${after.length - added.length}`),
+  );
+}
+
 /** @param {any} change */
 function entityChange({ kind, id, before, after, effects = [] }) {
   const isNoise = (/** @type {unknown} */ value) => !before && ["0", "false", "{}"].includes(JSON.stringify(value));
   const fields = Object.entries(after).filter(([, value]) => !isNoise(value));
   /** @param {[string, any]} field */
-  const describeField = ([name, value]) =>
-    kind === "schedule" && Array.isArray(value)
-      ? scheduleDifference(before?.[name] ?? [], value)
-      : difference(name, before?.[name], value, !before);
+  function describeField([name, value]) {
+    const old = before?.[name];
+    if (!Array.isArray(value)) return difference(name, old, value, !before);
+    if (kind === "schedule") return scheduleDifference(old ?? [], value);
+    if (kind === "fees" && name === "tiers") return listDifference(name, old ?? [], value, tierText);
+    if (kind === "venue" && name === "holidays") return listDifference(name, old ?? [], value, holidayText);
+    return difference(name, old, value, !before);
+  }
   return h(
     "section",
     { class: "change" },

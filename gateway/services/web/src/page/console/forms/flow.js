@@ -21,6 +21,7 @@ import { createControls } from "./controls.js";
  * @property {boolean} [isDestructive]
  * @property {boolean} [hasNoDryRun] The summary is the whole preview.
  * @property {boolean} [cancelsOrders] The preview gives their number even if it is 0.
+ * @property {() => Promise<void>} [check] Throws if the preview is out of date. It runs before the command is first sent.
  * @property {[string, string][]} [secrets] Shown once, afterwards.
  * @property {string} [next] The address of the page to show afterwards.
  */
@@ -96,12 +97,16 @@ export async function review({ command, label, done, summary = [], secrets, next
   const content = [...summary, ...describeChanges(preview), cancels && h("p", { class: "notice warning" }, cancels)];
   if (!content.some(Boolean)) throw new Error("Nothing would change.");
   const where = facts([["Partition", String(command.partition)]]);
+  let isSent = false;
   const dialog = openForm({
     title: `Review: ${label}`,
     content: [isPartitioned() && command.partition !== undefined && where, ...content],
     label,
     style: plan.isDestructive ? "danger" : "primary",
     async submit() {
+      // A retry would see the command's own effect.
+      if (!isSent) await plan.check?.();
+      isSent = true;
       const result = await execute(command, id).catch((error) => {
         if (error?.result in NOT_APPROVED) return error;
         const advice = `\nThe outcome is unknown. Confirm again to find out: request ${id} is executed at most once.`;

@@ -1,19 +1,18 @@
 // The fields of one line in the schedule's form, which is `schedule.js`.
 
-import { h, setText } from "../../shared.js";
+import { h } from "../../shared.js";
 import { neverActs, shortDay } from "../schedule.js";
 import { sentence } from "../widgets.js";
+import { createFrame, VERBATIM } from "./rows.js";
 
 /** @typedef {import("../schedule.js").Line} Line */
 /** @typedef {{phases: string[], weekdays: string[]}} Choices */
-/** @typedef {ReturnType<typeof createRow>} Row */
 
 export const TITLES = ["Time", "Time zone", "Days", "Dates", "Phase", "Applies to"];
 /** The id of the list of suggestions, which all rows share. */
 export const TIME_ZONES_ID = "time-zones";
 
 const TARGETS = { "": "All instruments", instrument: "Instrument", group: "Group" };
-const VERBATIM = { autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
 
 /**
  * @param {string} label
@@ -70,10 +69,10 @@ function readInputs({ time, zone, days, dates, phase, target, name }) {
   };
 }
 
-/** One cell for each of `TITLES`. @param {Inputs} inputs */
-function createCells({ time, zone, days, dates, phase, target, name }) {
+/** The content for each of `TITLES`. @param {Inputs} inputs */
+function createContents({ time, zone, days, dates, phase, target, name }) {
   const dayLabels = days.map((box) => h("label", {}, box, shortDay(box.value)));
-  const contents = [
+  return [
     time,
     zone,
     h("div", { class: "weekdays", role: "group", "aria-label": "Days" }, ...dayLabels),
@@ -81,27 +80,26 @@ function createCells({ time, zone, days, dates, phase, target, name }) {
     phase,
     h("div", { class: "target" }, target, name),
   ];
-  return contents.map((content, at) => h("div", { class: "cell", "data-title": TITLES[at] }, content));
 }
 
 /**
  * @param {Line} line
  * @param {Choices} choices
- * @param {{moveUp: () => void, remove: () => void}} actions
+ * @param {import("./rows.js").Actions} actions
+ * @returns {import("./rows.js").Row<Line>}
  */
-export function createRow(line, choices, { moveUp, remove }) {
+export function createRow(line, choices, actions) {
   const inputs = createInputs(line, choices);
   const initial = readInputs(inputs);
-  const number = h("b", { class: "line-number", "aria-hidden": "true" });
-  /** @type {(label: string, icon: string, onclick: () => void) => HTMLButtonElement} */
-  const iconButton = (label, icon, onclick) =>
-    h("button", { type: "button", class: "icon", "aria-label": label, title: label, onclick }, icon);
-  const moveButton = iconButton("Move up", "↑", moveUp);
-  const buttons = h("div", { class: "line-buttons" }, moveButton, iconButton("Remove", "×", remove));
-  const note = h("p", { class: "muted" });
-  const problem = h("p", { class: "problem", role: "alert" });
-  const attributes = { class: "line", role: "group", tabindex: "-1", oninput: update };
-  const element = h("div", attributes, number, ...createCells(inputs), buttons, note, problem);
+  const inputsByKey = {
+    time: inputs.time,
+    time_zone: inputs.zone,
+    dates: inputs.dates,
+    instrument: inputs.name,
+    group: inputs.name,
+  };
+  const contents = createContents(inputs);
+  const frame = createFrame({ noun: "line", titles: TITLES, contents, inputs: inputsByKey }, actions);
 
   /**
    * The line with only the edited fields replaced. So it keeps what the inputs cannot express: an
@@ -121,37 +119,10 @@ export function createRow(line, choices, { moveUp, remove }) {
     name.hidden = name.disabled = !target.value;
     name.placeholder = label;
     name.setAttribute("aria-label", label);
-    setText(note, neverActs(read()) ? "This line never acts, because its list of days is empty." : "");
+    frame.setNote(neverActs(read()) ? "This line never acts, because its list of days is empty." : "");
   }
 
-  /** @type {Record<string, HTMLElement>} */
-  const inputsByKey = { time_zone: inputs.zone, dates: inputs.dates, instrument: inputs.name, group: inputs.name };
+  frame.element.oninput = update;
   update();
-  return {
-    element,
-    read,
-    focus: () => inputs.time.focus(),
-    /** @param {number} position From 1. */
-    setNumber(position) {
-      setText(number, String(position));
-      element.setAttribute("aria-label", `Line ${position}`);
-      moveButton.setAttribute("aria-disabled", String(position === 1));
-    },
-    /**
-     * Shows the venue's error, and moves the focus to its field.
-     * @param {string} key
-     * @param {string} text
-     */
-    showProblem(key, text) {
-      const input = inputsByKey[key] ?? inputs.time;
-      setText(problem, text);
-      input.setAttribute("aria-invalid", "true");
-      input.focus({ preventScroll: true });
-      element.scrollIntoView({ block: "center" });
-    },
-    clearProblem() {
-      setText(problem, "");
-      element.querySelector("[aria-invalid]")?.removeAttribute("aria-invalid");
-    },
-  };
+  return { ...frame, read };
 }

@@ -1,13 +1,13 @@
 // The form of the schedule, with a row of `schedule-row.js` for each line. The venue validates the lines.
 
-import { openForm } from "../../common/dialog.js";
-import { button, h, setText } from "../../shared.js";
+import { h } from "../../shared.js";
 import { AdminError, query, request } from "../api.js";
 import { review } from "./flow.js";
+import { areEqual, openRowForm } from "./rows.js";
 import { createRow, TIME_ZONES_ID, TITLES } from "./schedule-row.js";
 
 /** @typedef {import("../schedule.js").Line} Line */
-/** @typedef {import("./schedule-row.js").Row} Row */
+/** @typedef {import("./rows.js").Row<Line>} Row */
 
 /** The engine's `SCHEDULE_LINES_MAX`. */
 const LINES_MAX = 256;
@@ -18,84 +18,6 @@ const OVERWRITES = "The schedule has changed since you opened the form. Applying
 
 /** From partition 1, which takes the command. @returns {Promise<Line[]>} */
 const currentLines = async () => (await query("schedule", {}, 1)).lines;
-
-/** @type {(a: Line[], b: Line[]) => boolean} */
-const areEqual = (a, b) => JSON.stringify(a) === JSON.stringify(b);
-
-/** Page Up and Page Down go to the same field of the adjacent line. @param {KeyboardEvent} event */
-function moveBetweenLines(event) {
-  const focused = /** @type {HTMLElement} */ (event.target);
-  const row = focused.closest(".line");
-  if (!row || !["PageUp", "PageDown"].includes(event.key)) return;
-  event.preventDefault();
-  const adjacent = event.key === "PageUp" ? row.previousElementSibling : row.nextElementSibling;
-  if (!adjacent) return;
-  const controlsOf = (/** @type {Element} */ line) =>
-    /** @type {HTMLElement[]} */ ([...line.querySelectorAll("input, select, textarea, button")]);
-  const upToSameField = controlsOf(adjacent).slice(0, controlsOf(row).indexOf(focused) + 1);
-  (upToSameField.findLast((control) => !control.hidden) ?? controlsOf(adjacent)[0]).focus();
-}
-
-/**
- * @param {Line[]} lines
- * @param {import("./schedule-row.js").Choices} choices
- * @param {string | undefined} timeZone Of a new line.
- */
-function createEditor(lines, choices, timeZone) {
-  /** @type {Row[]} */
-  const rows = [];
-  const element = h("div", { onkeydown: moveBetweenLines });
-  const count = h("span", { class: "muted", role: "status" });
-  const addButton = button("Add a line", add);
-
-  function renumber() {
-    rows.forEach((row, at) => row.setNumber(at + 1));
-    setText(count, `${rows.length} of ${LINES_MAX} lines`);
-    addButton.disabled = rows.length >= LINES_MAX;
-  }
-
-  /** @param {Line} line */
-  function append(line) {
-    /** @type {Row} */
-    const row = createRow(line, choices, { moveUp: () => moveUp(row), remove: () => remove(row) });
-    rows.push(row);
-    element.append(row.element);
-    return row;
-  }
-
-  function add() {
-    const row = append({ time: "", time_zone: timeZone, phase: "" });
-    renumber();
-    row.focus();
-    row.element.scrollIntoView({ block: "nearest" });
-  }
-
-  /** @param {Row} row */
-  function moveUp(row) {
-    const at = rows.indexOf(row);
-    if (at === 0) return;
-    const above = rows[at - 1];
-    rows.splice(at - 1, 2, row, above);
-    // Moving the other row keeps the focus.
-    row.element.after(above.element);
-    row.element.scrollIntoView({ block: "nearest" });
-    renumber();
-  }
-
-  /** @param {Row} row */
-  function remove(row) {
-    const at = rows.indexOf(row);
-    rows.splice(at, 1);
-    row.element.remove();
-    renumber();
-    // The row and not its button: a second Enter must not remove the next line.
-    ((rows[at] ?? rows.at(-1))?.element ?? addButton).focus();
-  }
-
-  lines.forEach(append);
-  renumber();
-  return { element, rows, tools: h("div", { class: "line-tools" }, addButton, count) };
-}
 
 /**
  * Shows an error in the row that it names, and throws any other.
@@ -131,27 +53,19 @@ async function planOf(rows, loaded) {
 export async function editSchedule() {
   const [lines, venue, api] = await Promise.all([currentLines(), query("venue", {}, 1), request("openapi.json")]);
   const { Phase, Weekday } = api.components.schemas;
-  const { element, rows, tools } = createEditor(lines, { phases: Phase.enum, weekdays: Weekday.enum }, venue.time_zone);
-  const titles = ["", ...TITLES].map((title) => h("span", {}, title));
-  const zones = Intl.supportedValuesOf("timeZone").map((value) => h("option", { value }));
-  const dialog = openForm({
+  const choices = { phases: Phase.enum, weekdays: Weekday.enum };
+  const dialog = openRowForm({
     title: "Edit schedule",
-    content: [
-      // It takes the first focus, because a field would open a phone's keyboard.
-      h("p", { class: "muted", tabindex: "-1", autofocus: true }, HINT),
-      h("div", { class: "line-titles", "aria-hidden": "true" }, ...titles),
-      element,
-      h("datalist", { id: TIME_ZONES_ID }, ...zones),
-    ],
-    label: "Review",
-    staysOpen: true,
-    async submit() {
-      // The operator can move rows while the request is in flight.
-      const sent = [...rows];
-      for (const row of sent) row.clearProblem();
-      await review(await planOf(sent, lines), () => dialog.close()).catch((error) => showInRow(error, sent));
-    },
+    style: "schedule",
+    hint: HINT,
+    noun: "line",
+    titles: TITLES,
+    entries: lines,
+    blank: { time: "", time_zone: venue.time_zone, phase: "" },
+    max: LINES_MAX,
+    createRow: (line, actions) => createRow(line, choices, actions),
+    submit: async (rows, close) => review(await planOf(rows, lines), close).catch((error) => showInRow(error, rows)),
   });
-  dialog.classList.add("schedule");
-  dialog.querySelector("footer")?.prepend(tools);
+  const zones = Intl.supportedValuesOf("timeZone").map((value) => h("option", { value }));
+  dialog.append(h("datalist", { id: TIME_ZONES_ID }, ...zones));
 }

@@ -1,8 +1,8 @@
 // Accounts: the list, and one account with its balances, positions, keys, orders and activity.
 
-import { format } from "../../common/decimal.js";
 import { h } from "../../shared.js";
 import { pathOf, query, queryPage } from "../api.js";
+import { percent } from "../fees.js";
 import { createApiKey } from "../forms/credentials.js";
 import { editEntity } from "../forms/entity.js";
 import { bookEntry, transferBetweenPartitions } from "../forms/ledger.js";
@@ -63,9 +63,6 @@ export const accounts = ({ signal }) => [
   heading("Accounts", [], action("Add an account", "administrator", onboard, "primary")),
   list({ title: "Accounts", path: "accounts", columns: ACCOUNT_COLUMNS, search: "MEMBER/NAME, or a part", signal }),
 ];
-
-/** @param {number} ppm */
-const percent = (ppm) => `${format(BigInt(ppm) * 10_000n)}%`;
 
 /** @type {import("../router.js").View} */
 export async function account({ id, signal }) {

@@ -1,42 +1,38 @@
 // The venue-wide settings.
 
-import { createTable } from "../../common/table.js";
 import { query } from "../api.js";
+import { feeTable } from "../fees.js";
 import { editEntity } from "../forms/entity.js";
+import { editFees } from "../forms/fees.js";
+import { editHolidays } from "../forms/holidays.js";
 import { editSchedule } from "../forms/schedule.js";
+import { holidayTable } from "../holidays.js";
 import { scheduleTable } from "../schedule.js";
-import { action, card, columns, fieldList, heading, textColumn } from "../widgets.js";
+import { action, card, columns, fieldList, heading } from "../widgets.js";
 
 /**
- * @param {string} title
- * @param {Record<string, unknown>[]} rows
+ * @param {string} kind
+ * @param {Record<string, unknown>} entity
  */
-function rowTable(title, rows) {
-  const table = createTable(
-    title,
-    [...new Set(rows.flatMap(Object.keys))].map((name) => textColumn(name, name)),
-  );
-  table.show(rows, rows.length ? "" : "None");
-  return table.element;
-}
-
-/** @param {string} kind */
-async function settingsCard(kind) {
+function settingsCard(kind, entity) {
   const path = kind.toLowerCase();
-  const entity = await query(path);
-  const edit = () => editEntity({ kind, path, title: path, entity, fixed: ["comp_id", "partition"] });
-  const content = entity.tiers ? rowTable(kind, entity.tiers) : fieldList(entity);
-  return card(kind, content, action("Edit", "administrator", edit));
-}
-
-async function scheduleCard() {
-  const { lines } = await query("schedule");
-  return card("Schedule", scheduleTable(lines), action("Edit", "market-operations", editSchedule));
+  const edit = () => editEntity({ kind, path, title: path, entity, fixed: ["comp_id", "partition", "holidays"] });
+  return card(kind, fieldList(entity), action("Edit", "administrator", edit));
 }
 
 /** @type {import("../router.js").View} */
 export async function settings() {
-  const cards = [...["Venue", "Limits", "Fees"].map(settingsCard), scheduleCard()];
-  const [venue, limits, fees, schedule] = await Promise.all(cards);
-  return [heading("Settings", []), columns(venue, limits), fees, schedule];
+  const paths = ["venue", "limits", "fees", "schedule"];
+  const [{ holidays = [], ...venue }, limits, { tiers = [] }, { lines }] = await Promise.all(
+    paths.map((path) => query(path)),
+  );
+  return [
+    heading("Settings", []),
+    columns(settingsCard("Venue", venue), settingsCard("Limits", limits)),
+    columns(
+      card("Fees", feeTable(tiers), action("Edit", "administrator", editFees)),
+      card("Holidays", holidayTable(holidays), action("Edit", "market-operations", editHolidays)),
+    ),
+    card("Schedule", scheduleTable(lines), action("Edit", "market-operations", editSchedule)),
+  ];
 }

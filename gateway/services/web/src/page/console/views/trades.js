@@ -4,16 +4,29 @@ import { format, parse } from "../../common/decimal.js";
 import { dateTime } from "../../common/time.js";
 import { bust, reviewBust } from "../forms/market.js";
 import { list } from "../list.js";
-import { action, actionsColumn, heading, link, textColumn } from "../widgets.js";
+import { action, actionsColumn, heading, inCard, link, textColumn } from "../widgets.js";
+
+/** @type {(title: string, name: string) => import("../widgets.js").Column} */
+const partyColumn = (title, name) => ({
+  title,
+  style: "card-half",
+  cell: (trade) => (trade[name] ? link("accounts", trade[name]) : "–"),
+});
 
 /** @type {import("../widgets.js").Column[]} */
 export const TRADE_COLUMNS = [
-  textColumn("Trade id", "trade_id"),
-  { title: "Time", style: "muted", cell: ({ time }) => dateTime(time) },
-  { title: "Instrument", cell: ({ symbol }) => link("instruments", symbol) },
-  { title: "Price", style: "number", cell: ({ price }) => format(parse(price), 2) },
-  { title: "Quantity", style: "number", cell: ({ quantity }) => format(parse(quantity)) },
-  { title: "Value", style: "number", cell: ({ notional, quote }) => `${format(parse(notional), 2)} ${quote}` },
+  { ...textColumn("Trade id", "trade_id"), style: "card-half" },
+  { title: "Time", style: "muted card-half", cell: ({ time }) => dateTime(time) },
+  inCard("title", { title: "Instrument", cell: ({ symbol }) => link("instruments", symbol) }),
+  inCard("figure", { title: "Price", style: "number", cell: ({ price }) => format(parse(price), 2) }),
+  inCard("figure", { title: "Quantity", style: "number", cell: ({ quantity }) => format(parse(quantity)) }),
+  inCard("figure", {
+    title: "Value",
+    style: "number",
+    cell: ({ notional, quote }) => `${format(parse(notional), 2)} ${quote}`,
+  }),
+  partyColumn("Buyer", "buyer"),
+  partyColumn("Seller", "seller"),
   actionsColumn((trade) => [action("Bust", "market-operations", () => reviewBust(trade), "link")]),
 ];
 
