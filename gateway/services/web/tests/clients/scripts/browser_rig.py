@@ -36,8 +36,9 @@ def browser():
         if "Refused:" in message.text or "Content Security Policy" in message.text:
             errors.append(message.text)
 
-    def open_page(address):
-        page = chromium.new_context(viewport={"width": 1440, "height": 900}, timezone_id="UTC").new_page()
+    def open_page(address, locale="en-US"):
+        context = chromium.new_context(viewport={"width": 1440, "height": 900}, timezone_id="UTC", locale=locale)
+        page = context.new_page()
         page.set_default_timeout(TIMEOUT_MS)
         page.on("pageerror", lambda error: errors.append(error.stack))
         page.on("console", check)
@@ -79,6 +80,13 @@ def administer(method, path, body):
     """A command to the admin API, past the console."""
     headers = {"Authorization": f"Bearer {TOKEN}", "Idempotency-Key": uuid.uuid4().hex}
     urlopen(Request(f"http://{ADMIN}/admin/v1/{path}", json.dumps(body).encode(), headers, method=method)).close()
+
+
+def query(path):
+    """The `data` of a query to the admin API, past the console."""
+    headers = {"Authorization": f"Bearer {TOKEN}"}
+    with urlopen(Request(f"http://{ADMIN}/admin/v1/{path}", headers=headers)) as response:
+        return json.load(response)["data"]
 
 
 def click(scope, name):

@@ -1,14 +1,10 @@
-"""The schedule's form, warnings, long advice, and the orders on a phone. A part of `browser_support.py`."""
+"""The forms of Settings, warnings, long advice, sorted lists, and cards on a phone. A part of `browser_support.py`."""
 
-import json
 import re
 from collections.abc import Callable
 from typing import Any
-from urllib.request import Request, urlopen
 
 from browser_rig import (
-    ADMIN,
-    TOKEN,
     administer,
     click,
     confirm,
@@ -17,6 +13,7 @@ from browser_rig import (
     expect_cells,
     operator,
     problems,
+    query,
     rows,
     visit,
 )
@@ -33,9 +30,7 @@ LINES: list[dict[str, Any]] = [
 
 
 def schedule() -> list[dict[str, Any]]:
-    headers = {"Authorization": f"Bearer {TOKEN}"}
-    with urlopen(Request(f"http://{ADMIN}/admin/v1/schedule", headers=headers)) as response:
-        return json.load(response)["data"]["lines"]
+    return query("schedule")["lines"]
 
 
 def edit(console: Page, lines: list[dict[str, Any]]) -> None:
@@ -129,6 +124,91 @@ def the_preview_warns_of_a_change_by_another_operator(console: Page) -> None:
     assert schedule() == []
 
 
+def entry(console: Page, name: str) -> Locator:
+    return dialog(console).get_by_role("group", name=name, exact=True)
+
+
+def add(console: Page, noun: str, values: dict[str, str]) -> None:
+    click(dialog(console), f"Add a {noun}")
+    for label, value in values.items():
+        dialog(console).get_by_label(label, exact=True).last.fill(value)
+
+
+def a_new_holiday_keeps_the_others(console: Page) -> None:
+    administer("PATCH", "venue", {"holidays": ["2020-12-25", "2020-01-01"]})
+    click(console.get_by_role("region", name="Holidays"), "Edit")
+    click(entry(console, "Holiday 1"), "Remove")
+    add(console, "holiday", {"Date": "2020-02-30"})
+    click(dialog(console), "Review")
+    expect(entry(console, "Holiday 2")).to_contain_text("is not a date")
+    entry(console, "Holiday 2").get_by_label("Date").fill("2020-05-01")
+    click(dialog(console), "Review")
+    expect(dialog(console)).to_contain_text("Added2020-05-01 · Friday")
+    # Another operator is faster.
+    administer("PATCH", "venue", {"holidays": ["2020-12-25", "2020-01-01", "2020-10-03"]})
+    click(dialog(console), "Apply changes")
+    expect(dialog(console)).to_contain_text("have changed since this preview")
+    click(dialog(console), "Back")
+    click(dialog(console), "Review")
+    confirm(console, "Apply changes", "since you opened the form", "Removed2020-01-01", "Unchanged holidays: 2")
+    assert query("venue")["holidays"] == ["2020-05-01", "2020-10-03", "2020-12-25"]
+    expect(rows(console, "Holidays")).to_have_text(["2020-05-01Friday", "2020-10-03Saturday", "2020-12-25Friday"])
+    expect(console.get_by_role("region", name="Venue")).not_to_contain_text("holidays")
+
+
+def an_edited_fee_tier_keeps_the_others(console: Page) -> None:
+    first = {"maker_ppm": 200, "taker_ppm": 1000}
+    large = {"volume_min": "1000000.50", "maker_ppm": 0, "taker_ppm": 500}
+    plan = {"plan": "<u>mm</u>", "maker_ppm": -1, "taker_ppm": 300}
+    administer("PATCH", "fees", {"tiers": [first, large]})
+    click(console.get_by_role("region", name="Fees"), "Edit")
+    click(dialog(console), "Review")
+    expect(dialog(console)).to_contain_text("Nothing has changed.")
+    administer("PATCH", "fees", {"tiers": [first, large, plan]})
+    entry(console, "Tier 1").get_by_label("Taker %").fill("0.09")
+    add(console, "tier", {"Maker %": "0.01", "Taker %": "0.07"})
+    expect_no_sideways_scrolling(dialog(console))
+    for label, wrong, problem, right in [
+        ("30-day volume from", "0", "one tier without a volume", "200000"),
+        ("Taker %", "700", "between -10 and 10", "0.07"),
+        ("Maker %", "0.00001", "a multiple of 0.0001", "0.01"),
+    ]:
+        box = entry(console, "Tier 3").get_by_label(label)
+        box.fill(wrong)
+        click(dialog(console), "Review")
+        expect(entry(console, "Tier 3")).to_contain_text(problem)
+        expect(box).to_be_focused()
+        box.fill(right)
+    click(dialog(console), "Review")
+    confirm(console, "Apply changes", "since you opened the form", "Taker 0.09%", "Unchanged tiers: 2")
+    added = {"volume_min": "200000", "maker_ppm": 100, "taker_ppm": 700}
+    assert query("fees")["tiers"] == [first | {"taker_ppm": 900}, added, large, plan]
+    expect_cells(rows(console, "Fees").last, "Plan <u>mm</u>", "Default group", "0", "-0.0001%", "0.03%")
+
+
+def members_and_accounts_are_sorted_as_numbers(console: Page) -> None:
+    # More than a page, so that the venue's first page lacks member 9.
+    numbers = range(101, 161)
+    accounts = [{"firm": number, "name": "MAIN"} for number in (*numbers, 30, 9)]
+    administer("POST", "import", {"firm": [{"number": one["firm"]} for one in accounts], "account": accounts})
+    for section, path, key in ("Members", "firms", "number"), ("Accounts", "accounts", "firm"):
+        expected = sorted(item[key] for item in query(f"{path}?limit=1000")["items"])
+        visit(console, section)
+        expect(rows(console, section)).to_have_count(50)
+        click(console, "Load more")
+        names = [re.compile(rf"^(Member )?{number}(/|$)") for number in expected]
+        expect(rows(console, section).get_by_role("link")).to_have_text(names)
+        expect(console.get_by_role("button", name="Load more")).to_be_hidden()
+
+
+def a_phone_shows_all_of_a_trade(console: Page) -> None:
+    visit(console, "Trades")
+    trade = rows(console, "Newest trades").first
+    for text in "BTC-USD", "50,000.00", "0.01", "1/CLIENT1", "2/CLIENT2", "Bust":
+        expect(trade.get_by_text(text, exact=True)).to_be_in_viewport(ratio=0.99)
+    expect_no_sideways_scrolling(console.locator(".table"))
+
+
 def a_phone_shows_all_of_an_order(console: Page) -> None:
     cl_ord_id = "a-ClOrdID-of-the-greatest-length-036"
     enter("CLIENT3", "BTCUSD", "BUY", "12345.67", "0.125", newClientOrderId=cl_ord_id)
@@ -163,12 +243,16 @@ def long_advice_keeps_its_lines(console: Page) -> None:
 
 def check_settings_and_phone(open_page: Callable[[str], Page]) -> None:
     console = operator(open_page)
+    members_and_accounts_are_sorted_as_numbers(console)
     visit(console, "Settings")
     an_edit_keeps_all_other_fields(console)
     the_keyboard_adds_moves_and_removes_lines(console)
+    a_new_holiday_keeps_the_others(console)
     console.set_viewport_size({"width": 390, "height": 844})
     an_error_shows_in_its_row_of_a_full_schedule(console)
     the_preview_warns_of_a_change_by_another_operator(console)
+    an_edited_fee_tier_keeps_the_others(console)
+    a_phone_shows_all_of_a_trade(console)
     a_phone_shows_all_of_an_order(console)
     long_advice_keeps_its_lines(console)
     console.close()

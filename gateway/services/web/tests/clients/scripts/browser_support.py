@@ -2,6 +2,7 @@
 
 import re
 
+from browser_locale import check_locale
 from browser_rig import administer, browser, click, confirm, enter, expect_cells, operator, rows, signed, visit
 from browser_settings import check_settings_and_phone
 from playwright.sync_api import expect
@@ -93,3 +94,4 @@ with browser() as open_page:
     check_cut_results_and_lag(console)
     console.close()
     check_settings_and_phone(open_page)
+    check_locale(open_page)
