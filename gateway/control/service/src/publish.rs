@@ -43,8 +43,7 @@ impl Catalog {
 
     /// Publishes the store as it will be with this file.
     pub(crate) fn publish_file(&mut self, file: &HostFile, engine: &Engine) -> Store {
-        let edits = file.merge(&self.store, engine).edits;
-        let merged = self.store.with(edits.iter().map(|edit| (&edit.key, &edit.after)));
+        let merged = file.merged_into(&self.store, engine);
         self.publish(Some(&merged), &merged.keys());
         merged
     }

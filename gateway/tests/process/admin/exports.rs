@@ -57,3 +57,20 @@ fn a_large_export_is_read_in_pages_and_applied_in_parts() {
     let [before, after] = [&first, &second].map(|venue| done(venue, "export")["data"].take());
     assert!(before["balance"].as_array().unwrap().len() > 5100 && before == after);
 }
+
+#[test]
+fn an_account_that_waits_for_its_first_deposit_is_not_exported_as_one_on_credit() {
+    let accounts = "[[account]]\nfirm = 1\nname = 'WAITS'\n\
+                    [[account]]\nfirm = 1\nname = 'CREDIT'\nfunded = false";
+    let first = small(URING).merge(accounts).remove("account[CLIENT7]").start();
+    let warning = String::from_utf8(run(&first, "export").stderr).unwrap();
+    assert!(warning.contains("creates them: 1/WAITS, 7/CLIENT7."), "{warning}");
+    let apply = format!("apply {}", export_to_file(&first));
+    assert_eq!(done(&first, &apply)["changes"], Value::Null);
+    assert!(bids(&mut first.log_on("CLIENT7"), "BTC-USD", "1"));
+
+    let second = small(URING).remove("account[CLIENT7]").remove("session[CLIENT7].account").start();
+    done(&second, &apply);
+    let is_funded = |name| get(&second, &format!("account {name}"))["funded"].take();
+    assert_eq!(["1/WAITS", "7/CLIENT7", "1/CREDIT"].map(is_funded), [true, true, false]);
+}

@@ -4,7 +4,7 @@ use super::*;
 use jiff::{Timestamp, ToSpan};
 
 /// The text of the problem with this subject, if `status` has it.
-fn listed(venue: &Venue, topic: &str) -> Option<String> {
+pub(super) fn listed(venue: &Venue, topic: &str) -> Option<String> {
     let status = done(venue, "status");
     let mut problems = status["current_problems"].as_array().unwrap().iter();
     let problem = problems.find(|it| it["kind"] == "SetupIsDoubtful" && it["subject"] == topic)?;
@@ -14,7 +14,7 @@ fn listed(venue: &Venue, topic: &str) -> Option<String> {
 
 /// Runs the commands of a warning in a shell, until none is left.
 #[track_caller]
-fn fix(venue: &Venue, topic: &str) {
+pub(super) fn fix(venue: &Venue, topic: &str) {
     assert!(listed(venue, topic).is_some(), "no warning of {topic}");
     for _ in 0..20 {
         let Some(text) = listed(venue, topic) else { return };
@@ -36,7 +36,7 @@ fn cause(venue: &Venue, command: &str, topic: &str) {
     fix(venue, topic);
 }
 
-fn hours_from_now(hours: i32) -> String {
+pub(super) fn hours_from_now(hours: i32) -> String {
     (Timestamp::now() + hours.hours()).strftime("%H:%M").to_string()
 }
 

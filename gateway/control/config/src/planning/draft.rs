@@ -3,7 +3,7 @@
 //! Checks names and types of fields. Next: `plan/` checks their meaning.
 
 use super::former_names::FileSymbols;
-use super::funding::is_funded_implicit;
+use super::funding::{describes_implicit, is_funded_implicit};
 use super::import::Place;
 use super::rename::Rename;
 use super::store::{Document, Store};
@@ -185,6 +185,9 @@ impl Draft {
             let key = Key::of(kind, &fields);
             if !seen.insert(key.clone()) {
                 self.problems.push(Problem::new(key, "is defined twice", "remove one of them"));
+                continue;
+            }
+            if describes_implicit(store, &key, &fields) {
                 continue;
             }
             let mut kept = store.get(&key).unwrap_or_default();

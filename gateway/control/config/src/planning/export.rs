@@ -1,9 +1,11 @@
 //! The reference data and the balances as tables for `apply`, without credentials.
 //!
 //! A file and a command have different defaults, and an entity can name what no longer exists. So
-//! the tables have the values that are in effect, which mean the same in every venue.
+//! the tables have the values that are in effect, which mean the same in every venue. Only an
+//! account that waits for its first deposit lacks `funded`: false would outlast that deposit.
 
 use super::draft::Edit;
+use super::funding::Obstacle;
 use super::plan::firm_and_name;
 use super::store::{Store, document, entity, firm_of, name_of, typed};
 use admin::audit::decimal;
@@ -40,6 +42,8 @@ enum Row {
 /// What only the engine knows.
 struct AccountState {
     is_funded: bool,
+    /// It is not funded, and nothing but `funded = false` would keep a deposit from changing that.
+    awaits_deposit: bool,
     /// The assets whose first deposit it has had.
     endowed: Box<[u32]>,
 }
@@ -85,7 +89,9 @@ impl Export {
                 );
                 let endowed = held.iter().filter(|(_, it)| it.endowed).map(|(at, _)| *at).collect();
                 let is_funded = at.is_some_and(|at| risk.accounts().get(at).funded);
-                rows.push(Row::Account(entry, AccountState { is_funded, endowed }));
+                let awaits_deposit = !is_funded
+                    && !Obstacle::of(&key_of(&entry).id, engine).is_some_and(Obstacle::is_lasting);
+                rows.push(Row::Account(entry, AccountState { is_funded, awaits_deposit, endowed }));
             }
         }
         // The first page has the tables that exist once: TOML needs an empty list at the top.
@@ -178,11 +184,28 @@ impl Export {
         tables
     }
 
+    /// The warning for these tables, if `apply` would give some of their accounts balance checks.
+    pub fn warning(tables: &Fields) -> Option<String> {
+        let accounts = tables.get(Kind::Account.table())?.as_array()?;
+        let waiting = accounts.iter().filter(|account| account.get("funded").is_none());
+        let ids = Vec::from_iter(
+            waiting.filter_map(|it| Some(Key::of(Kind::Account, it.as_object()?).id)),
+        );
+        ids.first()?;
+        Some(format!(
+            "these accounts get balance checks with their first deposit, but at once in a venue \
+             where `apply` creates them: {}. To trade on credit there, state funded = false",
+            crate::review::listed(ids.iter())
+        ))
+    }
+
     fn make_effective(&self, account: &mut Fields, state: &AccountState) {
         let has_ended = |plan: &Value| plan.as_str().is_some_and(|it| !self.fee_plans.contains(it));
         account.retain(|name, value| name != "fee_plan" || !has_ended(value));
         for (name, value) in unwritten(state.is_funded) {
-            account.entry(name).or_insert(value);
+            if name != "funded" || !state.awaits_deposit {
+                account.entry(name).or_insert(value);
+            }
         }
         let is_paid =
             |name: &String| state.endowed.iter().any(|at| self.assets[*at as usize] == *name);

@@ -130,6 +130,14 @@ impl HostFile {
         Self::new(entities, stated)
     }
 
+    /// A copy of the store as it will be once this file has been applied.
+    pub fn merged_into(&self, store: &Store, engine: &Engine) -> Store {
+        let draft = self.merge(store, engine);
+        let mut merged = store.with(draft.edits.iter().map(|edit| (&edit.key, &edit.after)));
+        merged.baseline.extend(draft.baseline);
+        merged
+    }
+
     /// The draft that applies this file's differences from the baseline.
     pub fn merge(&self, store: &Store, engine: &Engine) -> Draft {
         let mut draft = Draft::default();

@@ -160,6 +160,17 @@ fn table_of_implicit(id: &str) -> Option<Fields> {
     Kind::Account.normalize(&fields_of(&table)).ok()
 }
 
+/// Whether a table only describes an implicit account of this venue, as its export does.
+pub(super) fn describes_implicit(store: &Store, key: &Key, table: &Fields) -> bool {
+    if key.kind != Kind::Account || table.contains_key("funded") || store.has(key) {
+        return false;
+    }
+    let mut funded = table.clone();
+    funded.insert("funded".into(), true.into());
+    Kind::Account.normalize(&funded).ok() == table_of_implicit(&key.id)
+        && store.member_index.implicit_accounts.values().any(|account| account.id() == key.id)
+}
+
 /// Whether this is the implicit account of a file's session, which only a deposit has given a table.
 /// `create` may still replace that.
 pub(super) fn is_funded_implicit(store: &Store, key: &Key) -> bool {
@@ -179,7 +190,7 @@ pub(crate) fn has_deposit(account: &Fields) -> bool {
     account.get("deposit").and_then(Value::as_object).is_some_and(|assets| !assets.is_empty())
 }
 
-pub(crate) fn has_open_orders(engine: &Engine, id: &str) -> bool {
+fn has_open_orders(engine: &Engine, id: &str) -> bool {
     find(engine, id).is_some_and(|at| engine.risk().accounts().get(at).party.open_orders > 0)
 }
 

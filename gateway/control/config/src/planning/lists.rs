@@ -71,6 +71,12 @@ pub(super) fn merge(name: &str, earlier: &Value, edited: &Value, current: &Value
     Merged { lost: ours.iter().filter(is_lost).map(text).collect(), value }
 }
 
+/// Whether both lists have an entry with the same id.
+pub(crate) fn share_an_entry(one: &Value, other: &Value) -> bool {
+    let known = BTreeMap::from_iter(entries(one));
+    entries(other).iter().any(|(id, _)| known.contains_key(id))
+}
+
 fn entries(value: &Value) -> Entries {
     let id = |entry: &Value| match entry {
         Value::Object(_) => Value::from_iter(IDENTITY.map(|name| entry[name].clone())).to_string(),

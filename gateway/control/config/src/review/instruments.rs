@@ -3,6 +3,7 @@
 use super::{Doubt, Setup, likewise, listed, shell_word};
 use crate::planning::phases::concerns;
 use crate::{Config, FeeTier, Instrument};
+use admin::Kind;
 use admin::entity::fields_of;
 use admin::reference::BandAction;
 use engine::state::market::instrument::is_call;
@@ -22,8 +23,13 @@ pub(super) fn uncharged_fees(setup: &Setup<'_>, settings: &Config) -> Option<Dou
         Some(group) => format!("the group {group}"),
         None => "the tiers without a group".into(),
     };
-    let kept = tiers.iter().filter(|tier| !idle.contains(&tier.fee_group));
-    let remove = match super::schedule::inline_tables("tiers", kept.map(fields_of).collect()) {
+    let (removed, kept): (Vec<_>, Vec<_>) =
+        tiers.iter().partition(|tier| idle.contains(&tier.fee_group));
+    let kept = kept.into_iter().map(fields_of).collect();
+    let remove = match super::schedule::inline_tables("tiers", kept) {
+        _ if setup.has_any_in_file(Kind::Fees, &removed) => {
+            "remove their [[fee_tier]] tables from the file, and restart".into()
+        }
         Some(tiers) => format!("remove them with `portcullis operate set fees {tiers}`"),
         None => "remove them".into(),
     };

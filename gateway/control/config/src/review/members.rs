@@ -36,12 +36,10 @@ pub(super) fn unchecked_accounts(setup: &Setup<'_>) -> Option<Doubt> {
     })
 }
 
+/// Open orders would prevent it, and can have come since the review.
 fn commands_to_fund(setup: &Setup<'_>, id: &str) -> String {
     let fund = fund_command(id, setup.store);
-    match funding::has_open_orders(setup.engine, id) {
-        true => format!("`portcullis operate cancel account {}`, `{fund}`", shell_word(id)),
-        false => format!("`{fund}`"),
-    }
+    format!("`portcullis operate cancel account {}`, `{fund}`", shell_word(id))
 }
 
 fn has_funded_account(setup: &Setup<'_>) -> bool {
@@ -58,10 +56,13 @@ fn has_funded_account(setup: &Setup<'_>) -> bool {
     is_pending && setup.store.range(Kind::Account, "").any(is_funded)
 }
 
-/// The commands that give a session a new account, and if need be a firm.
+/// The commands that give a session a new account, and if need be a firm. Its orders would stay with
+/// the old account, so they are cancelled: at once, and again if it has sent more in between.
 fn commands_for_own_account(setup: &Setup<'_>, comp_id: &str, account: &NamedAccount) -> String {
     let is_free = |kind, id: &String| !setup.store.has(&Key::new(kind, id));
-    let mut commands = Vec::new();
+    let session = shell_word(comp_id);
+    let cancel = format!("cancel session {session}");
+    let mut commands = vec![cancel.clone()];
     let mut firm = account.firm;
     if firm == 0 {
         firm = (1..).find(|it: &u32| is_free(Kind::Firm, &it.to_string())).expect("some are free");
@@ -71,7 +72,8 @@ fn commands_for_own_account(setup: &Setup<'_>, comp_id: &str, account: &NamedAcc
     let name = names.find(|name| is_free(Kind::Account, &format!("{firm}/{name}")));
     let name = name.expect("some are free");
     commands.push(format!("create account {firm}/{name}"));
-    commands.push(format!("set session {} firm={firm} account={name}", shell_word(comp_id)));
+    commands.push(format!("set session {session} firm={firm} account={name}"));
+    commands.push(cancel);
     Vec::from_iter(commands.iter().map(|it| format!("`portcullis operate {it}`"))).join(", ")
 }
 

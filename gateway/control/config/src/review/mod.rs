@@ -2,6 +2,7 @@
 //!
 //! It reads the reference data and the host's listeners, however they came to be, and changes
 //! nothing. Each topic gives at most one warning, whose fix is a command for the first name in it.
+//! An entry of a file's list gets no command: after one, the file's edits would miss the entry.
 //! `check` reviews a file as its first start would leave it; the service reviews the log.
 //! Next: `members.rs`, `samples.rs`, `schedule.rs` and `instruments.rs`.
 
@@ -15,10 +16,14 @@ mod tests;
 pub(crate) use samples::Sample;
 
 use crate::planning::file::{HostFile, host_part};
-use crate::planning::store::Store;
+use crate::planning::lists;
+use crate::planning::store::{Store, fields};
 use crate::{Config, Instrument, StatedKeys};
 use admin::reference::Status;
+use admin::{Key, Kind};
 use engine::{Engine, Limits};
+use serde::Serialize;
+use serde_json::json;
 use std::fmt::Display;
 
 /// Names in one warning.
@@ -32,6 +37,7 @@ pub enum Topic {
     SharedUsers,
     CallAtDayEnd,
     LinesWithoutZone,
+    IgnoredHolidays,
     OpenAfterClose,
     UnchargedFees,
     AuctionRebates,
@@ -39,12 +45,13 @@ pub enum Topic {
 }
 
 impl Topic {
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::UncheckedAccounts,
         Self::SampleCredentials,
         Self::SharedUsers,
         Self::CallAtDayEnd,
         Self::LinesWithoutZone,
+        Self::IgnoredHolidays,
         Self::OpenAfterClose,
         Self::UnchargedFees,
         Self::AuctionRebates,
@@ -59,6 +66,7 @@ impl Topic {
             Self::SharedUsers => "user",
             Self::CallAtDayEnd => "day_end",
             Self::LinesWithoutZone => "time_zone",
+            Self::IgnoredHolidays => "holidays",
             Self::OpenAfterClose => "phase",
             Self::UnchargedFees => "fee_tier",
             Self::AuctionRebates => "auction_rebates",
@@ -110,7 +118,8 @@ pub fn review(setup: &Setup<'_>) -> Vec<Finding> {
             Topic::SampleCredentials => samples::sample_credentials(setup),
             Topic::SharedUsers => members::shared_users(setup),
             Topic::CallAtDayEnd => schedule::call_at_day_end(setup, settings),
-            Topic::LinesWithoutZone => schedule::lines_without_zone(settings),
+            Topic::LinesWithoutZone => schedule::lines_without_zone(setup, settings),
+            Topic::IgnoredHolidays => schedule::ignored_holidays(setup, settings),
             Topic::OpenAfterClose => schedule::open_after_close(setup, settings),
             Topic::UnchargedFees => instruments::uncharged_fees(setup, settings),
             Topic::AuctionRebates => instruments::auction_rebates(setup, settings),
@@ -130,8 +139,7 @@ impl Config {
         // Secrets may exist only where the venue runs.
         let file = HostFile::load(&whole).map_or_else(|_| HostFile::of(&whole), |(file, _)| file);
         let engine = &Engine::new(Limits::default());
-        let edits = file.merge(&Store::default(), engine).edits;
-        let store = &Store::default().with(edits.iter().map(|edit| (&edit.key, &edit.after)));
+        let store = &file.merged_into(&Store::default(), engine);
         let host = &host_part(self);
         review(&Setup { store, engine, host, stated: &self.stated, now, is_first_start })
     }
@@ -151,7 +159,14 @@ impl Setup<'_> {
     }
 
     fn states(&self, instrument: &Instrument, key: &str) -> bool {
-        self.stated.has(&admin::Key::new(admin::Kind::Instrument, &instrument.symbol), key)
+        self.stated.has(&Key::new(Kind::Instrument, &instrument.symbol), key)
+    }
+
+    /// Whether the applied file has any of these lines of the schedule, or fee tiers.
+    fn has_any_in_file(&self, kind: Kind, entries: &[impl Serialize]) -> bool {
+        let Some(table) = self.store.baseline.get(&Key::new(kind, "")) else { return false };
+        let field = kind.list_field().expect("it is a list");
+        fields(table).get(field).is_some_and(|list| lists::share_an_entry(list, &json!(entries)))
     }
 }
 

@@ -1,10 +1,12 @@
-//! Reviews the schedule, against the end of the day, the venue's zone and the current phases.
+//! Reviews the schedule, against the end of the day, the venue's zone, its holidays and the current
+//! phases.
 
 use super::{Doubt, Setup, likewise, listed, shell_word};
 use crate::planning::phases::concerns;
 use crate::{Config, Instrument, Phase, ScheduleLine};
-use admin::Fields;
 use admin::entity::fields_of;
+use admin::reference::Weekday;
+use admin::{Fields, Kind};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use sbe_schemas::internal::{NS_PER_DAY, NS_PER_MS, NS_PER_S};
@@ -21,6 +23,16 @@ const WEEKS: u64 = 53;
 const CLOSING_NS: u64 = 10 * NS_PER_S;
 /// Tables in the command of a fix. A longer list is better edited in the console or the file.
 const INLINE_TABLES_MAX: usize = 12;
+
+const EVERY_DAY: [Weekday; 7] = [
+    Weekday::Monday,
+    Weekday::Tuesday,
+    Weekday::Wednesday,
+    Weekday::Thursday,
+    Weekday::Friday,
+    Weekday::Saturday,
+    Weekday::Sunday,
+];
 
 pub(super) fn call_at_day_end(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {
     let lines = &settings.schedule;
@@ -90,37 +102,96 @@ pub(super) fn call_at_day_end(setup: &Setup<'_>, settings: &Config) -> Option<Do
 fn start_of_call(settings: &Config, ender: &ScheduleLine, time: u64) -> Option<u64> {
     let is_auction =
         |line: &&ScheduleLine| matches!(line.phase, Phase::OpeningAuction | Phase::ClosingAuction);
-    let has_same_target =
-        |it: &&ScheduleLine| it.instrument == ender.instrument && it.group == ender.group;
-    let lines = settings.schedule.iter().filter(has_same_target);
+    let lines = settings.schedule.iter().filter(|line| has_same_target(line, ender));
     lines.clone().find(is_auction)?;
     let last_time = |line| Some((settings.clock_of_line(line)?.until(time - 1)?, line));
     let (began, previous) = lines.filter_map(last_time).max_by_key(|(time, _)| *time)?;
     is_auction(&previous).then_some(began)
 }
 
-pub(super) fn lines_without_zone(settings: &Config) -> Option<Doubt> {
+pub(super) fn lines_without_zone(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {
     let zone = settings.venue.time_zone.as_ref();
     let zone =
         zone.filter(|name| !["UTC", "Etc/UTC"].iter().any(|it| it.eq_ignore_ascii_case(name)))?;
     let bare = Vec::from_iter(settings.schedule.iter().filter(|line| line.time_zone.is_none()));
     bare.first()?;
-    let with_zone = |line: &ScheduleLine| {
-        let time_zone = line.time_zone.clone().or_else(|| Some(zone.clone()));
-        fields_of(&ScheduleLine { time_zone, ..line.clone() })
-    };
-    let by_hand = format!("give each line time_zone = \"{zone}\", or \"UTC\" if that is meant");
+    let with_zone =
+        |line: &ScheduleLine| ScheduleLine { time_zone: Some(zone.clone()), ..line.clone() };
+    let edit = format!("give each line time_zone = \"{zone}\", or \"UTC\" if that is meant");
     Some(Doubt {
         count: bare.len(),
         problem: format!(
             "the venue's zone is {zone}, but the schedule's lines at {} have none, and act in UTC",
             listed(bare.iter().map(|line| &line.time))
         ),
-        fix: match inline_tables("lines", settings.schedule.iter().map(with_zone).collect()) {
-            Some(lines) => format!("{by_hand}: `portcullis operate set schedule {lines}`"),
-            None => by_hand,
-        },
+        fix: fix_of_lines(setup, settings, &bare, &edit, with_zone),
     })
+}
+
+pub(super) fn ignored_holidays(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {
+    // In some zone, yesterday may not have ended.
+    let yesterday = Timestamp::from_nanosecond(setup.now.saturating_sub(NS_PER_DAY).into()).ok()?;
+    let yesterday = yesterday.to_zoned(TimeZone::UTC).date();
+    let holiday = settings.holidays().ok()?.into_iter().filter(|date| *date > yesterday).min()?;
+    let lines = &settings.schedule;
+    let weekly = Vec::from_iter(lines.iter().filter(|line| line.days.is_some()));
+    let opens_daily = |line: &&ScheduleLine| {
+        let is_daily = line.days.is_none() && line.dates.is_empty();
+        is_daily && !matches!(line.phase, Phase::Closed | Phase::Halted)
+    };
+    // Beside markets that have holidays, another may be meant to trade every day.
+    let is_meant_to_rest = |line: &&ScheduleLine| {
+        weekly.is_empty() || weekly.iter().any(|other| has_same_target(line, other))
+    };
+    let open = Vec::from_iter(lines.iter().filter(opens_daily).filter(is_meant_to_rest));
+    if open.is_empty() && weekly.is_empty() {
+        return Some(Doubt {
+            count: 1,
+            problem: format!(
+                "the holiday {holiday} closes nothing: only lines of the schedule that have `days` \
+                 rest on it, and there is none"
+            ),
+            fix: "set a schedule whose lines have `days`, or remove the holidays".into(),
+        });
+    }
+    open.first()?;
+    let with_days =
+        |line: &ScheduleLine| ScheduleLine { days: Some(EVERY_DAY.into()), ..line.clone() };
+    let edit = "give each of these lines `days`, even if that is all seven";
+    Some(Doubt {
+        count: open.len(),
+        problem: format!(
+            "the market opens on the holiday {holiday}, because the schedule's lines at {} have no \
+             `days`",
+            listed(open.iter().map(|line| &line.time))
+        ),
+        fix: fix_of_lines(setup, settings, &open, edit, with_days),
+    })
+}
+
+/// Says how to make an edit of the `wrong` lines: in the file if it has one, or else by a command.
+fn fix_of_lines(
+    setup: &Setup<'_>,
+    settings: &Config,
+    wrong: &[&ScheduleLine],
+    edit: &str,
+    edited: impl Fn(&ScheduleLine) -> ScheduleLine,
+) -> String {
+    if setup.has_any_in_file(Kind::Schedule, wrong) {
+        return format!("in the file's [[schedule]], {edit}; then restart");
+    }
+    let table = |line: &ScheduleLine| {
+        let is_wrong = wrong.iter().any(|other| std::ptr::eq(*other, line));
+        if is_wrong { fields_of(&edited(line)) } else { fields_of(line) }
+    };
+    match inline_tables("lines", settings.schedule.iter().map(table).collect()) {
+        Some(lines) => format!("{edit}: `portcullis operate set schedule {lines}`"),
+        None => edit.into(),
+    }
+}
+
+fn has_same_target(one: &ScheduleLine, other: &ScheduleLine) -> bool {
+    one.instrument == other.instrument && one.group == other.group
 }
 
 pub(super) fn open_after_close(setup: &Setup<'_>, settings: &Config) -> Option<Doubt> {

@@ -109,10 +109,30 @@ fn a_line_without_a_zone_is_named_if_the_venue_has_one() {
     let of = |zone: &str, more| {
         format!("{HEAD}time_zone = '{zone}'\n{}", line("09:30", "continuous", more))
     };
-    let fix = r#"'lines=[{phase="continuous", time="09:30", time_zone="Asia/Tokyo"}]'`"#;
+    let fix = r#"Fix: in the file's [[schedule]], give each line time_zone = "Asia/Tokyo""#;
     assert_warns(&of("Asia/Tokyo", ""), Topic::LinesWithoutZone, &[fix]);
     assert_silent(&of("Asia/Tokyo", "time_zone = 'UTC'"));
     assert_silent(&of("UTC", ""));
+}
+
+#[test]
+fn a_coming_holiday_is_named_if_the_market_opens_on_it() {
+    let of =
+        |date: &str, lines: &[&str]| format!("{HEAD}holidays = ['{date}']\n{}", lines.concat());
+    let week = "days = ['monday', 'friday']";
+    let daily_open = &line("09:00", "continuous", "");
+    let daily_close = &line("17:00", "closed", "");
+    let weekly_open = &line("09:00", "continuous", week);
+    let weekly_close = &line("17:00", "closed", week);
+    let opens =
+        ["opens on the holiday 2027-01-11", "lines at 09:00 have no", "file's [[schedule]]"];
+    assert_warns(&of("2027-01-11", &[daily_open, daily_close]), Topic::IgnoredHolidays, &opens);
+    assert_warns(&of("2027-01-11", &[daily_open, weekly_close]), Topic::IgnoredHolidays, &opens);
+    assert_warns(&of("2027-01-09", &[]), Topic::IgnoredHolidays, &["closes nothing"]);
+    assert_silent(&of("2027-01-11", &[weekly_open, daily_close]));
+    assert_silent(&of("2027-01-08", &[daily_open, daily_close]));
+    let always = &line("02:00", "continuous", "instrument = 'SHARE'");
+    assert_silent(&of("2027-01-11", &[weekly_open, weekly_close, always, SHARE]));
 }
 
 #[test]
@@ -148,7 +168,7 @@ fn a_rebate_is_named_if_an_auction_can_pay_it_and_the_venue_has_not_decided() {
 fn a_fee_is_named_if_no_instrument_can_charge_it() {
     let tier = |more: &str| format!("[[fee_tier]]\nmaker_ppm = 0\ntaker_ppm = 5\n{more}\n");
     let pair = format!("{PAIR}protection_bps = 1\n");
-    assert_warns(&format!("{HEAD}{SHARE}{}", tier("")), Topic::UnchargedFees, &["'tiers=[]'`"]);
+    assert_warns(&format!("{HEAD}{SHARE}{}", tier("")), Topic::UnchargedFees, &["from the file"]);
     let tiers = tier("") + &tier("fee_group = 'g'");
     assert_warns(&format!("{HEAD}{pair}{tiers}"), Topic::UnchargedFees, &["the group g"]);
     let of_group = format!("{HEAD}{pair}fee_group = 'g'\n{tiers}");
