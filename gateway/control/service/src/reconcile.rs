@@ -323,7 +323,10 @@ impl Catalog {
     /// What admin commands have changed in the entities of the last applied file.
     fn overridden(&self) -> Vec<Change> {
         let change = |(key, baseline): (&Key, &Document)| {
-            Some(Change::between(key, Some(&fields(baseline)), &self.store.get(key)?))
+            // A table that came after its entity has only the keys that it states.
+            let stated = fields(baseline);
+            let table = key.kind.normalize(&stated).unwrap_or(stated);
+            Some(Change::between(key, Some(&table), &self.store.get(key)?))
         };
         let changes = self.store.baseline.iter().filter_map(change);
         changes.filter(|change| !change.after.is_empty()).take(DRIFT_CHANGES_MAX).collect()

@@ -11,6 +11,7 @@ use anyhow::{Context, anyhow};
 use app::keys::key_at;
 use app::redaction::{TomlError, shown_place};
 use config::is_place;
+use config::partitions::remove_host_tables;
 use serde_json::Value;
 use service::credentials::entities_mut;
 use std::path::Path;
@@ -18,9 +19,7 @@ use std::path::Path;
 /// What a request has besides its tables.
 const ENVELOPE_BYTES_MAX: usize = 512;
 
-/// Tables and keys of a host's file that are not reference data.
-const HOST_TABLES: [&str; 8] =
-    ["host", "fix", "sbe", "tls", "fix_market_data", "feed", "log_stream", "cluster"];
+/// Keys of a host's file that are not reference data, although their tables are.
 const HOST_KEYS: [(Kind, &str); 3] =
     [(Kind::Venue, "comp_id"), (Kind::Venue, "partition"), (Kind::Limits, "event_slots")];
 
@@ -60,13 +59,12 @@ fn tables(file: &Path) -> anyhow::Result<Input> {
 }
 
 pub(super) fn parse_tables(text: &str) -> anyhow::Result<Fields> {
-    let table: toml::Table = text.parse().map_err(|error: toml::de::Error| {
+    let mut table: toml::Table = text.parse().map_err(|error: toml::de::Error| {
         anyhow!("{}", TomlError::new(text, error.span(), error.message()))
     })?;
+    let mut skipped = remove_host_tables(&mut table).map_err(|problem| anyhow!("{problem}"))?;
     let mut tables: Fields =
         table.into_iter().map(|(name, value)| (name, json_of(value))).collect();
-    let mut skipped: Vec<&str> =
-        HOST_TABLES.into_iter().filter(|name| tables.remove(*name).is_some()).collect();
     for (kind, name) in HOST_KEYS {
         skipped.extend(
             entities_mut(&mut tables, kind).filter_map(|fields| fields.remove(name).map(|_| name)),

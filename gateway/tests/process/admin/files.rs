@@ -86,3 +86,17 @@ fn a_merge_never_undoes_a_reload() {
     let audit = response(&venue, "audit").to_string();
     assert!(audit.contains("NEW19") && !audit.contains("closed"), "{audit}");
 }
+
+#[test]
+fn drift_lists_no_default_of_a_table_that_came_after_its_entity() {
+    let mut venue = start();
+    onboard(&venue);
+    done(&venue, &format!("create {WIDGET} protection_bps=100"));
+    let tables = "[[firm]]\nnumber = 70\n[[instrument]]\nsymbol = 'WIDGET'\ntick = '0.01'\n\
+                  lot = '1'\nquantity_max = '100'\nprice_max = '100'";
+    venue.configure(|config| config.merge(tables));
+    restart(&mut venue);
+    let overridden = done(&venue, "drift")["data"]["hosts"][0]["overridden"].take();
+    let [change] = &overridden.as_array().unwrap()[..] else { panic!("{overridden}") };
+    assert_eq!(change["after"], serde_json::json!({"protection_bps": 100}));
+}

@@ -185,3 +185,19 @@ fn a_deposit_in_either_partition_funds_an_account_of_the_file_in_both() {
         assert_eq!(rows[0]["funded"], true, "{account}");
     }
 }
+
+#[test]
+fn apply_takes_the_whole_file_of_a_host_with_partitions() {
+    let [one, _two] = start_both(&Setup::on(URING));
+    let file = one.directory().join("host.toml");
+    let apply = |text: &str| {
+        std::fs::write(&file, text).unwrap();
+        one.operate(&format!("--dry-run apply {}", file.display()))
+    };
+    let demo = config::partitions::demo_with_partitions(2);
+    let response = apply(&demo);
+    assert_eq!(response["ok"], true, "{response}");
+    assert!(!response["changes"].to_string().contains("\"partitions\""), "{response}");
+    let error = apply(&demo.replace("number = 2\nfix", "number = 3\nfix"))["error"].to_string();
+    assert!(error.contains("partition[0].number"), "{error}");
+}

@@ -27,6 +27,16 @@ pub fn generated_key_of(data: &Path) -> PathBuf {
     data.join("log-stream.key")
 }
 
+/// Leaves the tables of a host's file that are reference data, as partition 1 reads them. Returns the
+/// names of the others.
+///
+/// # Errors
+/// The key, problem and fix of a mistake in the `[[partition]]` tables.
+pub fn remove_host_tables(file: &mut toml::Table) -> Result<Vec<&'static str>, admin::Problem> {
+    overlay::remove_host_tables(file)
+        .map_err(|(key, problem, fix)| admin::Problem::new(key, problem, fix))
+}
+
 impl Config {
     /// Whether it is a partition that takes its reference data from partition 1.
     pub fn is_further_partition(&self) -> bool {

@@ -56,6 +56,18 @@ pub(super) fn texts(text: &str, data: Option<&Path>) -> Result<Vec<String>, Mist
     Ok(all.iter().map(Table::to_string).collect())
 }
 
+/// Removes the tables of the host and of its partitions, and returns their names.
+pub(super) fn remove_host_tables(file: &mut Table) -> Result<Vec<&'static str>, Mistake> {
+    let mut removed =
+        Vec::from_iter(HOST_TABLES.into_iter().filter(|it| file.remove(*it).is_some()));
+    if file.get("partition").is_some_and(Value::is_array) {
+        let overlays = take_overlays(file)?;
+        set_count(file, overlays.len() + 1)?;
+        removed.push("partition");
+    }
+    Ok(removed)
+}
+
 /// Removes the `[[partition]]` tables. Returns them without their numbers.
 fn take_overlays(base: &mut Table) -> Result<Vec<Table>, Mistake> {
     let mut overlays: Vec<Table> = tables_mut(base, "partition").map(std::mem::take).collect();
