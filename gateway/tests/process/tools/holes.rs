@@ -141,6 +141,30 @@ fn a_directory_that_has_lost_its_segments_never_opens_as_a_new_venue() {
 }
 
 #[test]
+fn a_new_venue_on_new_volumes_starts_and_can_be_copied() {
+    let mut primary = venue("disk", 10);
+    shell(&primary, "mkdir -p data/feed/lost+found data/sessions/lost+found");
+    primary.launch();
+    add_orders(&primary);
+    wait_until("a copy begins with files", || primary.has_snapshot());
+    let backup = venue("disk", 0);
+    Copy::start(&primary, &backup.data(), &["--once"]).wait();
+    assert!(backup.has_snapshot());
+}
+
+#[test]
+fn a_first_start_that_has_created_no_segment_can_be_repeated() {
+    let mut venue = venue("disk", 0);
+    // The limit on a file's size stands for a full disk.
+    let script = "trap '' XFSZ; ulimit -c 0; ulimit -f 8; exec timeout 60 \"$0\" serve venue.toml --data data";
+    let mut first = Command::new("sh");
+    first.args(["-c", script]).arg(program()).current_dir(venue.directory());
+    assert_has(&String::from_utf8(first.output().unwrap().stderr).unwrap(), "Free disk space");
+    assert!(venue.data().join("log.synced").exists());
+    venue.launch();
+}
+
+#[test]
 fn a_backup_that_a_signal_stops_fails() {
     let primary = with_orders("disk");
     let backup = venue("disk", 0);

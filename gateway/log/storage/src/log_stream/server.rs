@@ -4,6 +4,7 @@
 //! journal's files. So a slow follower costs its own connection and nothing else. Only committed
 //! batches are sent.
 
+use crate::derived::message_store::session_directories;
 use crate::derived::snapshots::{Snapshots, Unusable};
 use crate::identity::Identity;
 use crate::journal::{JournalReader, JournalReaders};
@@ -506,7 +507,7 @@ impl Stored {
             // copy's tools can read all of its files.
             let (segment, bytes) = self.journal.place(tail);
             self.send_file(to, &segment, Access::ReadDirect, Some(bytes))?;
-            for directory in RealDisk.list(&self.data.join("sessions"), "")? {
+            for directory in session_directories(&RealDisk, &self.data)? {
                 for message_store in RealDisk.list(&directory, ".out")? {
                     // A generation that is deleted meanwhile is one that no client can request.
                     match self.send_file(to, &message_store, Access::Read, None) {
@@ -516,7 +517,9 @@ impl Stored {
                 }
             }
             // Retention deletes the oldest, so the newest come first and the rest may be missing.
-            for history in RealDisk.list(&self.data.join("feed"), "")?.iter().rev() {
+            let mut histories = RealDisk.list(&self.data.join("feed"), "")?;
+            histories.retain(|path| !path.is_dir());
+            for history in histories.iter().rev() {
                 match self.send_file(to, history, Access::Read, None) {
                     Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                     sent => sent?,
