@@ -1,6 +1,9 @@
-//! Groups the commands in `portcullis --help`.
+//! Groups the commands in `portcullis --help`, and leads to the help of the operator's commands.
 
-use clap::Command;
+use clap::builder::StyledStr;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{ArgMatches, Command};
+use gateway::cli::operate;
 
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Try it, and test a client", &["demo", "sandbox", "certify", "simulate"]),
@@ -26,4 +29,35 @@ pub(crate) fn grouped(program: Command) -> Command {
         }
     }
     program.help_template(template + "\nOptions:\n{options}")
+}
+
+/// A command line.
+pub(crate) enum Parsed {
+    Run(ArgMatches),
+    /// `operate COMMAND -h`, without that option.
+    HelpOfOperate(ArgMatches),
+}
+
+/// Prints any other help or a mistake, and exits.
+pub(crate) fn parse(mut program: Command) -> Parsed {
+    let mut error = match program.try_get_matches_from_mut(std::env::args_os()) {
+        Ok(matches) => return Parsed::Run(matches),
+        Err(error) => error,
+    };
+    if error.kind() == ErrorKind::DisplayHelp {
+        let others = std::env::args_os().filter(|word| word != "-h" && word != "--help");
+        if let Ok(matches) = program.try_get_matches_from_mut(others)
+            && matches.subcommand_name() == Some("operate")
+        {
+            return Parsed::HelpOfOperate(matches);
+        }
+    }
+    if let Some(ContextValue::String(word)) = error.get(ContextKind::InvalidSubcommand)
+        && operate::is_command(word)
+    {
+        let tip = StyledStr::from(format!("the operator's command is `portcullis operate {word}`"));
+        error.remove(ContextKind::SuggestedSubcommand);
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip]));
+    }
+    error.exit()
 }

@@ -62,6 +62,33 @@ pub fn trades_of(
         .map(|(_, report)| report)
 }
 
+/// A trade that is kept and not busted.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct StandingTrade<'a> {
+    /// Nanoseconds UTC.
+    pub time: u64,
+    /// The index of the buyer's account.
+    pub buyer: u32,
+    /// The index of the seller's account.
+    pub seller: u32,
+    /// The buyer's report.
+    pub report: &'a ExecutionReportTrade,
+}
+
+/// The trade with this id, if it can still be busted.
+pub fn standing_trade(engine: &Engine, trade_id: u64) -> Option<StandingTrade<'_>> {
+    let kept = engine.trades.get(trade_id)?;
+    let [buyer, seller] = kept.owners.map(|owner| engine.owners.get(owner).account);
+    Some(StandingTrade { time: kept.time, buyer, seller, report: &kept.reports[0] })
+}
+
+/// The open order with this id, and the index of its account.
+pub fn open_order(engine: &Engine, id: OrderId) -> Option<(&Order, u32)> {
+    let order = engine.orders.get(engine.books.find(id)?);
+    Some((order, engine.owners.get(order.owner).account))
+}
+
 /// Whose orders are listed.
 #[derive(Clone, Copy, Debug)]
 pub enum OrdersOf {

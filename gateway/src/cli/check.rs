@@ -1,17 +1,15 @@
 //! `portcullis check`: whether a venue would start with a configuration.
 
+use crate::cli::check_calendar::Calendar;
 use crate::cli::check_host::shortages;
 use crate::cli::end_with_reader;
 use crate::server::startup::Assignment;
-use config::partitions::PartitionedFile;
-use config::{Change, Config, ConfigError};
+use config::partitions::{PartitionedFile, directory_of};
+use config::{Config, ConfigError};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use sys::threads::clock::utc_now_ns;
-
-/// Days that `--calendar` prints.
-const DAYS: u64 = 14;
 
 /// Validate a configuration file.
 ///
@@ -20,9 +18,13 @@ const DAYS: u64 = 14;
 pub struct CheckArgs {
     /// Configuration file (TOML).
     pub config: PathBuf,
-    /// Print the trading phase changes scheduled for the next two weeks.
+    /// Print the trading phase changes scheduled for the next two weeks. If the file has no schedule,
+    /// print those of the running venue.
     #[arg(long)]
     pub calendar: bool,
+    /// Data directory of the venue, if `serve` gets this option too.
+    #[arg(long, value_name = "DIR")]
+    pub data: Option<PathBuf>,
     /// Print JSON.
     #[arg(long)]
     pub json: bool,
@@ -40,13 +42,15 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
         Err(error) => Err(vec![error]),
     };
     match checked {
-        Ok(configs) => {
+        Ok(mut configs) => {
+            if let Some(data) = &args.data {
+                for (number, config) in (1..).zip(&mut configs) {
+                    config.host.data = directory_of(data, number);
+                }
+            }
             for (config, threads) in configs.iter().zip(Assignment::preview(&configs)) {
-                let changes = match args.calendar {
-                    true => Some(config.phase_changes(utc_now_ns(), DAYS)?),
-                    false => None,
-                };
-                print_valid(config, threads, configs.len() > 1, changes.as_deref(), args.json);
+                let calendar = args.calendar.then(|| Calendar::of(config)).transpose()?;
+                print_valid(config, threads, configs.len() > 1, calendar.as_ref(), args.json);
             }
             Ok(ExitCode::SUCCESS)
         }
@@ -61,7 +65,7 @@ fn print_valid(
     config: &Config,
     threads: Result<Assignment, ConfigError>,
     has_siblings: bool,
-    changes: Option<&[Change]>,
+    calendar: Option<&Calendar>,
     as_json: bool,
 ) {
     let is_own =
@@ -102,8 +106,11 @@ fn print_valid(
         if let Some(plan) = plan {
             reported["cpus"] = json!(plan);
         }
-        if let Some(changes) = changes {
+        if let Some(Calendar { changes, note, .. }) = calendar {
             reported["calendar"] = json!(changes);
+            if let Some(note) = note {
+                reported["calendar_note"] = json!(note);
+            }
         }
         println!("{reported}");
         return;
@@ -114,14 +121,8 @@ fn print_valid(
     if let Some(plan) = plan {
         println!("CPUs on this host: {plan}");
     }
-    for Change { time, local, phase, instrument } in changes.unwrap_or_default() {
-        let phase = json!(phase);
-        let phase = phase.as_str().unwrap_or("");
-        let of = instrument.as_deref().unwrap_or("all");
-        println!("{local:<26}  {time}  {phase:<18}  {of}");
-    }
-    if changes.is_some_and(<[Change]>::is_empty) {
-        println!("no [[schedule]] acts in the next two weeks");
+    if let Some(calendar) = calendar {
+        calendar.print();
     }
 }
 

@@ -37,7 +37,8 @@ pub enum Approvable {
 }
 
 impl Approvable {
-    fn read(slot: &[u8]) -> Option<Self> {
+    /// `None`: the command in this slot never needs one.
+    pub fn read(slot: &[u8]) -> Option<Self> {
         let post = j::LedgerPost::read(slot).map(Self::Post);
         post.or_else(|_| j::LedgerReverse::read(slot).map(Self::Reverse))
             .or_else(|_| j::Transfer::read(slot).map(Self::Transfer))

@@ -1,6 +1,7 @@
 //! Problems as responses show them, and those that an engine's state reveals.
 
 use crate::inspect::VenueStatus;
+use crate::market_state::MarketState;
 use engine::Engine;
 use engine::rules::market::extension::{extended_price, is_extended_by_range, waits_for_operator};
 use engine::rules::skipped_ids::possible_loss;
@@ -48,12 +49,14 @@ pub struct StatusWithProblems {
     pub current_problems: Vec<CurrentProblem>,
     /// What `timings` depend on, as text: the durability, and whether the build is unoptimised.
     pub timing_conditions: Option<String>,
+    /// The phases of this partition's instruments, the most common first; null: they are unknown.
+    pub markets: Option<Vec<MarketState>>,
 }
 
 impl StatusWithProblems {
     /// Both in one response.
     pub fn new(status: VenueStatus, current_problems: Vec<CurrentProblem>) -> Self {
-        Self { status, current_problems, timing_conditions: None }
+        Self { status, current_problems, timing_conditions: None, markets: None }
     }
 }
 

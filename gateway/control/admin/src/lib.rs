@@ -33,6 +33,7 @@ pub mod envelope;
 pub mod import;
 pub mod inspect;
 pub mod key_restrictions;
+pub mod market_state;
 pub mod order_numbers;
 pub mod partitions;
 pub mod properties;

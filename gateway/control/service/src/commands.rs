@@ -127,12 +127,12 @@ impl Core {
         let (header, command, problems) =
             self.io.work_if(may_hash_passwords || parsed.is_large, prepare).await?;
         let header = Header { sharing, ..header };
-        match command {
+        let response = match command {
             Command::Create(..) | Command::Set(..) | Command::Apply(_) | Command::Import(_) => {
                 let draft = move |catalog: &Catalog, engine: &Engine| {
                     catalog.draft(&command, problems, engine)
                 };
-                self.change(header, request.dry_run, draft).await
+                return self.change(header, request.dry_run, draft).await;
             }
             Command::Position(set) => self.set_positions(header, request.dry_run, set).await,
             Command::CancelOrder(_)
@@ -152,7 +152,11 @@ impl Core {
             | Command::Bust(_)
             | Command::Disconnect(_)
             | Command::Sequence(_) => self.act(request, header, command).await,
+        }?;
+        if !request.dry_run {
+            return Ok(response);
         }
+        self.with_effects(response, parsed.command().expect("it is a command")).await
     }
 
     /// Rejects a command that the caller's role does not permit.

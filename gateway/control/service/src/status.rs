@@ -4,11 +4,12 @@
 use crate::operator::cluster::Overview;
 use crate::operator::host::{HealthRow, HostReply};
 use crate::request::Message;
-use crate::{Core, Handled};
+use crate::{Catalog, Core, Handled, markets};
 use admin::Fields;
 use admin::current_problems::StatusWithProblems;
 use admin::entity::fields_of;
 use admin::inspect::{Follower, Usage, VenueStatus};
+use admin::market_state::MarketState;
 use admin::reference::Role;
 use engine::Engine;
 use serde_json::json;
@@ -26,6 +27,8 @@ impl Core {
         let (followers, unreported_hosts) = self.all_followers().await;
         let health = self.health().await;
         let usage = self.io.on_engine(ENGINE_QUERY_TIMEOUT, |_, engine| usage(engine)).await;
+        // An engine that has not answered would make the status wait twice.
+        let markets = if usage.is_some() { self.markets().await } else { None };
         let host = &self.fixed.host;
         let status = VenueStatus {
             caller,
@@ -46,7 +49,17 @@ impl Core {
         };
         let mut status = StatusWithProblems::new(status, problems);
         status.timing_conditions = Some(self.timing_conditions());
+        status.markets = markets;
         status
+    }
+
+    /// `None`: the engine has not answered in time.
+    async fn markets(&self) -> Option<Vec<MarketState>> {
+        let now = self.fixed.host.utc_ns();
+        let states = move |catalog: &mut Catalog, engine: &Engine| {
+            markets::states(engine, &catalog.store.settings(&catalog.fixed.config), now)
+        };
+        self.io.on_engine(ENGINE_QUERY_TIMEOUT, states).await
     }
 
     /// Each of them can multiply the latency.
@@ -64,7 +77,8 @@ impl Core {
     pub(crate) async fn status_line(&self) -> Handled<HostReply> {
         let health = HealthRow::of(&self.leading().ok_or_else(|| self.not_leader())?.health);
         let consumers = self.on_host(|host| host.consumers().ok()).await;
-        Ok(HostReply::Status { health, consumers, problems: self.problems_of_venue().await })
+        let problems = self.problems_of_venue().await;
+        Ok(HostReply::Status { health, consumers, problems, markets: self.markets().await })
     }
 
     /// `None`: this host does not lead.

@@ -1,6 +1,7 @@
 //! `portcullis operate`: sends an admin request to any host of a venue and prints the response.
 
 mod export;
+mod help;
 mod import;
 mod input;
 mod parts;
@@ -11,6 +12,7 @@ use crate::cli::end_with_reader;
 use admin::envelope::{Operation, Relay, Request};
 use admin::{Caller, Response};
 use config::partitions::{PARTITIONS_MAX, directory_of};
+pub use help::is_command;
 use input::Input;
 use sbe_schemas::types::AdminResult;
 use serde_json::{Value, json};
@@ -22,7 +24,7 @@ const EXIT_UNKNOWN: u8 = 3;
 
 /// Administer a running venue: reference data, funds, trading phases, status, cluster.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = include_str!("help.txt"))]
+#[command(after_help = help::TEXT)]
 pub struct OperateArgs {
     /// Data directory of any running host of the venue.
     #[arg(long, value_name = "DIR", default_value = "portcullis-data")]
@@ -76,6 +78,14 @@ impl Partitions {
 }
 
 impl OperateArgs {
+    /// The request for the help of its command.
+    #[must_use]
+    pub fn for_help(mut self) -> Self {
+        let command = self.words.iter().flat_map(|words| words.split_whitespace()).next();
+        self.words = ["help"].into_iter().chain(command).map(str::to_owned).collect();
+        self
+    }
+
     /// The same with the directory whose socket gets the request.
     fn routed(&self) -> Self {
         let Partitions::One(number) = self.partition else { return self.clone() };
@@ -98,6 +108,10 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         [line] => line.split_whitespace().collect(),
         arguments => arguments.iter().map(String::as_str).collect(),
     };
+    if let ["help", command @ ..] = &arguments[..] {
+        end_with_reader();
+        return help::run(command.first().copied());
+    }
     if let ["fields", kind] = arguments[..] {
         let kind = admin::words::kind(kind)?;
         end_with_reader();
@@ -154,7 +168,11 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
                 super::venue_problems::print(&problems);
             }
         }
-        return Ok(fail(args, &response));
+        let code = fail(args, &response);
+        if !args.json {
+            advise(arguments.first().unwrap_or(&""), &response);
+        }
+        return Ok(code);
     }
     if args.json {
         println!("{response}")
@@ -162,6 +180,14 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         print::response(&operation, &response)?
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// The venue decides what a command is, since it may be of a later release.
+fn advise(first_word: &str, response: &Value) {
+    let error = response["error"].as_str().unwrap_or_default();
+    if error.contains("is not a command") || !is_command(first_word) {
+        eprint!("{}", help::advice(first_word).unwrap_or_default());
+    }
 }
 
 fn caller() -> Caller {

@@ -5,11 +5,16 @@ use crate::cli::venue_problems;
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT};
 use admin::audit_entry::{AuditEntry, ValueChange};
 use admin::envelope::Operation;
+use admin::market_state::MarketState;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
 use admin::{Fields, Kind, Query};
 use serde::Deserialize;
 use serde_json::Value;
+
+/// Lines that `status` has for the phases, and the symbols in each.
+const MARKETS_MAX: usize = 5;
+const SYMBOLS_MAX: usize = 3;
 
 /// Prints a successful response.
 pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Result<()> {
@@ -26,6 +31,7 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
         } else if is_status(operation) {
             venue_problems::print(&venue_problems::of_earlier_release(&response["rows"][0]));
         }
+        print_markets(&Option::<Vec<_>>::deserialize(&response["markets"])?.unwrap_or_default());
         print_table(columns, response);
     } else if let Some(added) = response["added"].as_array()
         && response["dry_run"] != true
@@ -54,6 +60,22 @@ pub(super) fn warnings(response: &Value) {
     }
 }
 
+/// On standard error, like the problems: scripts read the table.
+fn print_markets(markets: &[MarketState]) {
+    for MarketState { instruments, symbols, text, .. } in markets.iter().take(MARKETS_MAX) {
+        let named = &symbols[..symbols.len().min(SYMBOLS_MAX)];
+        let more = match instruments - named.len() {
+            0 => String::new(),
+            count => format!(" and {count} more"),
+        };
+        eprintln!("{text} ({}{more})", named.join(", "));
+    }
+    let others: usize = markets.iter().skip(MARKETS_MAX).map(|market| market.instruments).sum();
+    if others > 0 {
+        eprintln!("… and {others} more instruments; see --json");
+    }
+}
+
 fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
     use admin::command::Command::{Apply, Set};
     let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?.unwrap_or_default();
@@ -74,6 +96,8 @@ fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
     if let Some(more) = response["changes_omitted"].as_u64() {
         println!("… and {more} more changes");
     }
+    let effects = response["data"]["effects"].as_array().into_iter().flatten();
+    effects.filter_map(Value::as_str).for_each(|effect| println!("effect: {effect}"));
     let repeated = if response["repeated"] == true { " (earlier; not executed again)" } else { "" };
     match (response["dry_run"] == true, response["affected"].as_u64().unwrap_or(0)) {
         (true, 0) if !repeated.is_empty() => println!("dry run: it is booked already"),

@@ -32,7 +32,14 @@ fn a_bust_and_an_approval_fetch_their_funds_and_a_chargeback_stops_orders() {
     seller.send("D", &bid("a", "ETH-USD").replace("54=1", "54=2"));
     let trade = buyer.expect("150=F").number("527");
     two.operate_ok("ledger transfer 1 ETH from=1/ANN to_partition=1 reference=c");
+    let effect = |command: &str| {
+        one.operate_ok(&format!("--dry-run {command}"))["data"]["effects"][0].to_string()
+    };
+    assert!(effect(&format!("bust {trade}")).contains("1/ANN bought 1 ETH-USD"));
     one.operate_ok(&format!("bust {trade}"));
+    // All of that money is in partition 2.
+    let withdrawal = effect("ledger withdrawal 12 USD from=1/ANN reference=dry");
+    assert!(withdrawal.contains("1/ANN would have 18 USD, with 18 available"), "{withdrawal}");
 
     one.operate_ok(&format!("reverse {card}"));
     buyer.send("D", &(bid("b", "ETH-USD") + "1=ANN|"));

@@ -325,6 +325,19 @@ pub enum Phase {
 }
 
 impl Phase {
+    /// The phase with this value of the engine.
+    pub const fn of(known: types::Phase) -> Self {
+        match known {
+            types::Phase::Closed => Self::Closed,
+            types::Phase::PreOpen => Self::PreOpen,
+            types::Phase::OpeningAuction => Self::OpeningAuction,
+            types::Phase::Continuous => Self::Continuous,
+            types::Phase::VolatilityAuction => Self::VolatilityAuction,
+            types::Phase::ClosingAuction => Self::ClosingAuction,
+            types::Phase::Halted => Self::Halted,
+        }
+    }
+
     /// The engine's value.
     pub const fn known(self) -> types::Phase {
         match self {

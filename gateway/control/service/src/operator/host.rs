@@ -4,6 +4,7 @@ use crate::Host;
 use crate::operator::cluster::Overview;
 use acceptors::back_pressure::Health;
 use admin::current_problems::CurrentProblem;
+use admin::market_state::MarketState;
 use serde::Serialize;
 use serde_json::{Value, json};
 use storage::log_stream::consumers::ConsumerStatus;
@@ -17,6 +18,8 @@ pub enum HostReply {
         /// `None`: they cannot be read.
         consumers: Option<Vec<ConsumerStatus>>,
         problems: Vec<CurrentProblem>,
+        /// `None`: the engine has not answered in time.
+        markets: Option<Vec<MarketState>>,
     },
     Consumers(Vec<ConsumerStatus>),
     Timings {
@@ -31,10 +34,11 @@ impl HostReply {
         match self {
             Self::Done => json!({"ok": true, "result": "Done"}),
             Self::Failed(error) => json!({"ok": false, "error": error}),
-            Self::Status { health, consumers, problems } => {
+            Self::Status { health, consumers, problems, markets } => {
                 let mut table = health.table();
                 table["current_problems"] = json!(problems);
                 table["consumers"] = json!(consumers);
+                table["markets"] = json!(markets);
                 table
             }
             Self::Consumers(rows) => {

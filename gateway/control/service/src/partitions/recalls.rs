@@ -198,9 +198,9 @@ impl Core {
                 return Ok(Prepared::Here(Some(turn)));
             } else if request.dry_run {
                 let warnings = Vec::from_iter(needs.needs_approval.then(|| NEEDS_APPROVAL.into()));
-                return Ok(Prepared::Decided(
-                    Response { warnings, ..Response::of(AdminResult::Done) }.into(),
-                ));
+                let response = Response { warnings, ..Response::of(AdminResult::Done) };
+                let response = self.with_effects(response, &request.command).await?;
+                return Ok(Prepared::Decided(response.into()));
             }
             for (key, recall) in needs.recalls {
                 self.recall(key, &recall).await?;

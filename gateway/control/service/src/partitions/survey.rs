@@ -5,6 +5,7 @@ use super::messages::SurveyRequest;
 use super::reads::Read;
 use super::source::PARTITION_TIMEOUT;
 use crate::actions::{ledger_post, padded};
+use crate::effects::Funds;
 use crate::request::Message as PeerMessage;
 use crate::{Core, Handled};
 use admin::Response;
@@ -194,6 +195,20 @@ impl Core {
         let mut survey = self.ask_first_partition(request).await.unwrap_or_else(down);
         survey.parts.push(self.inquire_here(inquiry).await?);
         Ok(survey)
+    }
+
+    /// What the whole venue has of an asset in an account, or why a partition is missing.
+    pub(crate) async fn funds_in_all_partitions(
+        &self,
+        account: u32,
+        asset: &str,
+    ) -> Handled<Result<Funds, String>> {
+        let own = self.partitions().map_or(FIRST, |(own, _)| own);
+        let name = self.on_engine(move |_, engine| AccountName::of(engine, account)).await?;
+        let survey = self.survey(own, Inquiry { accounts: vec![name], entry: None }, false).await?;
+        let sum = sum_holdings(&survey.parts, 0).get(asset).copied().unwrap_or_default();
+        let funds = Funds { total: sum.booked, available: sum.booked - sum.reserved };
+        Ok(survey.absence.map_or(Ok(funds), Err))
     }
 
     async fn ask_first_partition(&self, request: SurveyRequest) -> Option<Survey> {

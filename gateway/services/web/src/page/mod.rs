@@ -77,7 +77,7 @@ pub const FILES: &[File] = files! {
         "trading/history.js" "trading/own-fills.js" "trading/history-export.js"
         "trading/history-bar.js" "trading/shortcuts.js" "common/focus.js" "trading/listing.js"
         "console/views/order-search.js" "console/views/order.js"
-        "console/views/account-activity.js" "console/partitions.js" "trading/balances.js"
+        "console/views/account-activity.js" "console/partitions.js" "trading/balances.js" "trading/next-phase.js"
         "console/problems.js" "console/schedule.js" "console/forms/schedule.js"
         "console/forms/schedule-row.js" "console/forms/rows.js" "console/fees.js"
         "console/forms/fees.js" "console/holidays.js" "console/forms/holidays.js";

@@ -16,6 +16,7 @@ pub mod general;
 pub mod limits;
 pub mod market_data;
 pub mod parameters;
+mod phases;
 pub mod private;
 mod rejections;
 pub mod tickers;

@@ -33,3 +33,19 @@ export function shortDateTime(time) {
 
 /** @param {number | string} time */
 export const dateTime = (time) => `${date(time)} ${clock(time)}`;
+
+/** Within so many days, a weekday says which day is meant. */
+const WEEKDAY_MS_MAX = 6 * 86_400_000;
+
+/**
+ * A coming time: `today at 17:30`, `on Monday at 08:50`, or `on Monday 2027-01-11 at 08:50`.
+ * @param {number} time
+ */
+export function dayAndTime(time) {
+  const now = Date.now();
+  const timeOfDay = clock(time).replace(/:00$/, "");
+  if (date(time) === date(now)) return `today at ${timeOfDay}`;
+  const weekday = new Date(time).toLocaleDateString("en", { weekday: "long" });
+  const day = time - now < WEEKDAY_MS_MAX ? weekday : `${weekday} ${date(time)}`;
+  return `on ${day} at ${timeOfDay}`;
+}

@@ -5,6 +5,7 @@ import { get } from "../common/rest.js";
 import { element, facts, h, setChildren, setText, sleep } from "../shared.js";
 import { on } from "./events.js";
 import { market } from "./market.js";
+import { startNextPhase } from "./next-phase.js";
 
 /** @type {Record<string, string>} */
 const PHASES = { PRE_TRADING: "Pre-open", AUCTION_MATCH: "Auction", HALT: "Halted", BREAK: "Closed" };
@@ -77,6 +78,7 @@ async function pollAuction() {
 }
 
 export function startHeader() {
+  startNextPhase();
   element("outage").before(auctionBanner);
   pollAuction();
   on(["instrument", "phase"], showInstrument);

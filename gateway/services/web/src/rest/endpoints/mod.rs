@@ -9,7 +9,7 @@ use super::private::{
     PrivateRequest, account, amend, cancels, lists, operator, orders, payloads, queries, transfer,
     wallet,
 };
-use super::{general, market_data, tickers};
+use super::{general, market_data, phases, tickers};
 use crate::App;
 use crate::admission::Lane;
 use crate::json::{Empty, OneOrMany, TimeUnit};
@@ -177,6 +177,8 @@ pub static ENDPOINTS: &[Endpoint] = endpoints! {
         Public(market_data::average_price, 2): market_data::SymbolRequest => market_data::AveragePrice;
     GET "auction" "auction" "Indicative price of the current auction"
         Public(market_data::auction, 2): market_data::SymbolRequest => market_data::Auction;
+    GET "phase" "phase" "Trading phase, and the next one of the schedule"
+        Public(phases::phase, 2): market_data::SymbolRequest => phases::Phases;
     GET "ticker/24hr" "ticker.24hr" "Statistics of 24 hours"
         Public(tickers::day, tickers::TickerRequest::day_weight): tickers::TickerRequest => OneOrMany<tickers::Ticker>;
     GET "ticker/tradingDay" "ticker.tradingDay" "Statistics since midnight UTC"

@@ -1,5 +1,7 @@
 """Part of `browser_trade.py`: the page follows changes of instruments without polling."""
 
+from datetime import UTC, datetime, timedelta
+
 from browser_rig import PUBLIC, administer, click, expect_toast, place
 from playwright.sync_api import expect
 
@@ -19,6 +21,19 @@ SHUTDOWN = """() => sockets.forEach((socket) => {
 })"""
 
 
+def check_next_phase(page):
+    day = datetime.now(UTC) + timedelta(days=3)
+    line = {"time": "08:50", "dates": [f"{day:%F}"], "phase": "opening-auction", "instrument": "ACME"}
+    administer("PATCH", "schedule", {"lines": [line]})
+    while not page.request.get(f"http://{PUBLIC}/api/v3/phase?symbol=ACME").json()["nextPhase"]:
+        page.wait_for_timeout(50)
+    administer("POST", "phase", {"instrument": "ACME", "phase": "closed"})
+    expect(page.locator("#next-phase")).to_have_text(f"Closed. Opening auction on {day:%A} at 08:50")
+    administer("PATCH", "schedule", {"lines": []})
+    administer("POST", "phase", {"instrument": "ACME", "phase": "continuous"})
+    expect(page.locator("#next-phase")).to_be_hidden()
+
+
 def check_listing(open_page):
     """Afterwards, ACME has another name."""
     page = open_page(f"{PUBLIC}/#ACME")
@@ -36,6 +51,8 @@ def check_listing(open_page):
     expect(page.locator("#phase")).to_be_hidden()
     page.wait_for_event("request", lambda sent: sent.url.endswith("/ready"))
     assert not [url for url in urls if "exchangeInfo" in url], urls
+
+    check_next_phase(page)
 
     with page.expect_response(lambda response: "exchangeInfo" in response.url) as reloaded:
         administer("PATCH", "instruments/ACME", {"quantity_max": "50"})

@@ -1,5 +1,5 @@
-// The overview: problems, waiting approvals, throughput and latency, the cluster's hosts, the log's
-// consumers and connections, and the links between partitions.
+// The overview: problems, trading phases, waiting approvals, throughput and latency, the cluster's
+// hosts, the log's consumers and connections, and the links between partitions.
 
 import { createTable } from "../../common/table.js";
 import { tabs } from "../../common/tabs.js";
@@ -67,6 +67,12 @@ function tiles() {
   ];
 }
 
+/** @param {{symbols: string[], instruments: number}} market */
+function instrumentsOf({ symbols, instruments }) {
+  const others = instruments - symbols.length;
+  return symbols.join(", ") + (others > 0 ? ` and ${number(others)} more` : "");
+}
+
 const lagBehind = (/** @type {number} */ sequence) => Math.max(monitor.status.sequence - sequence, 0);
 
 /** The named consumers, for which the venue retains its log. */
@@ -103,6 +109,10 @@ const canReopen = () =>
   monitor.problems.some(({ kind, partition }) => kind === "RecoveryLasts" && [1, partition].includes(monitor.partition));
 
 function createTables() {
+  const markets = createTable("Trading phases", [
+    { ...textColumn("Now and next", "text"), style: "wrapped" },
+    { title: "Instruments", style: "wrapped", cell: instrumentsOf },
+  ]);
   const hosts = createTable("Hosts", [
     textColumn("Host", "name"),
     { title: "State", cell: ({ state, unfit }) => h("span", {}, badge(state), unfit && badge(unfit, "bad")) },
@@ -133,7 +143,7 @@ function createTables() {
     numberColumn("Total sent", "queued"),
     numberColumn("Total received", "received"),
   ]);
-  return { hosts, consumers, connections, links, events };
+  return { markets, hosts, consumers, connections, links, events };
 }
 
 /** @type {import("../router.js").View} */
@@ -157,7 +167,8 @@ export function overview({ signal }) {
     signal,
   });
   const caption = h("small", { class: "chart-caption muted" });
-  const { hosts, consumers, connections, links, events } = createTables();
+  const { markets, hosts, consumers, connections, links, events } = createTables();
+  const phases = card("Trading phases", markets.element);
   const problems = createProblemList();
   const summary = h("div", { class: "tiles" });
   const health = columns(
@@ -171,6 +182,8 @@ export function overview({ signal }) {
   const show = () => {
     problems.show(monitor.problems);
     setChildren(summary, ...tiles(), approvals);
+    phases.hidden = !monitor.status.markets?.length;
+    markets.show(monitor.status.markets ?? []);
     hosts.show(hostRows());
     consumers.show(consumerRows(), consumerRows().length ? "" : "None");
     const unreported = monitor.status.unreported_hosts?.join(", ");
@@ -181,7 +194,7 @@ export function overview({ signal }) {
     events.show(monitor.events, monitor.events.length ? "" : "No failover or problem since you logged in");
     links.show(monitor.links);
     const isStale = monitor.isStale || monitor.partition !== singlePartition();
-    for (const part of [summary, health]) part.classList.toggle("stale", isStale);
+    for (const part of [phases, summary, health]) part.classList.toggle("stale", isStale);
     reopen.hidden = isStale || !canReopen();
     throughput.redraw();
     latency.redraw();
@@ -213,5 +226,5 @@ export function overview({ signal }) {
   const charts = columns(card("Throughput", throughput.element), latencyCard);
   const source = isPartitioned() && badge(`figures of partition ${singlePartition()}`, "");
   const title = heading("Overview", [source], reopen, spans);
-  return [title, problems.element, summary, charts, health, card("Events", events.element)];
+  return [title, problems.element, phases, summary, charts, health, card("Events", events.element)];
 }
