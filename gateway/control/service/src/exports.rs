@@ -1,8 +1,8 @@
 //! Serves an export whole, or in pages that all have the state of its first.
 
 use crate::{Core, Handled};
+use admin::Response;
 use admin::envelope::ExportPage;
-use admin::{Fields, Response};
 use config::planning::export::Export;
 use sbe_schemas::types::AdminResult;
 use std::sync::Arc;
@@ -37,7 +37,7 @@ impl Core {
             );
             return Ok(Response::rejected(AdminResult::Invalid, error));
         }
-        let response = self.io.work(move || response_with(export.tables(0..export.count())));
+        let response = self.io.work(move || Response::data(export.tables(0..export.count())));
         Ok(response.await)
     }
 
@@ -65,7 +65,7 @@ impl Core {
         let tables = move || {
             let mut tables = export.tables(first..end);
             tables.extend(next.map(|next| ("next".into(), next.into())));
-            response_with(tables)
+            Response::data(tables)
         };
         Ok(self.io.work(tables).await)
     }
@@ -95,8 +95,4 @@ impl Core {
         let error = "after is not the `next` of an open export. A failover or a pause of two minutes ends one; start again";
         Ok(found.ok_or_else(|| Response::rejected(AdminResult::Invalid, error))?)
     }
-}
-
-fn response_with(tables: Fields) -> Response {
-    Response { warnings: Vec::from_iter(Export::warning(&tables)), ..Response::data(tables) }
 }

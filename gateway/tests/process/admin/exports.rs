@@ -63,8 +63,7 @@ fn an_account_that_waits_for_its_first_deposit_is_not_exported_as_one_on_credit(
     let accounts = "[[account]]\nfirm = 1\nname = 'WAITS'\n\
                     [[account]]\nfirm = 1\nname = 'CREDIT'\nfunded = false";
     let first = small(URING).merge(accounts).remove("account[CLIENT7]").start();
-    let warning = String::from_utf8(run(&first, "export").stderr).unwrap();
-    assert!(warning.contains("creates them: 1/WAITS, 7/CLIENT7."), "{warning}");
+    assert!(run(&first, "export").stdout.starts_with(b"# The accounts without `funded`"));
     let apply = format!("apply {}", export_to_file(&first));
     assert_eq!(done(&first, &apply)["changes"], Value::Null);
     assert!(bids(&mut first.log_on("CLIENT7"), "BTC-USD", "1"));

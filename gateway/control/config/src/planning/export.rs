@@ -184,21 +184,6 @@ impl Export {
         tables
     }
 
-    /// The warning for these tables, if `apply` would give some of their accounts balance checks.
-    pub fn warning(tables: &Fields) -> Option<String> {
-        let accounts = tables.get(Kind::Account.table())?.as_array()?;
-        let waiting = accounts.iter().filter(|account| account.get("funded").is_none());
-        let ids = Vec::from_iter(
-            waiting.filter_map(|it| Some(Key::of(Kind::Account, it.as_object()?).id)),
-        );
-        ids.first()?;
-        Some(format!(
-            "these accounts get balance checks with their first deposit, but at once in a venue \
-             where `apply` creates them: {}. To trade on credit there, state funded = false",
-            crate::review::listed(ids.iter())
-        ))
-    }
-
     fn make_effective(&self, account: &mut Fields, state: &AccountState) {
         let has_ended = |plan: &Value| plan.as_str().is_some_and(|it| !self.fee_plans.contains(it));
         account.retain(|name, value| name != "fee_plan" || !has_ended(value));
