@@ -2,6 +2,7 @@
 
 import platform
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -33,13 +34,16 @@ def of_block(main: Path, block: str) -> str:
 
 
 def derived_table(header: Sequence[str], rows: Sequence[tuple[Sequence[str], str | None]]) -> str:
-    """Each row comes with the CPU of its source, or None if it has no figure. Several CPUs get a column."""
-    names = {name for _, name in rows if name}
-    if len(names) > 1:
-        table = tables.table([*header, "CPU"], ([*cells, name or "–"] for cells, name in rows))
-        return f"{table}\n\n{NOT_COMPARABLE}"
-    table = tables.table(header, (cells for cells, _ in rows))
-    return with_note(table, names.pop()) if names else table
+    """Each row comes with the CPU of its source, or None if it has no figure. The note names the commonest."""
+    counts = Counter(name for _, name in rows if name)
+    if not counts:
+        return tables.table(header, (cells for cells, _ in rows))
+    [(usual, _)] = counts.most_common(1)
+    labelled = (cells if name in (usual, None) else [f"{cells[0]} ({name})", *cells[1:]] for cells, name in rows)
+    table = tables.table(header, labelled)
+    if len(counts) == 1:
+        return with_note(table, usual)
+    return f"{with_note(table, f'{usual}, unless a row names another')} {NOT_COMPARABLE}"
 
 
 def with_summary(table: str, cpus: Mapping[str, str]) -> str:

@@ -74,12 +74,11 @@ def parts(main: Path) -> Iterator[tuple[str, Limit | None, str]]:
     yield "FIX market data, best prices, one subscriber", slowest_thread(main, "single", "market-data"), own_ports
     yield "WebSocket streams", web_cpu(main, web.MESSAGE_CPU, "message"), "More web gateways; streams of 1 s"
 
-    writers = "Partitions: each has a writer, which needs its own cores"
     for name in ("PostgreSQL", "SQLite"):
         yield f"{name}, `plain`", database(main, name, "plain"), "The [`compact` layout](databases.md#layouts)"
-        yield f"{name}, `compact`", database(main, name, "compact"), writers
+        yield f"{name}, `compact`", database(main, name, "compact"), "Partitions"
     for name in ("Redis", "Kafka", "Archive"):
-        yield name, store(main, name), writers
+        yield name, store(main, name), "Partitions"
 
     yield "Web gateway: REST orders", web_orders(main), "More web gateways"
     remedy = "A faster core. Every instance applies the whole log"

@@ -116,8 +116,9 @@ class ModelHost(Planted):
         self.assertIn("| FIX, process | 10 ms | 60 000 | 1500 | 7500 | 30 | 1 | 62 800 | tail latency |", block)
         self.assertIn("| FIX, process | 1 ms | 20 000 | 134 | 670 | 10 | 0 | 22 100 | tail latency |", block)
         self.assertIn("runs of 10 s and no snapshots", " ".join(block.split()))
+        self.assertNotIn("Computed", block)
         limits = page.content(self.page, "limits")
-        self.assertRegex(limits, r"within 10 ms \| 60 000 \| Tail latency: the p99 is 7.5 ms .* \| Model 9 \|")
+        self.assertRegex(limits, r"within 10 ms \(Model 9\) \| 60 000 \| Tail latency: the p99 is 7.5 ms ")
         self.assertIn(cpu.NOT_COMPARABLE, limits)
         readme = (self.root / "README.md").read_text()
         self.assertIn("highest rate with p99 within 10 ms | 60 000 requests/s |", readme)
@@ -181,7 +182,8 @@ class CpuNote(Planted):
         with patch.object(cpu, "CPUINFO", cpuinfo):
             self.assertEqual(cpu.model(), "Big CPU @ 2.00GHz")
 
-    def test_a_derived_table_has_a_column_only_for_several_cpus(self) -> None:
+    def test_a_derived_table_names_only_an_unusual_cpu_in_its_row(self) -> None:
         rows = [(["a"], "X"), (["b"], None)]
         self.assertTrue(cpu.derived_table(["part"], rows).endswith("| a |\n| b |\n\nCPU: X."))
-        self.assertIn("| a | X |\n| b | – |\n| c | Y |", cpu.derived_table(["part"], [*rows, (["c"], "Y")]))
+        mixed = cpu.derived_table(["part"], [*rows, (["c"], "Y")])
+        self.assertIn("| a |\n| b |\n| c (Y) |\n\nCPU: X, unless a row names another.", mixed)

@@ -6,7 +6,7 @@
   unfollowed  CPU time for an order that none of 60 FIX clients follows, with 200 instruments each
 
 A trade's age runs from its log batch to the kernel's receive timestamp. A trade that never arrives
-ranks last, and a percentile among such trades is "lost". Method: docs/performance.md#fan-out.
+ranks last, and a percentile among such trades is "lost". Method: docs/benchmarks.md#fan-out.
 
 One row: scripts/benchmark fanout --only rows --kinds fix-full --subscribers 100
 """

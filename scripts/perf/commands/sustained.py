@@ -4,7 +4,7 @@ A rate holds if the end-to-end p99 of the whole run is at most 10 ms, no request
 up. A rate that misses only the p99 is tried a second time. A run without a snapshot is repeated for up to four times
 as long. If it still has none, its rate is marked, and the exit status is 1.
 The result is the median of three searches, with the latency and the CPU times of its run.
-docs/performance.md has the rules; `benchmark docs --only realistic-rate` writes its tables.
+docs/benchmarks.md has the rules; `benchmark docs --only realistic-rate` writes its tables.
 """
 
 from dataclasses import replace
