@@ -20,6 +20,7 @@ from unittest.mock import Mock, patch
 from . import (
     builds,
     cluster,
+    cpu,
     curves,
     disk,
     engines,
@@ -643,7 +644,7 @@ class Page(Planted):
     def page_with(self, block: str, text: str) -> Path:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
-        page.replace(file, block, text)
+        page.replace(file, block, cpu.with_note(text, cpu.of_block(file, block)))
         return file
 
     def page_with_open_loop(self, *rows: str) -> Path:
