@@ -1,23 +1,16 @@
-"""Assertions and waiting. Timeouts only end a run that hangs; no result depends on speed."""
+"""Comparisons with the model, and skipped actions. No result depends on speed."""
 
 import os
-import time
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar
+from typing import TypeVar
+
+from scripts.rig.failure import Mismatch
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
 T = TypeVar("T")
-Json = dict[str, Any]
-TIMEOUT_S = 60
 # These problems depend on the machine that runs the test.
 MACHINE_PROBLEMS = {"DiskNearlyFull"}
-
-
-class Failure(Exception):
-    """The exchange did not behave as expected."""
-
-
-class Mismatch(Failure):
-    """An interface disagrees with the model."""
 
 
 class Unsupported(Exception):
@@ -31,11 +24,6 @@ def report_skip(subject: str, reason: object, kind: str = "missing") -> None:
     if path := os.environ.get("PORTCULLIS_SKIPS"):
         with open(path, "a") as file:
             print(line, file=file)
-
-
-def require(condition: object, message: str) -> None:
-    if not condition:
-        raise Failure(message)
 
 
 def same(subject: str, found: object, expected: object) -> None:
@@ -55,21 +43,6 @@ def no_problems(status: Json) -> None:
         raise Mismatch(f"no status: {status}")
     problems = [problem for problem in status["current_problems"] if problem["severity"] != "advice"]
     same("problems", [problem for problem in problems if problem["kind"] not in MACHINE_PROBLEMS], [])
-
-
-def wait_for(subject: str, attempt: Callable[[], T | None]) -> T:
-    """Repeats `attempt` until its result is true. I/O errors count as "not yet"."""
-    deadline, pause_s, cause = time.monotonic() + TIMEOUT_S, 0.005, ""
-    while time.monotonic() < deadline:
-        try:
-            if result := attempt():
-                return result
-            cause = ""
-        except OSError as error:
-            cause = f": {error}"
-        time.sleep(pause_s)
-        pause_s = min(pause_s * 1.5, 0.2)
-    raise Failure(f"timeout while waiting for {subject}{cause}")
 
 
 def eventually(check: Callable[[], object]) -> None:

@@ -12,12 +12,15 @@ from clients.fix import FixSession
 from clients.rest import ApiKey
 from clients.sbe import SbeSession
 from clients.session import Session
-from expect import Json, require, same, wait_for
+from deployment import FIRST_SYMBOLS, Rig
+from expect import same
 from model import Model, Request
 from model.amounts import by_account
 from model.funds import Funds
 from model.trading import Trading
-from rig import FIRST_SYMBOLS, Rig
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
 SECRET_PREFIX = "secret-"
 # Labels of the commands that every partition executes, unless they name one instrument.

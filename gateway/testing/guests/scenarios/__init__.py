@@ -3,9 +3,8 @@
 from collections.abc import Callable
 from functools import partial
 
-from rig.guest import Guest, Machine
-
 from scenarios import arrival, crashes, network, pinning, tuning, units
+from testbed.guest import Guest, Machine
 
 Scenario = Callable[[Guest], str]
 

@@ -10,12 +10,11 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing
 from typing import NamedTuple
 
-from rig.expect import require, wait_until
-from rig.fix import BUY, CANCELED, EXEC_ID, NEW, SELL, TRADE, Member
-from rig.guest import Guest
-from rig.venue import Server, configure
-
 from scenarios.network import set_queues
+from scripts.rig.failure import require
+from testbed.fix import BUY, CANCELED, EXEC_ID, NEW, SELL, TRADE, Member
+from testbed.guest import Guest
+from testbed.venue import Server, configure
 
 MEMBERS = 8
 ORDER_ROUNDS = 4
@@ -53,7 +52,7 @@ def first_wins(guest: Guest, orders: str, is_timestamping_off: bool = False) -> 
 
     with ExitStack() as stack:
         members = [stack.enter_context(closing(Member(number))) for number in range(1, MEMBERS + 1)]
-        wait_until(members[0].is_market_open, "the market to open")
+        members[0].await_open_market()
         shuffler = random.Random(1)
         rounds = [accepted_order(server, shuffler.sample(members, MEMBERS)) for _ in range(ORDER_ROUNDS)]
         wins = {name: count_cancel_wins(server, members, race) for name, race in races.items()}
@@ -115,5 +114,5 @@ def send_in_one_turn(server: Server, packets: list[Packet]) -> None:
     time.sleep(SETTLE_S)
     with server.stopped():
         for packet in packets:
-            packet.sender.socket.sendall(packet.data)
+            packet.sender.open_socket.sendall(packet.data)
             time.sleep(SEND_INTERVAL_S)

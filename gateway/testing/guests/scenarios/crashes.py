@@ -2,11 +2,12 @@
 
 from contextlib import closing
 
-from rig.expect import require
-from rig.feed import Line, Position
-from rig.fix import BUY, EXEC_ID, NEW, ORD_STATUS, ORDER_ID, TRADE_ID, Member, Message, trade, values
-from rig.guest import Guest
-from rig.venue import Server, configure, kill_servers
+from scripts.rig.failure import require
+from scripts.rig.fix import Message
+from testbed.feed import Line, Position
+from testbed.fix import BUY, EXEC_ID, NEW, ORD_STATUS, ORDER_ID, TRADE_ID, Member, trade, values
+from testbed.guest import Guest
+from testbed.venue import Server, configure, kill_servers
 
 LOSS_WARNING = "may be lost"
 IDS = {"trade ids": TRADE_ID, "ExecIDs": EXEC_ID}

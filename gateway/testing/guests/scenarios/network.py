@@ -6,11 +6,11 @@ import socket
 import time
 from contextlib import ExitStack, closing
 
-from rig.expect import require
-from rig.feed import Line
-from rig.fix import ADDRESS, trade
-from rig.guest import QUEUES, Guest
-from rig.venue import Server, configure
+from scripts.rig.failure import require
+from testbed.feed import Line
+from testbed.fix import ADDRESS, trade
+from testbed.guest import QUEUES, Guest
+from testbed.venue import Server, configure
 
 TRADES = 100
 CONNECTIONS = 32

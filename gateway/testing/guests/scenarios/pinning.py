@@ -4,10 +4,10 @@ import json
 import re
 from dataclasses import dataclass
 
-from rig.expect import require
-from rig.fix import trade
-from rig.guest import Guest, parse_cpus
-from rig.venue import CONFIG, Server, configure
+from scripts.rig.failure import require
+from testbed.fix import trade
+from testbed.guest import Guest, parse_cpus
+from testbed.venue import CONFIG, Server, configure
 
 PARTITIONS = (1, 2)
 SUPERVISOR = 0

@@ -4,10 +4,10 @@ import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from rig.expect import require
-from rig.fix import trade
-from rig.guest import Guest
-from rig.venue import CONFIG, Server, configure, kill_servers
+from scripts.rig.failure import require
+from testbed.fix import trade
+from testbed.guest import Guest
+from testbed.venue import CONFIG, Server, configure, kill_servers
 
 ISOLATED_CPU = 1
 APPLY = f"tune-host --apply --cores {ISOLATED_CPU} --interface eth0"

@@ -2,12 +2,11 @@
 
 import re
 
-from rig.expect import require
-from rig.fix import trade
-from rig.guest import Guest
-from rig.venue import CONFIG, SLACK, configure
-
 from scenarios.tuning import DEFAULT_AFFINITY, ISOLATED_CPU, changes, undone_afterwards
+from scripts.rig.failure import require
+from testbed.fix import trade
+from testbed.guest import Guest
+from testbed.venue import CONFIG, SLACK, configure
 
 # The drop-ins lengthen timeouts for emulation, and add --cores as an operator would.
 INSTALL = f"""

@@ -8,8 +8,10 @@ from actions.records import found_again, reconcile
 from actions.registry import action
 from actions.trading import cross
 from checks import verify
-from expect import TIMEOUT_S, Failure, report_skip, require, same
-from rig import Rig
+from deployment import Rig
+from expect import report_skip, same
+from scripts.rig.failure import Failure, require
+from scripts.rig.waiting import TIMEOUT_S
 from world import World
 
 # Larger segments take too long to fill.

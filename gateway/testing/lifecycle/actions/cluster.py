@@ -5,9 +5,11 @@ import shutil
 from actions.registry import action
 from actions.trading import trade, while_trading
 from clients.transport import is_ready
-from expect import require, same, wait_for
-from rig import Rig
-from rig.process import Host
+from deployment import Rig
+from deployment.servers import Host
+from expect import same
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 from world import World
 
 

@@ -6,10 +6,12 @@ from clients import rest
 from clients.commands import Command, change, create, ledger, mass_action
 from clients.rest import ApiKey
 from clients.session import Session
-from expect import require, same, wait_for
+from deployment import write_keys
+from expect import same
 from model import Credential
-from rig import write_keys
-from rig.process import Process
+from scripts.rig.failure import require
+from scripts.rig.process import Process
+from scripts.rig.waiting import wait_for
 from world import World
 
 

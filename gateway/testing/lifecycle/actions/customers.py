@@ -10,10 +10,13 @@ from actions.trading import MID, PRICE_STEP, QTY_STEP, accepted, bid, trade
 from checks.records import sql
 from clients import rest
 from clients.commands import Command, position
-from expect import Json, eventually, require, same, wait_for
+from expect import eventually, same
 from model.amounts import decimal, units
 from model.reference import comparable, id_of
 from model.trading import Report, Terms
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 from world import World
 
 

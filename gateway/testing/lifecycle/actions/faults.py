@@ -8,8 +8,8 @@ from actions.registry import action
 from actions.retries import retry, retry_some
 from actions.trading import bid, rejected, trade, while_trading
 from clients.commands import adjust, change, ledger, mass_action
-from expect import require
-from rig.process import Process
+from scripts.rig.failure import require
+from scripts.rig.process import Process
 from world import World
 
 

@@ -9,10 +9,12 @@ from actions.cluster import make_leader, require_rejection
 from actions.registry import action
 from actions.trading import accepted, bid, trade, while_trading
 from clients.transport import is_ready
-from expect import Unsupported, require, same, wait_for
-from rig import Rig
-from rig.faults import hung_disk, skewed_clock
-from rig.process import Host
+from deployment import Rig
+from deployment.faults import hung_disk, skewed_clock
+from deployment.servers import Host
+from expect import Unsupported, same
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 from world import World
 
 

@@ -5,8 +5,9 @@ from dataclasses import replace
 from actions.registry import action
 from actions.trading import cross
 from clients.commands import adjust, change, ledger, market, reverse
-from expect import same, wait_for
+from expect import same
 from model.amounts import ONE
+from scripts.rig.waiting import wait_for
 from world import World
 
 

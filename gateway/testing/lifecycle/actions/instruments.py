@@ -7,9 +7,10 @@ from actions.trading import FAR_BID, accepted, bid, cancels, cross, rejected, tr
 from checks import admin, web
 from clients import rest
 from clients.commands import Command, change, create, ledger, toml_table
-from expect import Json, eventually, same
+from expect import eventually, same
 from model.amounts import units
 from model.trading import Order
+from scripts.rig.venue import Json
 from world import World
 
 TERMS = {"quote": "USD", "tick": "0.01", "lot": "0.001", "quantity_max": "1000", "price_max": "1000"}

@@ -3,9 +3,11 @@
 from actions.registry import action
 from actions.trading import MID, PRICE_STEP, accepted, bid, cancels, cross, rejected
 from clients.commands import cancel_order, market, mass_action
-from expect import require, same, wait_for
+from expect import same
 from model.amounts import decimal
 from model.trading import Order
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 from world import World, is_applied_everywhere
 
 

@@ -11,10 +11,11 @@ from clients.commands import apply, change, create, ledger, market, sequence
 from clients.fix import FixSession
 from clients.rest import ApiKey
 from clients.sbe import SbeSession
-from expect import require, same
+from deployment import FILE_API_KEY, FILE_PASSWORD
+from expect import same
 from model import Credential
 from model.reference import id_of
-from rig import FILE_API_KEY, FILE_PASSWORD
+from scripts.rig.failure import require
 from world import Member, World
 
 

@@ -14,8 +14,10 @@ from checks import admin, feed, records, transfers, web
 from clients import rest
 from clients.commands import create, partition_transfer, rename_asset
 from clients.session import ACCEPTED, PARTITION_DOWN
-from expect import eventually, require, same, wait_for
+from expect import eventually, same
 from model.transfers import CREDITED, IN_TRANSIT, RETURNED
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 from world import World
 
 OF_TRANSFERS = (transfers.conservation, transfers.states, transfers.recorded_transfers, transfers.recorded_totals)

@@ -10,10 +10,13 @@ from actions.transfers import await_arrival, execute, prepare
 from checks import verify
 from checks.records import sql
 from clients.commands import change, ledger, market
-from expect import Json, Unsupported, eventually, report_skip, require, same, wait_for
+from deployment import Rig
+from deployment.servers import Host
+from expect import Unsupported, eventually, report_skip, same
 from model.transfers import CREDITED
-from rig import Rig
-from rig.process import Host
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 from world import World, is_applied_everywhere
 
 ARCHIVE = '[[store]]\nname = "archive"\narchive = "{}/archive"\nevery_s = 1\nbase_commands = 500\n'

@@ -17,10 +17,13 @@ from actions.trading import cross, fill_log, trade, while_trading
 from checks import resources, verify
 from clients.commands import Command
 from clients.rest import ApiKey
-from expect import TIMEOUT_S, Failure, require, same, wait_for
+from deployment import Rig
+from expect import same
 from model.reference import comparable
-from rig import Rig
-from rig.process import Process, reserve_port
+from scripts.rig.failure import Failure, require
+from scripts.rig.ports import reserve_port
+from scripts.rig.process import Process
+from scripts.rig.waiting import TIMEOUT_S, wait_for
 from world import World
 
 IMPORT_ACCOUNTS_MAX = 5000

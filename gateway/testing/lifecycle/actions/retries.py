@@ -2,7 +2,9 @@
 
 from actions.registry import action
 from clients.commands import Command, change
-from expect import Json, require, same
+from expect import same
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
 from world import World, is_applied_everywhere
 
 # Their content is whatever the hosts' files say at the time.

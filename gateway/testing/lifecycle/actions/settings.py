@@ -6,8 +6,10 @@ from dataclasses import replace
 from actions.registry import action
 from actions.trading import accepted, bid, while_trading
 from clients.commands import Command, change, create
-from expect import require, same, wait_for
-from rig import time_of_day
+from deployment import time_of_day
+from expect import same
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 from world import World
 
 DAYS = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"]

@@ -8,9 +8,11 @@ from random import Random
 from clients import rest
 from clients.commands import Command
 from clients.session import ACCEPTED, Session
-from expect import T, require, same, wait_for
+from expect import T, same
 from model.amounts import ONE, units
 from model.trading import Order, Terms
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 from world import World
 
 MID, PRICE_STEP, QTY_STEP = 100 * ONE, units("0.05"), units("0.01")

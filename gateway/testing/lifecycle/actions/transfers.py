@@ -10,9 +10,12 @@ from actions.registry import action
 from actions.trading import while_trading
 from clients import rest
 from clients.commands import Command, partition_transfer
-from expect import Json, require, same, wait_for
+from expect import same
 from model.amounts import ONE
 from model.transfers import CREDITED, IN_TRANSIT, RETURNED, Transfer
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 from world import World
 
 ROUTES = ("cli", "http", "client")

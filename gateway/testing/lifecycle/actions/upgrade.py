@@ -11,9 +11,11 @@ from actions.funds import fund
 from actions.members import admit_first_member
 from actions.trading import cross, trade, while_trading
 from checks import feed, records, web
-from expect import eventually, wait_for
-from rig import MEMBER_KEY, READ_KEY, Rig, write_keys
-from rig.process import Host, Process
+from deployment import MEMBER_KEY, READ_KEY, Rig, write_keys
+from deployment.servers import Host
+from expect import eventually
+from scripts.rig.process import Process
+from scripts.rig.waiting import wait_for
 from world import World
 
 # What the oldest supported release rejects.

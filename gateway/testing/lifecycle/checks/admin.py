@@ -3,9 +3,11 @@
 from collections import Counter
 
 from checks.registry import check
-from expect import Json, require, same
+from expect import same
 from model.amounts import by_account, nonzero, units
 from model.reference import COLLECTIONS, comparable, id_of
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
 from world import SECRET_PREFIX, World
 
 

@@ -2,9 +2,10 @@
 
 from checks.registry import check
 from clients import rest
-from expect import require, same
+from deployment import FILE_PASSWORD
+from expect import same
 from model import Credential
-from rig import FILE_PASSWORD
+from scripts.rig.failure import require
 from world import SECRET_PREFIX, World
 
 SAMPLE = 30

@@ -10,10 +10,12 @@ from actions.transfers import await_arrival, execute, prepare
 from checks import admin, credentials, feed, records, transfers, web
 from checks.registry import Compare
 from clients.commands import Command, change, ledger
-from expect import Mismatch, eventually, wait_for
+from deployment import FILE_PASSWORD
+from expect import eventually
 from model.trading import Report
 from model.transfers import CREDITED
-from rig import FILE_PASSWORD
+from scripts.rig.failure import Mismatch
+from scripts.rig.waiting import wait_for
 from world import World
 
 

@@ -8,9 +8,11 @@ from typing import Any
 
 from checks.admin import compare_audit
 from checks.registry import check
-from expect import TIMEOUT_S, Json, same
+from expect import same
 from model.amounts import nonzero, units
 from model.reference import COLLECTIONS, SETTINGS
+from scripts.rig.venue import Json
+from scripts.rig.waiting import TIMEOUT_S
 from world import World
 
 ACCOUNT = "firm || '/' || name"

@@ -7,8 +7,9 @@ from collections import defaultdict
 from pathlib import Path
 from statistics import median
 
-from expect import require, same
-from rig import Rig
+from deployment import Rig
+from expect import same
+from scripts.rig.failure import require
 
 MIB = 1 << 20
 DAYS_MIN = 6

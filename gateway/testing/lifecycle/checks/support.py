@@ -3,8 +3,10 @@
 from urllib.parse import urlencode
 
 from checks.registry import check
-from expect import Json, require, same
+from expect import same
 from model.amounts import units
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
 from world import World
 
 NEWEST_TRADES = 10

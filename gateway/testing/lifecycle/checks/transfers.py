@@ -6,9 +6,10 @@ from contextlib import closing
 
 from checks.records import ACCOUNT, sql
 from checks.registry import check
-from expect import TIMEOUT_S, same
+from expect import same
 from model.amounts import ONE, nonzero, units
 from model.transfers import IN_TRANSIT
+from scripts.rig.waiting import TIMEOUT_S
 from world import World
 
 NEWEST = 2

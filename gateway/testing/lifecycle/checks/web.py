@@ -5,9 +5,10 @@ from itertools import product
 
 from checks.registry import check
 from clients.rest import get
-from expect import Json, same
+from expect import same
 from model.amounts import nonzero, units
 from model.trading import Trading
+from scripts.rig.venue import Json
 from world import World
 
 RECENT_TRADES = 200

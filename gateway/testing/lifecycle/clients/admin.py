@@ -10,10 +10,12 @@ from urllib.parse import urlencode
 
 from clients.commands import Command, assignments, path_of
 from clients.transport import request
-from expect import Json, require, wait_for
+from deployment import Rig
+from deployment.servers import Host
 from model.reference import COLLECTIONS, SETTINGS, comparable, id_of
-from rig import Rig
-from rig.process import Host
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
 CHANNELS = ("cli", "http")
 

@@ -4,10 +4,10 @@ import json
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from expect import Json
 from model.amounts import decimal
 from model.reference import COLLECTIONS, SECRETS, SETTINGS, id_of
 from model.transfers import Transfer
+from scripts.rig.venue import Json
 
 STATUS_VERBS = {"suspended": "suspend", "closed": "close", "active": "activate"}
 

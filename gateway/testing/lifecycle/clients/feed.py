@@ -5,8 +5,10 @@ import socket
 import struct
 
 from clients.schema import Schema
-from expect import Json, require, wait_for
-from rig.deployment import Deployment
+from deployment.protocol import Deployment
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
 SCHEMA = Schema("market-data")
 # Version, flags, channel, messages, header length, epoch, partition, sequence, time.

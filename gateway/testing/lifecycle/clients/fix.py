@@ -1,24 +1,17 @@
 """FIX order entry, with recovery by NextExpectedMsgSeqNum (docs/fix/sessions.md)."""
 
-import re
-import time
 from collections.abc import Callable
 
 from clients.session import ACCEPTED, NOT_EXECUTED, RESTORED, Session
-from expect import require
+from deployment.protocol import Deployment
 from model.amounts import decimal, units
 from model.trading import Report, Terms
-from rig.deployment import Deployment
+from scripts.rig.failure import require
+from scripts.rig.fix import Fields, Message, encode, header, parse, split_message, timestamp
 
-Fields = dict[int, object]
-Message = dict[int, str]  # The values of a repeated tag are joined with commas.
 SIDES = {"Buy": 1, "Sell": 2}
 TIMES_IN_FORCE = {"Day": 0, "GoodTillCancel": 1, "ImmediateOrCancel": 3}
 KINDS = {"0": "New", "4": "Canceled", "5": "Replaced", "8": "Rejected", "C": "Expired", "F": "Trade", "H": "TradeBust"}
-
-
-def now() -> str:
-    return time.strftime("%Y%m%d-%H:%M:%S", time.gmtime())
 
 
 class FixSession(Session):
@@ -41,10 +34,10 @@ class FixSession(Session):
         require(logon[35] == "A", f"{self.name}: {logon} instead of a Logon")
         for number in range(int(logon[789]), self.next_out):
             kind, fields = self.last_request.get(number, ("4", {123: "Y", 36: number + 1}))
-            self._transmit(number, kind, {43: "Y", 122: now(), **fields})
+            self._transmit(number, kind, {43: "Y", 122: timestamp(), **fields})
 
     def _send_order(self, terms: Terms, replaces: Terms | None) -> None:
-        fields: Fields = {11: terms.cl_ord_id, 55: terms.symbol, 54: SIDES[terms.side], 60: now(), 40: 2}
+        fields: Fields = {11: terms.cl_ord_id, 55: terms.symbol, 54: SIDES[terms.side], 60: timestamp(), 40: 2}
         fields |= {38: decimal(terms.qty), 44: decimal(terms.price), 59: TIMES_IN_FORCE[terms.time_in_force]}
         if self.sells_short and terms.side == "Sell":
             fields[54] = 5
@@ -54,7 +47,7 @@ class FixSession(Session):
         self._send("G" if replaces else "D", fields)
 
     def _send_cancel(self, cl_ord_id: str, terms: Terms) -> None:
-        self._send("F", {11: cl_ord_id, 41: terms.cl_ord_id, 55: terms.symbol, 54: SIDES[terms.side], 60: now()})
+        self._send("F", {11: cl_ord_id, 41: terms.cl_ord_id, 55: terms.symbol, 54: SIDES[terms.side], 60: timestamp()})
 
     def _send_status_request(self, symbol: str, cl_ord_id: str) -> None:
         self._send("H", {11: cl_ord_id, 55: symbol, 54: 1})
@@ -69,21 +62,14 @@ class FixSession(Session):
         self._transmit(number, kind, fields)
 
     def _transmit(self, number: int, kind: str, fields: Fields) -> None:
-        fields = {35: kind, 49: self.name, 56: "PORTCULLIS", 34: number, 52: now(), **fields}
-        self._trace(">", fields)
-        body = "".join(f"{tag}={value}\x01" for tag, value in fields.items())
-        message = f"8={self.version}\x019={len(body)}\x01{body}".encode()
-        self._write(message + b"10=%03d\x01" % (sum(message) % 256))
+        self._trace(">", header(kind, self.name, number) | fields)
+        self._write(encode(kind, self.name, number, fields, self.version))
 
     def _receive(self) -> Message:
-        while not (trailer := re.search(rb"\x0110=\d{3}\x01", self.buffer)):
+        while not (parts := split_message(self.buffer)):
             self._read_more()
-        text, self.buffer = self.buffer[: trailer.start()].decode(), self.buffer[trailer.end() :]
-        message: Message = {}
-        for field in text.split("\x01"):
-            digits, value = field.split("=", 1)
-            tag = int(digits)
-            message[tag] = f"{message[tag]},{value}" if tag in message else value
+        fields, self.buffer = parts
+        message = parse(fields)
         self._trace("<", message)
         if message[35] == "5":
             raise ConnectionError(f"Logout: {message.get(58)}")

@@ -9,10 +9,12 @@ from urllib.parse import urlencode
 
 from clients.session import ACCEPTED
 from clients.transport import request
-from expect import Json, Mismatch, require, wait_for
 from model.amounts import decimal
 from model.trading import Terms
 from model.transfers import Transfer
+from scripts.rig.failure import Mismatch, require
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
 TIMES_IN_FORCE = {"GoodTillCancel": "GTC", "ImmediateOrCancel": "IOC"}
 CREDENTIAL_ERRORS = {-1022, -2015}

@@ -6,9 +6,10 @@ from collections.abc import Callable
 
 from clients.schema import Schema
 from clients.session import ACCEPTED, DELAYED, PARTITION_DOWN, Session
-from expect import Json, require
+from deployment.protocol import Deployment
 from model.trading import Report, Terms
-from rig.deployment import Deployment
+from scripts.rig.failure import require
+from scripts.rig.venue import Json
 
 SCHEMA = Schema("order-entry")
 SIGNATURE_BYTES = 64

@@ -4,8 +4,8 @@ import struct
 from typing import NamedTuple
 from xml.etree import ElementTree
 
-from expect import Json
-from rig import PROJECT
+from scripts.rig import ROOT
+from scripts.rig.venue import Json
 
 FORMATS = {"char": "B", "uint8": "B", "uint16": "H", "uint32": "I", "uint64": "Q", "int8": "b", "int64": "q"}
 # Frame length, encoding, block length, template, schema, version.
@@ -22,7 +22,7 @@ class Field(NamedTuple):
 
 class Schema:
     def __init__(self, name: str) -> None:
-        root = ElementTree.parse(PROJECT / f"sbe-schemas/schemas/{name}.xml").getroot()
+        root = ElementTree.parse(ROOT / f"sbe-schemas/schemas/{name}.xml").getroot()
         self.id, self.version = int(root.attrib["id"]), int(root.attrib["version"])
         self.types = {node.attrib["name"]: node for node in root.findall("types/*")}
         self.templates: dict[str, int] = {}

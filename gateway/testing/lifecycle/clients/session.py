@@ -12,10 +12,11 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 
-from expect import TIMEOUT_S, Failure, require, wait_for
+from deployment import FIRST_SYMBOLS
+from deployment.protocol import Deployment
 from model.trading import Report, Terms
-from rig import FIRST_SYMBOLS
-from rig.deployment import Deployment
+from scripts.rig.failure import Failure, require
+from scripts.rig.waiting import TIMEOUT_S, wait_for
 
 ACCEPTED, PARTITION_DOWN = "accepted", "a partition that the request needs is down"
 DELAYED = "not executed: the request has waited for a partition that was down"

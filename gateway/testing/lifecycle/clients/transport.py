@@ -4,7 +4,7 @@ import itertools
 from contextlib import closing
 from http.client import HTTPConnection, HTTPException
 
-from expect import TIMEOUT_S
+from scripts.rig.waiting import TIMEOUT_S
 
 # The checks read more than the rate limit of one client address allows.
 SOURCES = itertools.cycle([(f"127.0.0.{number}", 0) for number in range(1, 33)])

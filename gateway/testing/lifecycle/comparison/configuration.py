@@ -5,9 +5,9 @@ from pathlib import Path
 from string import Template
 
 from clients.commands import toml_table
-from expect import Json
-from rig import time_of_day
-from rig.partition import Partition
+from deployment import time_of_day
+from deployment.partition import Partition
+from scripts.rig.venue import Json
 
 SECRET = "secret-of-the-fix-sessions"
 # With the cheapest parameters, because an unoptimised server takes seconds for the usual ones.

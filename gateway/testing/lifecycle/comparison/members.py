@@ -10,7 +10,10 @@ from comparison.configuration import NUMBERS, SBE_KEY, SECRET, SYMBOLS
 from comparison.requests import Request, Status
 from comparison.transcript import Message, normalised
 from comparison.venue import Venue
-from expect import Json, wait_for
+from scripts.rig.fix import Fields
+from scripts.rig.fix import Message as FixMessage
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
 # The name of requests whose responses stay out of the transcript.
 UNRECORDED = "unrecorded"
@@ -110,12 +113,12 @@ class FixMember(Member, fix.FixSession):
     def _send_request(self, request: Request) -> None:
         self._send(*request.to_fix())
 
-    def _send(self, kind: str, fields: fix.Fields) -> None:
+    def _send(self, kind: str, fields: Fields) -> None:
         if kind == "A":
             fields |= {5026: "Y", 5023: self.dead_man_ms, 8013: "Y" if self.cancels_on_disconnect else "N"}
         super()._send(kind, fields)
 
-    def _handle(self, message: fix.Message) -> None:
+    def _handle(self, message: FixMessage) -> None:
         if message[35] == "1":  # A timer sends these, so their number varies.
             self._send("0", {112: message[112]})
             return

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from comparison.differences import Intended, compare
 from comparison.transcript import Step, as_pattern, without_counters
-from expect import require
+from scripts.rig.failure import require
 
 
 def require_detection(steps: list[Step]) -> int:

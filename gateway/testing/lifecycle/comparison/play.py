@@ -14,7 +14,7 @@ from comparison.scripts.trading import TRADERS, trade
 from comparison.stage import Stage
 from comparison.transcript import Step, as_pattern
 from comparison.venue import Venue, VenueKind
-from expect import Failure
+from scripts.rig.failure import Failure
 
 
 @dataclass(frozen=True)

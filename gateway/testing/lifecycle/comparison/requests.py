@@ -2,10 +2,11 @@
 
 from dataclasses import dataclass, replace
 
-from clients.fix import SIDES, TIMES_IN_FORCE, Fields, now
+from clients.fix import SIDES, TIMES_IN_FORCE
 from clients.schema import ABSENT
-from expect import Json
 from model.amounts import decimal, units
+from scripts.rig.fix import Fields, timestamp
+from scripts.rig.venue import Json
 
 LOT = units("1")
 CENT = units("0.01")
@@ -43,7 +44,7 @@ class Order(Request):
         return Cancel(name, self.symbol, self.side, self.name)
 
     def to_fix(self) -> tuple[str, Fields]:
-        fields: Fields = {11: self.name, 55: self.symbol, 54: SIDES[self.side], 60: now(), 38: self.qty}
+        fields: Fields = {11: self.name, 55: self.symbol, 54: SIDES[self.side], 60: timestamp(), 38: self.qty}
         fields |= {40: 1, 59: FIX_TIMES_IN_FORCE[self.time_in_force]}
         if self.price:
             fields |= {40: 2, 44: decimal(self.price * CENT)}
@@ -73,7 +74,7 @@ class Cancel(Request):
     order: str
 
     def to_fix(self) -> tuple[str, Fields]:
-        return "F", {11: self.name, 41: self.order, 55: self.symbol, 54: SIDES[self.side], 60: now()}
+        return "F", {11: self.name, 41: self.order, 55: self.symbol, 54: SIDES[self.side], 60: timestamp()}
 
     def to_sbe(self, instrument: int) -> tuple[str, Json]:
         return "Cancel", {"clOrdId": self.name, "origClOrdId": self.order, "instrument": instrument, "side": self.side}
@@ -109,7 +110,7 @@ class QuoteCancel(Request):
 class MassCancel(Request):
     def to_fix(self) -> tuple[str, Fields]:
         scope: Fields = {530: 1, 55: self.symbol} if self.symbol else {530: 7}
-        return "q", {11: self.name, 60: now(), **scope}
+        return "q", {11: self.name, 60: timestamp(), **scope}
 
     def to_sbe(self, instrument: int) -> tuple[str, Json]:
         return "MassAction", {"clOrdId": self.name, "instrument": instrument, "action": "Cancel", "scope": "Session"}

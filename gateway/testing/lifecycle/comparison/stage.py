@@ -15,7 +15,8 @@ from comparison.requests import Order, Request
 from comparison.subscriber import Subscriber
 from comparison.transcript import Step, by_partition, matches, with_last_indicative
 from comparison.venue import Venue
-from expect import require, wait_for
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 
 
 class Stage:

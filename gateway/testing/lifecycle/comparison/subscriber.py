@@ -6,7 +6,8 @@ from clients.feed import Feed
 from comparison.members import from_sbe
 from comparison.transcript import Message
 from comparison.venue import Venue
-from expect import Json, wait_for
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
 
 class Subscriber(Feed):

@@ -1,17 +1,17 @@
 """The servers of one side: one process for each partition, on loopback."""
 
-import json
 import re
-import subprocess
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
 from clients.transport import request
 from comparison.configuration import HostSettings, configuration
-from expect import TIMEOUT_S, Json, require, wait_for
-from rig.partition import Partition
-from rig.process import Host
+from deployment.partition import Partition
+from deployment.servers import Host
+from scripts.rig.failure import require
+from scripts.rig.venue import Json, operate
+from scripts.rig.waiting import wait_for
 
 # What an upgrade from an older release has left on, and a new venue has off.
 INHERITED_SETTINGS = ["auctions_wait_for_operator"]
@@ -80,9 +80,7 @@ class Venue:
     def _operate(self, words: str, partition: int = 1) -> Json:
         host = self.leader(partition)
         host.require_no_exit()
-        command = [host.command[0], "operate", "--data", host.data, "--json", *words.split()]
-        done = subprocess.run(command, text=True, capture_output=True, timeout=TIMEOUT_S)
-        return dict(json.loads(done.stdout)) if done.stdout else {"ok": False, "error": done.stderr}
+        return operate(host.command[0], self.directory, "--data", host.data, *words.split())
 
     def _is_trading(self, partition: int) -> bool:
         links = [row["up"] for row in self.operate("show links", partition)["rows"]]

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from expect import Failure
+from scripts.rig.failure import Failure
 
 KINDS = {
     "segment": r"journal/\d+\.log",

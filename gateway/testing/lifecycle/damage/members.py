@@ -2,14 +2,17 @@
 
 from dataclasses import dataclass
 
-from clients.fix import FixSession, Message
+from clients.fix import FixSession
 from clients.sbe import SCHEMA, SbeSession
 from clients.session import ACCEPTED, Session
 from comparison.configuration import SBE_KEY, SECRET
 from damage.server import SESSIONS, SYMBOL, Server
-from expect import Json, require, same
+from expect import same
 from model.amounts import ONE
 from model.trading import Terms
+from scripts.rig.failure import require
+from scripts.rig.fix import Message
+from scripts.rig.venue import Json
 
 TAGS_OF_RESEND = (9, 43, 52, 122, 369)
 REPORTS_DROPPED = 109

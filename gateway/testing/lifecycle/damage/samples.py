@@ -6,7 +6,9 @@ from pathlib import Path
 
 from damage.members import BID_PRICE, KeptReport, Members
 from damage.server import FeedHistory, Server, Storage
-from expect import require, same, wait_for
+from expect import same
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,8 @@ from damage.members import Members
 from damage.samples import Sample
 from damage.server import Server
 from damage.verdict import EXACT, check_service, follow_remedy
-from expect import eventually, require, same
+from expect import eventually, same
+from scripts.rig.failure import require
 
 MESSAGES_KEPT = 1024
 

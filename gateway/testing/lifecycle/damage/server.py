@@ -13,8 +13,11 @@ from clients.commands import toml_table
 from clients.feed import IS_CONTROL, PACKET, SCHEMA
 from comparison.configuration import CLOSING_TIME, OPENING_TIME, PASSWORD_HASH, SBE_KEY, HostSettings
 from comparison.venue import Venue
-from expect import TIMEOUT_S, Json, require, wait_for
-from rig import FIRST_SYMBOLS
+from deployment import FIRST_SYMBOLS
+from scripts.rig.failure import require
+from scripts.rig.programs import run, run_unchecked
+from scripts.rig.venue import Json
+from scripts.rig.waiting import TIMEOUT_S, wait_for
 
 SYMBOL = FIRST_SYMBOLS[1]
 # In the order of their numbers, with their firms. Only BUYER uses SBE.
@@ -86,13 +89,10 @@ class Server(Venue):
         return self.host.log.read_text()
 
     def run_tool(self, words: str) -> subprocess.CompletedProcess[str]:
-        command = [self.program, *words.split(), self.data]
-        return subprocess.run(list(map(str, command)), text=True, capture_output=True, timeout=TIMEOUT_S)
+        return run_unchecked(self.program, *words.split(), self.data)
 
     def tool_output(self, words: str) -> str:
-        done = self.run_tool(words)
-        require(done.returncode == 0, f"{words} fails: {done.stdout}{done.stderr}")
-        return done.stdout
+        return run(self.program, *words.split(), self.data)
 
     def passes_backup_checks(self) -> bool:
         return all(self.run_tool(words).returncode == 0 for words in BACKUP_CHECKS)

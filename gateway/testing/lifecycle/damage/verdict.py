@@ -9,8 +9,9 @@ from damage.files import DAMAGES, batches_in, kind_of
 from damage.members import TRADE_PRICE, KeptReport, Member, Members
 from damage.samples import Sample
 from damage.server import SESSIONS, FeedHistory, Server
-from expect import Failure, require, same
+from expect import same
 from model.amounts import ONE, fee_of, nonzero, units
+from scripts.rig.failure import Failure, require
 
 NOTHING_LOST = 2**64
 MAKER_PPM = 100

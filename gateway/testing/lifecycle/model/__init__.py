@@ -8,11 +8,11 @@ no orders, does no I/O, and does not know in which partition funds are placed.
 from collections import Counter
 from dataclasses import dataclass
 
-from expect import Json
 from model.funds import Funds
 from model.reference import Reference
 from model.trading import Trading
 from model.transfers import Transfers
+from scripts.rig.venue import Json
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,8 @@
 from collections.abc import Mapping
 from decimal import Context, Decimal
 
-from expect import Json, T
+from expect import T
+from scripts.rig.venue import Json
 
 ONE = 10**8
 EXACT = Context(prec=40)

@@ -5,8 +5,8 @@ A booked balance is the sum of that partition's entries and trades, wherever the
 
 from collections import Counter
 
-from expect import Json
 from model.amounts import units
+from scripts.rig.venue import Json
 
 
 class Funds:

@@ -1,6 +1,7 @@
 """Reference data: the fields of every entity, without credentials."""
 
-from expect import Json, same
+from expect import same
+from scripts.rig.venue import Json
 
 # The fields that make up an id, by kind.
 COLLECTIONS = {

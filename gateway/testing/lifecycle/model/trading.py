@@ -6,10 +6,11 @@ The reports of one session must arrive in order; those of different sessions in 
 from collections import Counter
 from dataclasses import dataclass, replace
 
-from expect import require, same
+from expect import same
 from model.amounts import ONE, fee_of
 from model.funds import Funds
 from model.reference import Reference
+from scripts.rig.failure import require
 
 
 @dataclass(frozen=True)

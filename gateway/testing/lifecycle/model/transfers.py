@@ -2,8 +2,9 @@
 
 from dataclasses import dataclass
 
-from expect import require, same
+from expect import same
 from model.funds import Funds
+from scripts.rig.failure import require
 
 IN_TRANSIT, CREDITED, RETURNED = "in-transit", "credited", "returned"
 

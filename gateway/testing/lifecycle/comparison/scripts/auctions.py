@@ -6,7 +6,7 @@ from comparison.configuration import CALL
 from comparison.requests import MassCancel, Order
 from comparison.scripts.trading import TRADERS
 from comparison.stage import Stage
-from expect import require
+from scripts.rig.failure import require
 
 
 def with_limit_orders(stage: Stage) -> None:

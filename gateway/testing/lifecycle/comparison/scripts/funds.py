@@ -4,7 +4,8 @@ from comparison import configuration
 from comparison.requests import Order, Quote
 from comparison.scripts.trading import SYMBOLS, cancel_all, clear_books, order_request
 from comparison.stage import Stage
-from expect import require, wait_for
+from scripts.rig.failure import require
+from scripts.rig.waiting import wait_for
 
 SESSIONS = ("FIX-FUNDED", "SBE-FUNDED")
 

@@ -5,8 +5,8 @@ import time
 from comparison.requests import Order
 from comparison.scripts.trading import SYMBOLS, cancel_all, clear_books
 from comparison.stage import Stage
-from expect import require
-from rig.faults import hung_disk
+from deployment.faults import hung_disk
+from scripts.rig.failure import require
 
 # Well above the timeout of a link, and far below `outage_ms`.
 STALL_S = 3

@@ -6,7 +6,7 @@ from comparison.members import UNRECORDED
 from comparison.requests import Order, Quote, Status
 from comparison.scripts.trading import SYMBOLS, cancel_all, clear_books
 from comparison.stage import Stage
-from expect import require
+from scripts.rig.failure import require
 
 RATE_SOFT = 40
 SESSIONS = ("FIX44", "SBE")

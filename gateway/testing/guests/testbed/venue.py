@@ -1,14 +1,12 @@
 """The demo venue in a guest: its configuration, its processes and their logs."""
 
-import json
 import time
 import tomllib
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
 
-from rig.guest import GUEST_ADDRESS, Guest
-from rig.images import call
+from scripts.rig.configuration import as_toml, demo_configuration
+from testbed.guest import GUEST_ADDRESS, Guest
 
 CONFIG = "/etc/portcullis/venue.toml"
 # Only a debug build reads it.
@@ -21,7 +19,7 @@ DEFINE_PAUSE = "exec 4<> <(:); pause() { read -t 0.5 -u 4 || true; }"
 def configure(guest: Guest, *, partitions: int = 1, sessions: int = 4, feed: str = "socket", **host: object) -> None:
     """Writes the demo's file with small tables, long timeouts and these keys of `[host]`."""
     options = ["--partitions", str(partitions)] if partitions > 1 else []
-    demo = call(guest.programs / "portcullis", "serve", "--print-config", *options)
+    demo = demo_configuration(guest.programs / "portcullis", *options)
     config = tomllib.loads(demo.replace("127.0.0.1", GUEST_ADDRESS))
     config["venue"]["day_end"] = time.strftime("%H:%M", time.gmtime(time.time() + 12 * 3600))
     config["host"] |= {"data": "/data/venue", "stall_ms": 20000, "segment_kib": 4096, **host}
@@ -92,19 +90,3 @@ def recent_logs(guest: Guest) -> str:
     if guest.machine.systemd:
         return guest.run("journalctl --quiet --output=cat --lines=30 --unit='portcullis*'")[1]
     return guest.run("tail --lines=30 /run/venue*.log 2>/dev/null")[1]
-
-
-def as_toml(config: dict[str, Any]) -> str:
-    lines = []
-    for name, content in config.items():
-        is_array = isinstance(content, list)
-        for table in content if is_array else [content]:
-            lines.append(f"[[{name}]]" if is_array else f"[{name}]")
-            lines += [f"{key} = {toml_value(value)}" for key, value in table.items()]
-    return "\n".join(lines) + "\n"
-
-
-def toml_value(value: object) -> str:
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{key} = {toml_value(inner)}" for key, inner in value.items()) + "}"
-    return json.dumps(value)

@@ -5,11 +5,14 @@ import subprocess
 from pathlib import Path
 
 from clients.transport import is_ready, request
-from expect import TIMEOUT_S, Json, eventually, no_problems, require, wait_for
-from rig import PROJECT
-from rig.process import Host, Process
+from deployment.servers import Host, Server
+from expect import eventually, no_problems
+from scripts.rig import ROOT
+from scripts.rig.failure import require
+from scripts.rig.venue import Json, operate
+from scripts.rig.waiting import wait_for
 
-FIXTURES = PROJECT / "gateway/tests/fixtures"
+FIXTURES = ROOT / "gateway/tests/fixtures"
 KEY = "text:the key of the tests"
 API_SECRET = "secret-of-the-bot"
 SECRETS_KEY = "text:0123456789abcdef0123456789abcdef"  # Of the fixtures.
@@ -25,8 +28,8 @@ class ReleasedVenue:
         subprocess.run(["tar", "-xzf", FIXTURES / f"{fixture}.tar.gz", "-C", self.directory], check=True)
         files = sorted(self.directory.glob("*/venue.toml"))
         self.hosts = {number: Host(file.parent, "host", number) for number, file in enumerate(files, 1)}
-        self.recorder = Process(self.directory / "records", "recorder")
-        self.web = Process(self.directory, "web")
+        self.recorder = Server(self.directory / "records", "recorder")
+        self.web = Server(self.directory, "web")
 
     def start(self, store: str, sessions: list[str]) -> None:
         """`store` has the keys of a `[[store]]`. Each of the sessions gets an API key of its name."""
@@ -44,9 +47,8 @@ class ReleasedVenue:
         return list(json.loads(request(self.recorder.http, "GET", "/status")[1]))
 
     def await_no_problems(self) -> None:
-        data = self.hosts[1].directory / "data"
-        command = [str(self.binaries / "portcullis"), "operate", "--data", str(data), "--json", "status"]
-        eventually(lambda: no_problems(json.loads(subprocess.check_output(command, timeout=TIMEOUT_S))))
+        program, directory = self.binaries / "portcullis", self.hosts[1].directory
+        eventually(lambda: no_problems(operate(program, directory, "--data", "data", "status")))
 
     def _start_hosts(self) -> None:
         config = (self.hosts[1].directory / "venue.toml").read_text()

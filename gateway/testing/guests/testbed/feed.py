@@ -6,8 +6,9 @@ import struct
 import time
 from typing import NamedTuple
 
-from rig.expect import STEP_TIMEOUT_S, require
-from rig.guest import TAP_ADDRESS
+from scripts.rig.failure import require
+from testbed import STEP_TIMEOUT_S
+from testbed.guest import TAP_ADDRESS
 
 GROUPS = {"A": ("239.255.42.1", 9101), "B": ("239.255.42.2", 9102)}
 HEADER = struct.Struct("<4xH2xI4xQ")

@@ -3,8 +3,8 @@
 from pathlib import Path
 from typing import Protocol
 
-from rig.partition import Partition
-from rig.process import Host
+from deployment.partition import Partition
+from deployment.servers import Host
 
 
 class Deployment(Protocol):

@@ -1,17 +1,15 @@
 """Members that trade ACME over FIX across the tap. Each logon resets the sequence numbers."""
 
 import itertools
-import re
-import socket
-import time
 from collections.abc import Iterable
 from contextlib import closing
 
-from rig.expect import STEP_TIMEOUT_S, Failure, require, wait_until
-from rig.guest import GUEST_ADDRESS
+from scripts.rig.failure import Failure, require
+from scripts.rig.fix import Fields, FixClient, Message, timestamp
+from scripts.rig.waiting import wait_for
+from testbed import STEP_TIMEOUT_S
+from testbed.guest import GUEST_ADDRESS
 
-Fields = dict[int, object]
-Message = dict[int, str]
 ADDRESS = (GUEST_ADDRESS, 9001)
 BUY, SELL = 1, 2
 CL_ORD_ID, EXEC_ID, ORDER_ID, ORD_STATUS, EXEC_TYPE, TRADE_ID = 11, 17, 37, 39, 150, 527
@@ -19,37 +17,31 @@ NEW, CANCELED, TRADE, ORDER_STATUS = "0", "4", "F", "I"
 ORDER_NUMBERS = itertools.count(1)
 
 
-class Member:
+class Member(FixClient):
     def __init__(self, number: int) -> None:
-        self.name = f"CLIENT{number}"
-        self.sent = 0
-        self.buffer = b""
+        super().__init__(f"CLIENT{number}")
         self.cl_ord_ids: set[str] = set()
-        self.socket = socket.create_connection(ADDRESS, timeout=STEP_TIMEOUT_S)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self._send("A", {98: 0, 108: 3600, 141: "Y", 554: self.name.lower()})
-        logon = self._receive()
-        require(logon[35] == "A", f"{self.name} got {logon} instead of a Logon")
-
-    def close(self) -> None:
-        self.socket.close()
+        self.connect(*ADDRESS, STEP_TIMEOUT_S)
+        self.send("A", {98: 0, 108: 3600, 141: "Y", 554: self.comp_id.lower()})
+        logon = self.receive()
+        require(logon[35] == "A", f"{self.comp_id} got {logon} instead of a Logon")
 
     def enter(self, count: int, side: int, price: int, time_in_force: int = 0) -> None:
         """Sends orders for one share each, without waiting."""
         for _ in range(count):
-            self.socket.sendall(self.encode_order(side, price, time_in_force))
+            self.open_socket.sendall(self.encode_order(side, price, time_in_force))
 
     def encode_order(self, side: int, price: int, time_in_force: int = 0) -> bytes:
         """Encoding takes a sequence number, so messages must be sent in the order of their encoding."""
-        terms: Fields = {55: "ACME", 54: side, 60: now(), 38: 1, 40: 2, 44: price, 59: time_in_force}
-        return self._encode("D", {CL_ORD_ID: next(ORDER_NUMBERS), **terms})
+        terms: Fields = {55: "ACME", 54: side, 60: timestamp(), 38: 1, 40: 2, 44: price, 59: time_in_force}
+        return self._encode_request("D", {CL_ORD_ID: next(ORDER_NUMBERS), **terms})
 
     def encode_cancel(self, order: Message) -> bytes:
-        terms: Fields = {41: order[CL_ORD_ID], 55: order[55], 54: order[54], 60: now(), 38: 1}
-        return self._encode("F", {CL_ORD_ID: next(ORDER_NUMBERS), **terms})
+        terms: Fields = {41: order[CL_ORD_ID], 55: order[55], 54: order[54], 60: timestamp(), 38: 1}
+        return self._encode_request("F", {CL_ORD_ID: next(ORDER_NUMBERS), **terms})
 
     def encode_heartbeat(self) -> bytes:
-        return self._encode("0", {})
+        return self.encode("0", {})
 
     def final_exec_type(self) -> str | None:
         """Of the next report that is not an acknowledgement. Further responses to earlier requests are skipped."""
@@ -61,7 +53,7 @@ class Member:
 
     def statuses(self, orders: list[Message]) -> list[Message]:
         for order in orders:
-            self._send("H", {tag: order[tag] for tag in (CL_ORD_ID, 55, 54)})
+            self.open_socket.sendall(self._encode_request("H", {tag: order[tag] for tag in (CL_ORD_ID, 55, 54)}))
         return self.reports_until(len(orders), ORDER_STATUS)
 
     def reports_until(self, count: int, exec_type: str) -> list[Message]:
@@ -69,11 +61,14 @@ class Member:
         reports = []
         while count:
             report = self._response()
-            require(report.get(EXEC_TYPE) in (NEW, exec_type), f"{self.name} got {report}")
+            require(report.get(EXEC_TYPE) in (NEW, exec_type), f"{self.comp_id} got {report}")
             reports.append(report)
             if report[EXEC_TYPE] == exec_type:
                 count -= 1
         return reports
+
+    def await_open_market(self) -> None:
+        wait_for("the market to open", self.is_market_open, timeout_s=STEP_TIMEOUT_S)
 
     def is_market_open(self) -> bool:
         """Whether an immediate-or-cancel order far from the market is accepted."""
@@ -84,52 +79,32 @@ class Member:
 
     def remaining_reports(self) -> list[Message]:
         """Those that have arrived from a venue that is now dead."""
-        self.socket.settimeout(1)
+        self.open_socket.settimeout(1)
         reports = []
         try:
             while True:
                 reports.append(self._response())
-        except (Failure, ConnectionError):
+        except (Failure, ConnectionError, TimeoutError):
             return reports
 
     def _response(self) -> Message:
         """Skips notices, and reports that were carried over from an earlier connection."""
         while True:
-            message = self._receive()
-            require(message[35] not in ("3", "5"), f"{self.name} got {message}")
+            message = self.receive()
+            require(message[35] not in ("3", "5"), f"{self.comp_id} got {message}")
             if message.get(CL_ORD_ID) in self.cl_ord_ids or message.get(372) in ("D", "H"):
                 return message
 
-    def _send(self, kind: str, fields: Fields) -> None:
-        self.socket.sendall(self._encode(kind, fields))
-
-    def _encode(self, kind: str, fields: Fields) -> bytes:
-        if CL_ORD_ID in fields:
-            self.cl_ord_ids.add(str(fields[CL_ORD_ID]))
-        self.sent += 1
-        fields = {35: kind, 49: self.name, 56: "PORTCULLIS", 34: self.sent, 52: now(), **fields}
-        body = "".join(f"{tag}={value}\x01" for tag, value in fields.items())
-        message = f"8=FIX.4.4\x019={len(body)}\x01{body}".encode()
-        return message + b"10=%03d\x01" % (sum(message) % 256)
-
-    def _receive(self) -> Message:
-        while not (trailer := re.search(rb"\x0110=\d{3}\x01", self.buffer)):
-            try:
-                data = self.socket.recv(65536)
-            except TimeoutError:
-                raise Failure(f"{self.name} got no response after {self.sent} messages") from None
-            require(data, f"the venue closed the connection of {self.name}")
-            self.buffer += data
-        text = self.buffer[: trailer.start()].decode()
-        self.buffer = self.buffer[trailer.end() :]
-        return {int(tag): value for tag, value in (field.split("=", 1) for field in text.split("\x01"))}
+    def _encode_request(self, kind: str, fields: Fields) -> bytes:
+        self.cl_ord_ids.add(str(fields[CL_ORD_ID]))
+        return self.encode(kind, fields)
 
 
 def trade(count: int, rounds: int = 1) -> list[Message]:
     """CLIENT1 and CLIENT2 make `count` trades in each round. Returns the reports of both."""
     reports = []
     with closing(Member(1)) as seller, closing(Member(2)) as buyer:
-        wait_until(buyer.is_market_open, "the market to open")
+        buyer.await_open_market()
         for _ in range(rounds):
             seller.enter(count, SELL, price=10)
             reports += seller.reports_until(count, NEW)
@@ -144,7 +119,3 @@ def trade(count: int, rounds: int = 1) -> list[Message]:
 
 def values(reports: Iterable[Message], tag: int) -> set[str]:
     return {report[tag] for report in reports if tag in report}
-
-
-def now() -> str:
-    return time.strftime("%Y%m%d-%H:%M:%S", time.gmtime())

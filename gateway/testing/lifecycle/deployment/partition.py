@@ -2,7 +2,8 @@
 
 from pathlib import Path
 
-from rig.process import Host, reserve_port
+from deployment.servers import Host
+from scripts.rig.ports import reserve_port
 
 
 class Partition:

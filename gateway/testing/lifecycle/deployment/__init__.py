@@ -15,18 +15,26 @@ from pathlib import Path
 from string import Template
 
 from clients.transport import is_ready, request
-from expect import TIMEOUT_S, Json, require, wait_for
-from rig.partition import Partition
-from rig.postgres import Postgres, installed_programs
-from rig.process import Host, Process
+from deployment.partition import Partition
+from deployment.servers import Host, Server
+from scripts.rig.cluster import has_three_current_voters, list_members
+from scripts.rig.configuration import hash_password
+from scripts.rig.failure import require
+from scripts.rig.haproxy import haproxy_configuration
+from scripts.rig.postgres import Postgres, installed_programs
+from scripts.rig.process import Process
+from scripts.rig.programs import run_unchecked
+from scripts.rig.venue import Json
+from scripts.rig.waiting import wait_for
 
-PROJECT = Path(__file__).resolve().parents[4]
 MEMBER_KEY = "secret-of-the-cluster-members-0123456789"
 READ_KEY = "secret-of-the-log-consumers-0123456789"
 SECRETS_KEY = "text:secret-that-encrypts-secrets-0123456789"
 FILE_API_KEY = "FILEKEY"
 FILE_PASSWORD = "secret-from-the-configuration-file"
 FIRST_SYMBOLS = {1: "BTC-USD", 2: "ETH-USD"}  # By partition. They are never delisted.
+# No fsync, and logical replication.
+POSTGRES_OPTIONS = ["-F", "--wal_level=logical"]
 EXIT_CODES = {"done": 0, "rejected": 1, "unavailable": 1, "unknown": 3}
 
 
@@ -51,12 +59,12 @@ class Rig:
         self.selected = self.partitions[1]
         self.lost: set[int] = set()  # Partitions that an action keeps down. Clients and checks avoid them.
         self.all_hosts = [host for partition in self.partitions.values() for host in partition.hosts]
-        self.webs = [Process(directory, name) for name in ("web1", "web2")]
-        self.proxy, self.recorder = Process(directory, "haproxy"), Process(directory, "recorder")
+        self.webs = [Server(directory, name) for name in ("web1", "web2")]
+        self.proxy, self.recorder = Server(directory, "haproxy"), Server(directory, "recorder")
         self.consumers = [self.recorder, *self.webs]
-        self.processes = [*self.all_hosts, *self.consumers, self.proxy]
-        programs = installed_programs() if partitions > 1 else None
-        self.postgres = Postgres(directory, programs) if programs else None
+        self.processes: list[Process] = [*self.all_hosts, *self.consumers, self.proxy]
+        has_postgres = partitions > 1 and installed_programs() is not None
+        self.postgres = Postgres(Process(directory, "postgres")) if has_postgres else None
         for file, key in ((self.key_file, FILE_PASSWORD), (self.read_keys, READ_KEY), (self.consumer_key, READ_KEY)):
             write_keys(file, key)
         self._configure_hosts()
@@ -79,7 +87,7 @@ class Rig:
 
     def start(self) -> None:
         if self.postgres:
-            self.postgres.start()
+            self.postgres.start(*POSTGRES_OPTIONS)
         for partition in self.partitions.values():
             first, *others = partition.hosts
             first.start("--first-host")
@@ -127,7 +135,7 @@ class Rig:
 
     def operate(self, host: Host, *words: str) -> Json:
         """One run of `portcullis operate`, of the host's own release."""
-        done = _run(host.command[0], "operate", "--data", host.data, "--json", *words)
+        done = run_unchecked(host.command[0], "operate", "--data", host.data, "--json", *words)
         if not done.stdout.startswith("{"):  # Earlier releases print none while their host restarts.
             raise ConnectionError(f"no JSON response: {done}")
         response: Json = json.loads(done.stdout)
@@ -142,7 +150,7 @@ class Rig:
 
     def records(self, *words: str | Path) -> subprocess.CompletedProcess[str]:
         """One run of `portcullis-records`."""
-        return _run(self.recorder.command[0], *words)
+        return run_unchecked(self.recorder.command[0], *words)
 
     def stores(self) -> list[Json]:
         """The recorder's status."""
@@ -153,7 +161,7 @@ class Rig:
 
     def members(self, host: Host) -> list[Json]:
         """The cluster as this host sees it; empty while it starts."""
-        return list(self.operate(host, "cluster").get("cluster", {}).get("hosts", []))
+        return list_members(self.operate(host, "cluster"))
 
     def links(self, partition: int) -> list[bool]:
         """Whether each link of this partition is up; empty during an election."""
@@ -168,11 +176,11 @@ class Rig:
         wait_for(f"host {host.name} to be {unfit or 'fit'}", is_reported)
 
     def _has_three_voters(self, partition: int) -> bool:
-        states = [(member["part"], member["batchesBehind"]) for member in self.members(self.leader(partition))]
+        leader_view = self.operate(self.leader(partition), "cluster")
         views = ([member["part"] for member in self.members(host)] for host in self.followers(partition))
-        return states == [("voter", 0)] * 3 and all(view == ["voter"] * 3 for view in views)
+        return has_three_current_voters(leader_view) and all(view == ["voter"] * 3 for view in views)
 
-    def _has_partitions(self, web: Process) -> bool:
+    def _has_partitions(self, web: Server) -> bool:
         states = re.findall(r"(?m)^portcullis_web_partition_up\S* (\d)", request(web.http, "GET", "/metrics")[1])
         return states == ["1"] * len(self.partitions)
 
@@ -185,7 +193,7 @@ class Rig:
             "key_file": str(self.key_file),
             "day_end": time_of_day(12 * 3600),
             "password": FILE_PASSWORD,
-            "password_hash": _run(self.program, "hash-password", stdin=FILE_PASSWORD).stdout.strip(),
+            "password_hash": hash_password(self.program, FILE_PASSWORD),
         }
         for number, partition in self.partitions.items():
             for index, host in enumerate(partition.hosts):
@@ -211,7 +219,7 @@ class Rig:
     def _configure_recorder(self, program: Path) -> None:
         first, *others = self.partitions.values()
         further = "".join(f"[[partition]]\nnumber = {it.number}\nhosts = {it.streams()}\n" for it in others)
-        postgres = f'[[store]]\nname = "postgres"\npostgres = "{self.postgres.url}"\n' if self.postgres else ""
+        postgres = f'[[store]]\nname = "postgres"\npostgres = "{self.postgres.url()}"\n' if self.postgres else ""
         self.recorder.file.write_text(
             f'data = "{self.directory}/recorder"\nlisten = "127.0.0.1:{self.recorder.http}"\n'
             f'[venue]\nhosts = {first.streams()}\nkey = "file:{self.consumer_key}"\n{further}'
@@ -220,14 +228,6 @@ class Rig:
         self.recorder.command = [program, "run", self.recorder.file]
 
     def _configure_proxy(self, program: str) -> None:
-        """The manual's example, with this rig's addresses."""
-        text = (PROJECT / "docs/examples/haproxy.cfg").read_text()
-        for address, process in zip(["*:80", "10.0.0.5:8080", "10.0.0.6:8080"], [self.proxy, *self.webs], strict=True):
-            require(address in text, f"the example of haproxy must have the address {address}")
-            text = text.replace(address, f"127.0.0.1:{process.http}")
-        self.proxy.file.write_text(f"global\n    maxconn 512\n{text}")
+        gateways = [f"127.0.0.1:{web.http}" for web in self.webs]
+        self.proxy.file.write_text(haproxy_configuration(self.proxy.http, *gateways, connections_max=512))
         self.proxy.command = [program, "-f", self.proxy.file]
-
-
-def _run(*command: str | Path, stdin: str = "") -> subprocess.CompletedProcess[str]:
-    return subprocess.run(command, input=stdin, text=True, capture_output=True, timeout=TIMEOUT_S)

@@ -15,8 +15,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from rig.expect import Failure, require
-from rig.images import CACHE, DISK_ID, build_opt, call
+from scripts.rig.failure import Failure, require
+from testbed.images import CACHE, DISK_ID, build_opt, call
 
 TAP_ADDRESS = "10.77.0.1"
 GUEST_ADDRESS = "10.77.0.2"
