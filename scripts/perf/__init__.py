@@ -10,7 +10,7 @@ floor.py          repeats and rejects rounds whose floor is disturbed
 shadow.py         whether the shadow engine kept up with a load
 waiting.py        the same idle strategy and cores for all servers of a comparison
 network.py        a network namespace with a route for the feed
-processes.py      child processes, errors and progress
+processes.py      errors, progress and the servers of a run; scripts/rig starts the servers
 demo.py           the demo venue and a recorder; postgres.py starts its database
 history.py        a log with trades on each of 400 days
 realistic_log.py  the realistic flow on a demo venue, for the recorder and the web gateway

@@ -1,20 +1,26 @@
 """Memory and time of real processes as accounts and instruments grow."""
 
 import contextlib
-import json
 import random
+import signal
 import socket
 import sqlite3
-import subprocess
 import threading
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from scripts.rig.cluster import cluster_table
+from scripts.rig.configuration import hash_password
+from scripts.rig.fix import frame, timestamp
+from scripts.rig.http import http_get
+from scripts.rig.ports import free_port
+from scripts.rig.venue import operate
+
 from . import tables
 from .bench import Bench
 from .demo import KEY, start_recorder
-from .processes import Servers, fail, free_port, http_get, wait_for
+from .processes import Servers, fail, wait_for
 
 PAIRS, BASES, ORDERS = 1248, 416, 100_000
 # The sizes on the page. A million accounts take minutes in each round.
@@ -28,8 +34,8 @@ class Venue:
     def __init__(self, program: Path, servers: Servers, hosts: int = 1) -> None:
         self.program, self.directory, self.servers = program, servers.directory, servers
         self.fix, self.streams = [free_port() for _ in range(hosts)], [free_port() for _ in range(hosts)]
-        hashed = subprocess.run([program, "hash-password"], input=b"secret", capture_output=True, check=True)
-        members = ", ".join(f'h{n} = "127.0.0.1:{port}"' for n, port in enumerate(self.streams))
+        hashed = hash_password(program, "secret")
+        streams = {f"h{n}": f"127.0.0.1:{port}" for n, port in enumerate(self.streams)}
         self.hosts = []
         for n in range(hosts):
             feed = "\n".join(f'{line} = "239.255.43.2:{free_port()}"' for line in ("a", "b", "snapshot"))
@@ -37,9 +43,8 @@ class Venue:
                 f"""
                 host = {{ data = "h{n}", durability = "process", transport = "auto", placement = "fused" }}
                 log_stream = {{ listen = "127.0.0.1:{self.streams[n]}", key = "{KEY}" }}
-                {f'cluster = {{ name = "h{n}", hosts = {{ {members} }} }}' if hosts > 1 else ""}
                 firm = [{{ number = 1 }}]
-                session = [{{ comp_id = "S", firm = 1, password_hash = "{hashed.stdout.decode().strip()}" }}]
+                session = [{{ comp_id = "S", firm = 1, password_hash = "{hashed}" }}]
                 [venue]
                 comp_id = "V"
                 partition = 1
@@ -61,6 +66,7 @@ class Venue:
                 ttl = 0
                 heartbeat_ms = 100
                 snapshot_ms = 1000
+                {cluster_table(f"h{n}", streams) if hosts > 1 else ""}
                 """
             )
             first = ["--first-host"] if hosts > 1 and n == 0 else []
@@ -68,9 +74,7 @@ class Venue:
         wait_for(lambda: self.operate("get", "firm", "1")["ok"], *self.hosts)
 
     def operate(self, *words: str | Path, host: int = 0) -> dict[str, object]:
-        command: list[str | Path] = [self.program, "operate", "--json", "--data", f"h{host}", *words]
-        output = subprocess.run(command, cwd=self.directory, capture_output=True, check=False).stdout
-        return dict(json.loads(output))
+        return operate(self.program, self.directory, "--data", f"h{host}", *words, timeout_s=TIMEOUT_S)
 
     def load(self, kind: str, rows: Iterator[str], *options: str) -> float:
         """Imports rows, and returns the seconds that this takes."""
@@ -92,7 +96,7 @@ class Venue:
 
     def log_on(self, host: int) -> socket.socket | None:
         connection = socket.create_connection(("127.0.0.1", self.fix[host]))
-        connection.sendall(message("A", 1, "98=0|108=300|141=Y|554=secret|"))
+        connection.sendall(message("A", 1, "98=0|108=300|141=Y|554=secret"))
         if b"35=A" in connection.recv(4096):
             return connection
         connection.close()
@@ -106,7 +110,7 @@ class Venue:
         connection, choice = self.log_on(0), random.Random(1)
         assert connection
         run = time.time_ns()
-        terms = "55=A0USDT|60=NOW|38=0.01|40=2|44=10|59=1|"
+        terms = "55=A0USDT|60=NOW|38=0.01|40=2|44=10|59=1"
         orders = b"".join(
             message("D", n + 2, f"11={run}-{n}|1=C{choice.randrange(accounts)}|54={n % 2 + 1}|{terms}")
             for n in range(count)
@@ -123,7 +127,7 @@ class Venue:
         return (self.hosts[0].hot_cpu_s() - before) / count * 1e6
 
     def restart_s(self) -> float:
-        self.hosts[0].kill()
+        self.hosts[0].stop()
         begun = time.monotonic()
         self.hosts[0].start()
         wait_for(lambda: self.log_on(0), self.hosts[0])
@@ -146,8 +150,8 @@ class Venue:
         wait_for(is_recorded, recorder)
         wait_for(lambda: http_get(port, "/api/v3/exchangeInfo?symbol=LAST"), web)
         peaks = web.peak_mib(), recorder.peak_mib()
-        web.kill()
-        recorder.kill()
+        web.stop()
+        recorder.stop()
         return peaks
 
     def failover_ms(self) -> float:
@@ -158,10 +162,10 @@ class Venue:
             leader = next(n for n in range(len(self.hosts)) if self.operate("status", host=n)["ok"])
             others = [n for n in range(len(self.hosts)) if n != leader]
             begun = time.monotonic()
-            self.hosts[leader].child.kill()
+            self.hosts[leader].send_signal(signal.SIGKILL)
             wait_for(lambda: self.log_on(random.choice(others)))  # noqa: B023
             times.append(1000 * (time.monotonic() - begun))
-            self.hosts[leader].kill()
+            self.hosts[leader].stop()
             self.hosts[leader].start()
         return sorted(times)[1]
 
@@ -174,10 +178,8 @@ class Venue:
 
 
 def message(kind: str, number: int, fields: str) -> bytes:
-    body = f"35={kind}|34={number}|49=S|52=NOW|56=V|{fields}".replace("|", "\x01")
-    body = body.replace("NOW", time.strftime("%Y%m%d-%H:%M:%S", time.gmtime()))
-    framed = f"8=FIX.4.4\x019={len(body)}\x01{body}".encode()
-    return framed + b"10=%03d\x01" % (sum(framed) % 256)
+    text = f"35={kind}|34={number}|49=S|52=NOW|56=V|{fields}"
+    return frame(text.replace("NOW", timestamp()).split("|"))
 
 
 def generate(bench: Bench, sizes: Sequence[int] = SIZES) -> str:

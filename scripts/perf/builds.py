@@ -12,10 +12,12 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from functools import partial
 
+from scripts.rig.programs import Command
+
 from . import estimate, open_loop, rounds, running_venue, tables
 from .bench import Bench, Cores, Result
 from .open_loop import Point, checked
-from .processes import Command, cpu_ns_by_thread, fail, spawn, warn
+from .processes import cpu_ns_by_thread, fail, spawn, warn
 from .running_venue import Setup, Venue
 
 # Gets a venue, the generator's options, and the seconds before the measured time.

@@ -11,9 +11,11 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from tempfile import TemporaryDirectory
 
+from scripts.rig.ports import free_ports
+
 from . import rivals, shadow, tables, waiting
 from .bench import ROOT, WARM_UP_S, Bench, Result
-from .processes import Child, cpu_ns_by_thread, fail, free_ports, spawn
+from .processes import Child, cpu_ns_by_thread, fail, spawn
 
 # The result of each round, by cluster.
 Results = dict[str, list[Result]]

@@ -2,13 +2,17 @@
 
 import json
 import re
-import socket
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from .processes import Process, Servers, free_port, free_ports, http_get, run, wait_for
+from scripts.rig.configuration import demo_configuration, with_settings
+from scripts.rig.http import http_get
+from scripts.rig.ports import free_port, free_ports
+from scripts.rig.process import Process
+
+from .processes import Servers, run, wait_for
 
 KEY = "text:only for this measurement, on loopback"
 STATUS_INTERVAL_S = 0.01
@@ -34,11 +38,10 @@ def configuration(programs: Path, fix: int, stream: int, settings: dict[str, str
 
     `settings` replaces the values of keys in the demo's configuration, in TOML syntax.
     """
-    text = run([programs / "portcullis", "serve", "--print-config"])
+    text = demo_configuration(programs / "portcullis")
     text = re.sub(r"127\.0\.0\.1:900[23]\b", "127.0.0.1:0", text).replace("127.0.0.1:9001", f"127.0.0.1:{fix}")
     limits = dict.fromkeys(("instruments_max", "assets_max"), str(64 + instruments)) if instruments else {}
-    for key, value in (limits | settings).items():
-        text = re.sub(rf"(?m)^{key} = .*", f"{key} = {value}", text)
+    text = with_settings(text, limits | settings)
     text += f'\n[log_stream]\nlisten = "127.0.0.1:{stream}"\nkey = "{KEY}"\n'
     for n in range(instruments):
         text += f'[[instrument]]\nsymbol = "C{n}-USD"\nbase = "C{n}"\nquote = "USD"\n'
@@ -54,13 +57,10 @@ def start_venue(
     edit: Callable[[str], str] | None = None,
 ) -> Venue:
     """Continues the log in the directory `venue`, if there is one. `edit` changes the configuration's text."""
-    fix, stream, metrics = free_ports(3, socket.SOCK_STREAM)
+    fix, stream, metrics = free_ports(3)
     text = configuration(programs, fix, stream, settings, instruments)
     text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{metrics}"')
-    (servers.directory / "venue.toml").write_text(edit(text) if edit else text)
-    earlier_output = len(servers.output())
-    process = servers.start(programs / "portcullis", "serve", "venue.toml", "--data", "venue")
-    wait_for(lambda: "ready\n" in servers.output()[earlier_output:], process)
+    process = servers.start_venue(programs / "portcullis", edit(text) if edit else text)
     return Venue(process, fix, stream, metrics)
 
 

@@ -12,11 +12,13 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
+from scripts.rig.programs import Command
+
 from . import curves, estimate, fix_servers, floor, open_loop, rounds, running_venue, tables, waiting, xdp
 from .bench import Bench, Result
 from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
-from .processes import Command, progress, warn
+from .processes import progress, warn
 
 RATES = [10_000, 25_000]
 ROUNDS = 60

@@ -7,9 +7,12 @@ from dataclasses import dataclass
 from functools import partial
 from tempfile import TemporaryDirectory
 
+from scripts.rig.ports import free_port
+from scripts.rig.programs import Command
+
 from . import floor, rivals, shadow, tables, waiting, xdp
 from .bench import Bench, Cores, Result
-from .processes import Command, fail, free_port, progress, run, spawn, warn
+from .processes import fail, progress, run, spawn, warn
 
 # The result at each depth.
 Round = dict[int, Result]

@@ -5,14 +5,16 @@ gateway/sandbox/driver/src/venue/protocol.rs. `demo.start_venue` then continues 
 """
 
 import json
-import socket
 import time
 from contextlib import closing
+
+from scripts.rig.fix import Fields, FixClient, timestamp
 
 from . import demo
 from .bench import Bench
 from .processes import RESPONSE_TIMEOUT_S, Servers, fail, progress, spawn
 
+BUY, SELL = 1, 2
 DAYS = 400
 DAY_NS = 86_400 * 10**9
 TRADES_PER_DAY = 20
@@ -22,38 +24,29 @@ TRADES_TODAY = {"BTC-USD": 510, "ETH-USD": 250}
 SETTINGS = {"snapshot_commands": "0", "durability": '"process"'}
 
 
-class Member:
-    """A FIX session of the demo venue."""
+class Member(FixClient):
+    """A FIX session of the demo venue. Its messages have the time of the venue's clock."""
 
     def __init__(self, address: str, comp_id: str, time_ns: int) -> None:
+        super().__init__(comp_id)
         host, port = address.split(":")
-        self.connection = socket.create_connection((host, int(port)), RESPONSE_TIMEOUT_S)
-        self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.comp_id = comp_id
-        self.sent = 0
-        self.send("A", f"98=0|108=3600|553={comp_id}|554={comp_id.lower()}|", time_ns)
-        self.expect("35=A", 1)
+        self.connect(host, int(port), RESPONSE_TIMEOUT_S)
+        self.send("A", {52: timestamp(time_ns // 10**9), 98: 0, 108: 3600, 553: comp_id, 554: comp_id.lower()})
+        self.expect(35, "A", 1)
 
-    def close(self) -> None:
-        self.connection.close()
+    def send_order(self, symbol: str, side: int, time_ns: int) -> None:
+        now = timestamp(time_ns // 10**9)
+        terms: Fields = {55: symbol, 54: side, 38: "0.01", 40: 2, 44: 100, 59: 1, 60: now}
+        self.send("D", {52: now, 11: f"past{self.next_number - 1}", **terms})
 
-    def send(self, kind: str, fields: str, time_ns: int) -> None:
-        self.sent += 1
-        body = f"35={kind}|49={self.comp_id}|56=PORTCULLIS|34={self.sent}|52={timestamp(time_ns)}|{fields}"
-        message = f"8=FIX.4.4|9={len(body)}|{body}".replace("|", "\x01").encode()
-        self.connection.sendall(message + f"10={sum(message) % 256:03}\x01".encode())
-
-    def send_order(self, terms: str, time_ns: int) -> None:
-        self.send("D", f"11=past{self.sent}|{terms}|38=0.01|40=2|44=100|59=1|60={timestamp(time_ns)}|", time_ns)
-
-    def expect(self, field: str, count: int) -> None:
+    def expect(self, tag: int, value: str, count: int) -> None:
         """Reads until this many messages have had the field."""
-        received = ""
-        while received.count(f"|{field}|") < count:
-            chunk = self.connection.recv(1 << 16)
-            received += chunk.decode().replace("\x01", "|")
-            if not chunk or any(reject in received for reject in ("|35=3|", "|35=j|", "|150=8|")):
-                fail(f"{self.comp_id} expected {field}, and got {received[-500:]!r}", "see the venue's messages")
+        while count:
+            message = self.receive()
+            if message[35] in ("3", "j") or message.get(150) == "8":
+                fail(f"{self.comp_id} expected {tag}={value}, and got {message}", "see the venue's messages")
+            if message.get(tag) == value:
+                count -= 1
 
 
 def trades_per_day(bench: Bench) -> int:
@@ -85,11 +78,7 @@ def write(bench: Bench, servers: Servers, days: int = DAYS) -> None:
 
 def trade(buyer: Member, seller: Member, symbol: str, count: int, time_ns: int) -> None:
     for _ in range(count):
-        buyer.send_order(f"55={symbol}|54=1", time_ns)
-        seller.send_order(f"55={symbol}|54=2", time_ns)
-    buyer.expect("150=F", count)
-    seller.expect("150=F", count)
-
-
-def timestamp(time_ns: int) -> str:
-    return time.strftime("%Y%m%d-%H:%M:%S", time.gmtime(time_ns // 10**9))
+        buyer.send_order(symbol, BUY, time_ns)
+        seller.send_order(symbol, SELL, time_ns)
+    buyer.expect(150, "F", count)
+    seller.expect(150, "F", count)

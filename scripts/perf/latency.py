@@ -5,9 +5,10 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from scripts.rig.programs import Command
+
 from . import floor, tables
 from .bench import Bench, Cores, Result
-from .processes import Command
 
 PILOT_ORDERS = 200
 # Allows for a machine that becomes faster from one run to the next.

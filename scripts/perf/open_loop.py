@@ -6,9 +6,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from scripts.rig.programs import Command
+
 from . import estimate, shadow, tables
 from .bench import Bench, Cores, Result
-from .processes import Command, fail
+from .processes import fail
 
 SESSIONS = 16
 REALISTIC_SESSIONS = 200

@@ -1,49 +1,19 @@
 """A PostgreSQL server for measurements."""
 
-import os
-import shutil
-import subprocess
 import time
-from pathlib import Path
 
-from .processes import Command, Process, Servers, cpu_ns_by_thread_id, fail, free_port, run, wait_for
+from scripts.rig import postgres
+
+from .processes import Servers, cpu_ns_by_thread_id, wait_for
 
 
-class Postgres:
-    """A server with default settings. It does not run as root."""
+class Postgres(postgres.Postgres):
+    """A running server with default settings."""
 
     def __init__(self, servers: Servers, *, own_session: bool = False) -> None:
-        if not (versions := list(Path("/usr/lib/postgresql").glob("*/bin/initdb"))):
-            fail("PostgreSQL is not installed", "apt-get install postgresql")
-        self.programs, self.port, directory = max(versions).parent, free_port(), servers.directory
-        data = directory / "postgres"
-        data.mkdir()
-        user = []
-        if os.getuid() == 0:
-            shutil.chown(data, "postgres")
-            user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"]
-        initdb: list[str | Path] = [*user, self.programs / "initdb", "-A", "trust", "-U", "postgres", "-N", data]
-        subprocess.run(initdb, cwd=directory, check=True, stdout=subprocess.DEVNULL)
-        options = ["-p", str(self.port), "-h", "127.0.0.1", "-k", ""]
-        command: Command = [*user, self.programs / "postgres", "-D", data, *options]
-        self.server = Process(directory, *command, own_session=own_session)
-        servers.callback(self.server.child.wait)
-        servers.callback(self.server.child.terminate)
-        wait_for(self.is_ready, self.server)
-
-    def url(self, database: str = "postgres") -> str:
-        return f"postgres://postgres@127.0.0.1:{self.port}/{database}"
-
-    def psql(self, database: str = "postgres") -> Command:
-        return [self.programs / "psql", "-XqtA", self.url(database)]
-
-    def is_ready(self) -> bool:
-        return subprocess.run([*self.psql(), "--command=SELECT 1"], capture_output=True).returncode == 0
-
-    def execute(self, *statements: str, database: str = "postgres") -> str:
-        """Returns their rows. An error ends the script."""
-        script = ";\n".join(["SET client_min_messages = warning", *statements])
-        return run([*self.psql(database), "--set=ON_ERROR_STOP=1"], script).strip()
+        super().__init__(servers.add("PostgreSQL", own_session=own_session))
+        servers.callback(self.stop)
+        self.start()
 
     def vacuum(self, database: str) -> None:
         """Does what autovacuum would have done by now. That skips empty tables and the parents of partitions."""
@@ -53,7 +23,7 @@ class Postgres:
     def backends(self, database: str) -> list[int]:
         """The process ids of the connections to a database."""
         query = f"SELECT pid FROM pg_stat_activity WHERE datname = '{database}' AND backend_type = 'client backend'"
-        return [int(pid) for pid in self.execute(query).split()]
+        return [int(pid) for pid in self.execute(query)]
 
     def backends_cpu_ns(self, database: str) -> int:
         return sum(sum(cpu_ns_by_thread_id(pid).values()) for pid in self.backends(database))

@@ -1,26 +1,35 @@
-"""Child processes, errors and progress. No child outlives the script."""
+"""Errors and progress, programs that are driven line by line, and the servers of a run.
+
+No child outlives the script. scripts/rig starts the servers; its `Failure` becomes `fail` here.
+"""
 
 import os
 import shlex
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import threading
 import time
-import urllib.request
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import NoReturn, TypeVar
 
-Command = Sequence[str | Path]
+from scripts.rig import waiting
+from scripts.rig.failure import Failure
+from scripts.rig.process import Process
+from scripts.rig.programs import Command
+from scripts.rig.venue import Venue
+
 Value = TypeVar("Value")
 
 RESPONSE_TIMEOUT_S = 180
 WAIT_TIMEOUT_S = 900
+POLL_INTERVAL_S = 0.002
+# All servers of a run share it.
+LOG_NAME = "output.log"
 
 
 def warn(text: str) -> None:
@@ -146,54 +155,11 @@ def run(command: Command, stdin: str = "") -> str:
     return output
 
 
-class Process:
-    """A server that runs in `directory`, and appends its output to output.log there.
-
-    Linux shares the cores among process sessions, so a server with its `own_session` is scheduled as a service is.
-    The terminal's signals do not reach it then: the script must turn them into an exit, as `open_bench` does.
-    """
-
-    def __init__(self, directory: Path, *command: str | Path, own_session: bool = False) -> None:
-        self.directory = directory
-        self.command = command
-        self.own_session = own_session
-        self.start()
-
-    def start(self) -> None:
-        with (self.directory / "output.log").open("a") as log:
-            self.child = subprocess.Popen(
-                self.command, cwd=self.directory, stdout=log, stderr=log, start_new_session=self.own_session
-            )
-
-    def kill(self) -> None:
-        self.child.kill()
-        self.child.wait()
-
-    def stop(self) -> None:
-        """Shuts it down gracefully."""
-        self.child.terminate()
-        self.child.wait(RESPONSE_TIMEOUT_S)
-
-    def peak_mib(self) -> int:
-        return self.status_mib("VmHWM")
-
-    def resident_mib(self) -> int:
-        return self.status_mib("VmRSS")
-
-    def status_mib(self, key: str) -> int:
-        return int(Path(f"/proc/{self.child.pid}/status").read_text().split(f"{key}:")[1].split()[0]) // 1024
-
-    def cpu_s(self, *, of_ended_children: bool = False) -> float:
-        fields = Path(f"/proc/{self.child.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return sum(map(int, fields[13:15] if of_ended_children else fields[11:13])) / os.sysconf("SC_CLK_TCK")
-
-    def hot_cpu_s(self) -> float:
-        """Of the main thread, which runs the engine and the gateway."""
-        return int(Path(f"/proc/{self.child.pid}/schedstat").read_text().split()[0]) / 1e9
-
-
 class Servers(ExitStack):
-    """A temporary directory and the servers that run in it. An error prints the end of their output."""
+    """A temporary directory and the servers that run in it. An error prints the end of their output.
+
+    A `Failure` of the rig then ends the script as `fail` does.
+    """
 
     def __init__(self) -> None:
         super().__init__()
@@ -201,52 +167,45 @@ class Servers(ExitStack):
         self.directory.chmod(0o755)  # PostgreSQL runs as another user.
         self.push(self.print_output)
 
-    def print_output(self, error: type[BaseException] | None, *_: object) -> None:
+    def print_output(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
+        if isinstance(error, Failure):
+            warn(str(error))
         if error:
             print(self.output()[-3000:], file=sys.stderr)
+        if isinstance(error, Failure):
+            sys.exit(1)
 
     def output(self) -> str:
-        log = self.directory / "output.log"
+        log = self.directory / LOG_NAME
         return log.read_text(errors="replace") if log.exists() else ""
 
-    def start(self, *command: str | Path, own_session: bool = False) -> Process:
-        process = Process(self.directory, *command, own_session=own_session)
-        self.callback(process.kill)
+    def add(self, name: str, *, own_session: bool = False) -> Process:
+        """A server that is yet to be started."""
+        process = Process(self.directory, name, log_name=LOG_NAME, own_session=own_session, timeout_s=WAIT_TIMEOUT_S)
+        self.callback(process.stop)
         return process
+
+    def start(self, *command: str | Path, own_session: bool = False) -> Process:
+        process = self.add(str(command[0]), own_session=own_session)
+        process.command = list(command)
+        process.start()
+        return process
+
+    def start_venue(self, program: Path, configuration: str) -> Venue:
+        """Continues the log in the directory `venue`, if there is one. Returns when the venue is ready."""
+        venue = Venue(program, self.directory, log_name=LOG_NAME, timeout_s=WAIT_TIMEOUT_S)
+        self.callback(venue.stop)
+        venue.serve(configuration)
+        wait_for(lambda: "ready\n" in venue.output(), venue)
+        return venue
 
 
 def wait_for(attempt: Callable[[], object], *needed: Process) -> None:
-    """Repeats `attempt` until it returns a true value without an OSError. Fails if a `needed` process exits."""
-    deadline = time.monotonic() + WAIT_TIMEOUT_S
-    while time.monotonic() < deadline:
-        with suppress(OSError):
-            if attempt():
-                return
-        for process in needed:
-            if process.child.poll() is not None:
-                fail(f"{process.command[0]} has exited", "see its messages below")
-        time.sleep(0.002)
-    fail(f"a server was not ready within {WAIT_TIMEOUT_S} s", "see its messages below")
-
-
-def http_get(port: int, path: str, address: str = "127.0.0.1") -> bytes:
-    """The body of a response, never through a proxy. An error status raises OSError."""
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    with opener.open(f"http://{address}:{port}{path}") as response:
-        return bytes(response.read())
-
-
-def free_port() -> int:
-    return free_ports(1, socket.SOCK_STREAM)[0]
-
-
-def free_ports(count: int, kind: socket.SocketKind) -> list[int]:
-    """Distinct unused ports on loopback."""
-    with ExitStack() as stack:
-        probes = [stack.enter_context(socket.socket(type=kind)) for _ in range(count)]
-        for probe in probes:
-            probe.bind(("127.0.0.1", 0))
-        return [probe.getsockname()[1] for probe in probes]
+    """Repeats `attempt` often enough to time it. Fails if a `needed` process exits."""
+    try:
+        waiting.wait_for("a server", attempt, *needed, timeout_s=WAIT_TIMEOUT_S, pause_s_max=POLL_INTERVAL_S)
+    except Failure as failure:
+        fail(str(failure), "see its messages below")
 
 
 def cpu_ns_by_thread_id(pid: int) -> dict[int, int]:

@@ -6,10 +6,12 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from scripts.rig.programs import Command
+
 from . import floor, tables, waiting
 from .bench import Bench, Cores, Result
 from .open_loop import Point, checked
-from .processes import Command, fail, retry_once
+from .processes import fail, retry_once
 
 BLOCK = "realistic-latency"
 RATE = 10_000

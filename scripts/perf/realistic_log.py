@@ -6,10 +6,13 @@ that empty it, so the book is as small as the generator allows.
 
 import re
 
+from scripts.rig.ports import free_port
+from scripts.rig.programs import Command
+
 from . import demo, history, tables
 from .bench import Bench
 from .open_loop import REALISTIC_SESSIONS
-from .processes import Command, Servers, free_port
+from .processes import Servers
 
 INSTRUMENTS = 1000
 BOOK = 10_000

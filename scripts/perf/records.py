@@ -50,7 +50,7 @@ class Store:
         data.mkdir()
         if self.postgres:
             self.postgres.execute("CREATE DATABASE records")
-        demo.catch_up(self.programs, self.servers, venue, self.settings()).stop()
+        demo.catch_up(self.programs, self.servers, venue, self.settings()).stop(gracefully=True)
         data.rename(self.servers.directory / self.name)
         if self.postgres:
             self.postgres.vacuum("records")
@@ -60,11 +60,11 @@ class Store:
         copy_directory(self.servers, self.name, "records")
         if self.postgres:
             self.postgres.execute("DROP DATABASE IF EXISTS records WITH (FORCE)")
-            self.postgres.execute(f"CREATE DATABASE records TEMPLATE {self.name}", "CHECKPOINT")
+            self.postgres.execute(f"CREATE DATABASE records TEMPLATE {self.name}; CHECKPOINT")
 
     def number(self, query: str) -> int:
         if self.postgres:
-            return int(self.postgres.execute(query, database="records"))
+            return int(self.postgres.execute(query, database="records")[0])
         with closing(sqlite3.connect(self.servers.directory / SQLITE_FILE)) as database:
             return int(database.execute(query).fetchone()[0])
 
@@ -101,7 +101,7 @@ def generate(bench: Bench, seconds: float, releases: Sequence[Path] = (), mixes:
             venue = fill_log(bench, servers, mix, seconds)
             last = venue.last_command()
             runs = [[record(store, venue, last) for store in stores] for _ in bench.each_round(name)]
-            venue.process.kill()
+            venue.process.stop()
             for store, rounds in zip(stores, zip(*runs, strict=True), strict=True):
                 rows.append([name, *store.labels(), *map(cell, zip(*rounds, strict=True))])
     table = tables.table(["workload", "database", "release" if compares_releases else "layout", *HEADER], rows)
@@ -118,7 +118,7 @@ def save_history(bench: Bench, servers: Servers, stores: Sequence[Store]) -> Non
     venue = demo.start_venue(bench.programs, servers, history.SETTINGS)
     for store in stores:
         store.save_history(venue)
-    venue.process.kill()
+    venue.process.stop()
     copy_directory(servers, "venue", "saved_venue")
 
 
@@ -148,7 +148,7 @@ def record(store: Store, venue: demo.Venue, last: int) -> list[float | None]:
     seconds = time.monotonic() - begun
     cpu_s = recorder.cpu_s()
     peak_mib = recorder.peak_mib()
-    recorder.kill()
+    recorder.stop()
 
     server_s = store.server_cpu_s() - server_s_before
     trades = store.trades() - trades_before

@@ -37,7 +37,7 @@ class Site:
         self.postgres.execute(f"CREATE DATABASE {self.database}")
         shutil.rmtree(self.servers.directory / "records", ignore_errors=True)
         store = f'postgres = "{self.postgres.url(self.database)}", {settings}'
-        demo.catch_up(bench.programs, self.servers, self.venue, store).stop()
+        demo.catch_up(bench.programs, self.servers, self.venue, store).stop(gracefully=True)
         self.postgres.vacuum(self.database)
 
     def start_gateway(self, bench: Bench) -> web.Web:
@@ -68,7 +68,7 @@ def generate(bench: Bench) -> str:
                 new.record(bench, settings)
                 old.record(bench, settings)
                 labels = [layout, str(keep_days or "none")]
-                partitions = postgres.execute(PARTITIONS, database=old.database)
+                [partitions] = postgres.execute(PARTITIONS, database=old.database)
                 reader_rows.append([*labels, partitions, *hold_statements(old)])
                 page_rows.extend([*labels, *row] for row in compare_pages(bench, new, old))
     header = ["layout", "`keep_days`"]
@@ -99,7 +99,7 @@ def hold_statements(site: Site) -> list[str]:
         readers = [stack.enter_context(spawn("psql", site.postgres.psql(site.database))) for _ in range(READERS)]
         pids = [reader.ask("SELECT pg_backend_pid();") for reader in readers]
         errors = [readers[0].ask(script)]
-        locks = site.postgres.execute(f"SELECT COUNT(*) FROM pg_locks WHERE pid = {pids[0]}")
+        [locks] = site.postgres.execute(f"SELECT COUNT(*) FROM pg_locks WHERE pid = {pids[0]}")
         errors.extend(reader.ask(script) for reader in readers[1:])
     return [f"{errors.count('false')} of {READERS}", locks]
 
@@ -117,8 +117,8 @@ def compare_pages(bench: Bench, new: Site, old: Site) -> list[list[str]]:
             old_us.append(old.page_cpu_us(old_gateway, limit, pages))
         ratio = tables.ratio_range(old_us, new_us)
         rows.append([str(limit), tables.with_range(new_us), tables.with_range(old_us), ratio])
-    new_gateway.process.kill()
-    old_gateway.process.kill()
+    new_gateway.process.stop()
+    old_gateway.process.stop()
     return rows
 
 

@@ -9,8 +9,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from xml.etree import ElementTree
 
+from scripts.rig.programs import Command
+
 from .bench import ROOT, TARGET, install
-from .processes import Command, cpu_ns_by_thread, progress, require, run, warn
+from .processes import cpu_ns_by_thread, progress, require, run, warn
 
 SOURCES = ROOT / "perf/rival"
 BUILT = TARGET / "rival"

@@ -6,7 +6,6 @@ tolerates being suspended between its turns. Its data is in the scratch director
 
 import json
 import shutil
-import socket
 import time
 import tomllib
 from collections.abc import Iterator, Sequence
@@ -15,10 +14,15 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from scripts.rig.cluster import count_voters
+from scripts.rig.configuration import as_toml
+from scripts.rig.ports import free_ports
+from scripts.rig.programs import Command
+
 from . import xdp
 from .bench import Bench, Cores
 from .hosts import config
-from .processes import Command, cpu_ns_by_thread, fail, free_ports, run, spawn, wait_for, warn
+from .processes import cpu_ns_by_thread, fail, run, spawn, wait_for, warn
 
 # Otherwise a venue would take its suspension for an outage, or for a stalled device.
 SUSPENSION_SETTINGS = ["venue.outage_ms=86400000", "host.stall_ms=60000"]
@@ -91,7 +95,7 @@ def running(bench: Bench, setup: Setup) -> Iterator[Venue]:
     configurations = generated_configurations(bench, setup)
     leader = configurations[0]
     # AF_XDP needs fixed ports, and both on one address.
-    fix_port, sbe_port, market_data_port = free_ports(3, socket.SOCK_STREAM)
+    fix_port, sbe_port, market_data_port = free_ports(3)
     leader["fix"]["listen"] = f"{setup.network.address}:{fix_port}"
     leader["sbe"]["listen"] = f"{setup.network.address}:{sbe_port}"
     leader["fix_market_data"]["listen"] = f"{xdp.LOOPBACK.address}:{market_data_port}"
@@ -100,14 +104,15 @@ def running(bench: Bench, setup: Setup) -> Iterator[Venue]:
         hosts = []
         for number, configuration in enumerate(configurations, 1):
             file = directory / f"host{number}.toml"
-            file.write_text(config.as_toml(configuration))
+            file.write_text(as_toml(configuration))
             serve: Command = [bench.portcullis, "serve", file, "--data", file.with_suffix(""), *setup.serve_options]
             founding = ["--first-host"] if number == 1 and setup.hosts > 1 else []
             command = [*setup.network.server_prefix, *taskset(bench, setup.cores), *serve, *founding]
             hosts.append(stack.enter_context(spawn("portcullis", command)))
         banner = hosts[0].wait_until_ready()
         if setup.hosts > 1:
-            wait_for(lambda: count_voters(bench, directory / "host1") == setup.hosts)
+            view: Command = [bench.portcullis, "operate", "--json", "cluster", "--data", directory / "host1"]
+            wait_for(lambda: count_voters(json.loads(run(view))) == setup.hosts)
         target = ["--connect", leader["fix"]["listen"], "--prefix", config.SESSION, "--pid", str(hosts[0].pid)]
         subscriber = ["--market-data", leader["fix_market_data"]["listen"]]
         yield Venue([host.pid for host in hosts], banner, target, subscriber)
@@ -138,8 +143,3 @@ def taskset(bench: Bench, cores: Cores | None) -> Command:
     remaining = set(bench.allowed_cores) - {cores.client, cores.server}
     allowed = {cores.server, *(remaining or {cores.client})}
     return ["taskset", "-c", ",".join(map(str, allowed))]
-
-
-def count_voters(bench: Bench, data: Path) -> int:
-    view = json.loads(run([bench.portcullis, "operate", "--json", "cluster", "--data", data]))
-    return sum(host["part"] == "voter" for host in view["cluster"]["hosts"])

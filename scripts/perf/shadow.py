@@ -7,8 +7,10 @@ import re
 import time
 from collections.abc import Sequence
 
+from scripts.rig.http import http_get
+
 from .bench import WARM_UP_S, Result
-from .processes import fail, http_get
+from .processes import fail
 
 LAG_METRIC = "derived_data_behind_commands"
 MARK = " ‡"

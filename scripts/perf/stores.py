@@ -1,22 +1,22 @@
 """How fast the recorder adds the realistic flow to Redis, Kafka and an archive. records.py has the databases."""
 
 import shutil
-import socket
 import time
 from collections.abc import Callable
 from functools import partial
 
+from scripts.rig import kafka
+from scripts.rig.ports import free_port
+from scripts.rig.process import Process
+
 from . import demo, realistic_log, records, rivals, tables
-from .bench import ROOT, Bench, install
-from .processes import Process, Servers, free_port, free_ports, require, retry_once, run, wait_for
+from .bench import Bench, install
+from .processes import Servers, require, retry_once
 
 BLOCK = "stores"
 SECONDS = 6
 SERVER_CPU = "server CPU, µs per command"
 HEADER = ["store", records.COMMAND_RATE, records.RECORDER_CPU, SERVER_CPU, "recorder, MiB"]
-# Its pom.xml names the broker that the recorder's tests use.
-KAFKA_PROJECT = ROOT / "gateway/services/records/tests/records"
-KAFKA_CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg"
 
 # The store's server, if it has one, and the keys of an empty store for each round.
 Destination = tuple[Process | None, Callable[[int], str]]
@@ -50,7 +50,7 @@ def measure(
             seconds = time.monotonic() - begun
             server_us = (server.cpu_s() - server_s_before) / last * 1e6 if server else None
             rounds.append([last / seconds, recorder.cpu_s() / last * 1e6, server_us, recorder.peak_mib()])
-            recorder.kill()
+            recorder.stop()
             shutil.rmtree(servers.directory / "records")
     return rounds
 
@@ -60,35 +60,17 @@ def start_redis(servers: Servers) -> Destination:
     port = free_port()
     options = f"--port {port} --bind 127.0.0.1 --appendonly yes --appendfsync always"
     server = servers.start("redis-server", *options.split())
-    wait_for(partial(is_listening, port), server)
+    server.await_port(port)
     return server, lambda number: f'redis = "redis://127.0.0.1:{port}", namespace = "round{number}"'
 
 
 def start_kafka(servers: Servers) -> Destination:
     require("mvn", rivals.JAVA_PACKAGES)
-    port, controller = free_ports(2, socket.SOCK_STREAM)
-    settings = {
-        "process.roles": "broker,controller",
-        "node.id": 1,
-        "controller.quorum.voters": f"1@127.0.0.1:{controller}",
-        "controller.listener.names": "CONTROLLER",
-        "listeners": f"PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}",
-        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
-        "log.dirs": servers.directory / "kafka",
-        "offsets.topic.replication.factor": 1,
-        "offsets.topic.num.partitions": 1,
-        "transaction.state.log.replication.factor": 1,
-        "transaction.state.log.min.isr": 1,
-        "transaction.state.log.num.partitions": 1,
-        "auto.create.topics.enable": "false",
-    }
-    file = servers.directory / "kafka.properties"
-    file.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
-    java = ["java", "-Xmx1g", "-XX:+UseParallelGC", "-cp", f"{install('maven', KAFKA_PROJECT)}/*"]
-    run([*java, "kafka.tools.StorageTool", "format", "-t", KAFKA_CLUSTER_ID, "-c", file])
-    server = servers.start(*java, "kafka.Kafka", file)
-    wait_for(partial(is_listening, port), server)
-    return server, lambda number: f'kafka = "127.0.0.1:{port}", namespace = "round{number}"'
+    java = ["java", "-Xmx1g", "-XX:+UseParallelGC", "-cp", f"{install('maven', kafka.MAVEN_PROJECT)}/*"]
+    server = servers.add("Kafka")
+    protocols = "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"
+    address = kafka.start_broker(server, java, protocols, "auto.create.topics.enable=false")
+    return server, lambda number: f'kafka = "{address}", namespace = "round{number}"'
 
 
 def start_archive(servers: Servers) -> Destination:
@@ -99,8 +81,3 @@ def start_archive(servers: Servers) -> Destination:
         return f'archive = "{directory}", every_s = 1'
 
     return None, settings
-
-
-def is_listening(port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0

@@ -7,6 +7,8 @@ import math
 import struct
 import unittest
 
+from scripts.rig import fix
+
 from .fan_out import report, wire
 from .fan_out.delivery import Delivery, Published, compare
 from .fan_out.search import RESOLUTION, Search
@@ -51,7 +53,7 @@ class Deliveries(unittest.TestCase):
         self.assertEqual(deliver(packet(1, 2, 3, 4, arrival_ms=5)).sorted_ages_ms, [1, 2, 3, 4])
 
     def test_a_fix_trade_arrives_with_the_last_byte_of_its_message(self) -> None:
-        messages = [wire.fix_message("X", n, f"268=1|279=0|269=2|278={n}") for n in (1, 2, 3)]
+        messages = [fix.encode("X", wire.FIX_COMP_ID, n, f"268=1|279=0|269=2|278={n}") for n in (1, 2, 3)]
         length = len(messages[0])
         stream = wire.Stream([b"".join(messages)[:-1]], [length, 2 * length - 1, 3 * length - 1], [10, 20, 30])
         self.assertEqual(wire.parse_fix(stream).arrival_ns_by_trade, {1: 10, 2: 30})

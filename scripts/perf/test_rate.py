@@ -14,10 +14,11 @@ from dataclasses import replace
 from pathlib import Path
 from unittest.mock import Mock, patch
 
+from scripts.rig.programs import Command
+
 from . import cpu, curves, page
 from .bench import ROOT, Result
 from .commands import docs, sustained
-from .processes import Command
 from .rate_search import lag
 from .rate_search.lag import Sample
 from .rate_search.search import Plan, attempt, search

@@ -4,10 +4,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from scripts.rig.programs import Command
+
 from . import tables
 from .bench import WARM_UP_S, Bench, Result
 from .builds import HOSTS, require_complete
-from .processes import Command, retry_once
+from .processes import retry_once
 
 # The snapshot is due after this share of the measured requests. Above a half, no second snapshot becomes due.
 SNAPSHOT_SHARE = 0.55

@@ -14,11 +14,15 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NoReturn
 
+from scripts.rig.http import http_get
+from scripts.rig.ports import free_port
+from scripts.rig.process import Process
+
 from . import demo, history, realistic_log, shadow, tables
 from .bench import ROOT, Bench
 from .http_loop import Request, run_open_loop
 from .postgres import Postgres
-from .processes import Process, Servers, fail, free_port, http_get, wait_for
+from .processes import Servers, fail, wait_for
 
 ORDER = "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow=60000"
 ORDERS = 10_000

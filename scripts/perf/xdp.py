@@ -8,8 +8,10 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
+from scripts.rig.programs import Command
+
 from .network import GROUPS
-from .processes import Command, run
+from .processes import run
 
 VENUE_ADDRESS = "10.79.0.1"
 CLIENT_ADDRESS = "10.79.0.2"

@@ -45,7 +45,7 @@ def collect_evidence(deployment: Deployment) -> Evidence:
         journals.append(Counter(order["fields"]["clOrdId"] for order in orders))
         deployment.wait_for_records(json.loads(lines[-1])["seq"])
     records = defaultdict(list)
-    for row in deployment.postgres.execute(ENTERED_ORDERS).splitlines():
+    for row in deployment.postgres.execute(ENTERED_ORDERS):
         cl_ord_id, web_order_id, status = row.split("|")
         records[cl_ord_id].append(RecordedOrder(int(web_order_id), status))
     return Evidence(journals, dict(records))

@@ -4,17 +4,22 @@ import csv
 import json
 import os
 import re
-import shutil
-import socket
+import signal
 import time
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from scripts.rig.cluster import cluster_table, has_three_current_voters
+from scripts.rig.haproxy import haproxy_configuration
+from scripts.rig.http import http_get
+from scripts.rig.ports import free_port, free_ports, is_listening
+from scripts.rig.process import Process
+from scripts.rig.programs import Command, find_daemon
+
 from .. import demo
-from ..bench import ROOT
 from ..postgres import Postgres
-from ..processes import Command, Process, Servers, fail, free_port, free_ports, http_get, run, wait_for
+from ..processes import Servers, fail, run, wait_for
 from .load import CONNECTIONS_MAX
 from .machines import SERVICES, Loopback, Machines
 from .mix import KEYS
@@ -71,8 +76,8 @@ class Deployment:
         machines: Machines | None = None,
         founder: str = HOST_NAMES[0],
     ) -> None:
-        haproxy = find_daemon("haproxy")
-        pgbouncer = find_daemon("pgbouncer")
+        haproxy = require_daemon("haproxy")
+        pgbouncer = require_daemon("pgbouncer")
         self.servers = servers
         self.programs = programs
         self.history_orders = history_orders
@@ -82,7 +87,7 @@ class Deployment:
         self.postgres = Postgres(servers, own_session=True)
         self.pooler_port = self.start_pooler(pgbouncer)
 
-        ports = free_ports(9, socket.SOCK_STREAM)
+        ports = free_ports(9)
         self.members = [
             Host(name, self.machines.address(name), *ports[index::3]) for index, name in enumerate(HOST_NAMES)
         ]
@@ -98,13 +103,13 @@ class Deployment:
         wait_for(self.find_leader)
         leader = self.find_leader()
         assert leader, "the leader has changed without a fault"
-        leader.process.child.kill()
+        leader.process.send_signal(signal.SIGKILL)
         self.hosts.remove(leader)
         return f"the leader, host {leader.name}"
 
     def kill_gateway(self) -> str:
         busiest = max(self.gateways, key=Server.count_orders)
-        busiest.process.child.kill()
+        busiest.process.send_signal(signal.SIGKILL)
         self.gateways.remove(busiest)
         return f"the web gateway with the most orders, {busiest.name}"
 
@@ -131,8 +136,7 @@ class Deployment:
         time.sleep(POLL_INTERVAL_S)
         if not (leader := self.find_leader()):
             return False
-        status = json.loads(run(self.operate_command(leader.name, "cluster")))
-        return [(host["part"], host["batchesBehind"]) for host in status["cluster"]["hosts"]] == [("voter", 0)] * 3
+        return has_three_current_voters(json.loads(run(self.operate_command(leader.name, "cluster"))))
 
     def operate_command(self, host: str, *words: str) -> Command:
         return [self.programs / "portcullis", "operate", "--data", self.servers.directory / host, "--json", *words]
@@ -148,7 +152,7 @@ class Deployment:
         )
         user = ["--user=postgres"] if os.getuid() == 0 else []
         process = self.start(program, *user, file)
-        wait_for(lambda: is_listening(self.services_address, port), process)
+        wait_for(lambda: is_listening(port, self.services_address), process)
         return port
 
     def start_host(self, host: Host) -> Server:
@@ -157,8 +161,8 @@ class Deployment:
         text = text.replace('"127.0.0.1', f'"{host.address}')
         if host.address != self.services_address:
             text = re.sub(r"(?m)^ttl = 0", "ttl = 1", text)  # The feed must leave its machine.
-        members = ", ".join(f'{member.name} = "{member.address}:{member.stream}"' for member in self.members)
-        file = self.write(f"{host.name}.toml", f'{text}[cluster]\nname = "{host.name}"\nhosts = {{ {members} }}\n')
+        cluster = cluster_table(host.name, dict(zip(HOST_NAMES, self.streams, strict=True)))
+        file = self.write(f"{host.name}.toml", text + cluster)
         first = ["--first-host"] if host.name == self.founder else []
         with self.machines.enter(host.name):
             process = self.start(self.programs / "portcullis", "serve", file, "--data", host.name, *first)
@@ -197,15 +201,10 @@ class Deployment:
         return wait_until_ready(Server(session, process, port, address))
 
     def start_proxy(self, program: str) -> Server:
-        """With the manual's example. Only its addresses change."""
         port = free_port()
-        one, two = (f"{gateway.address}:{gateway.http}" for gateway in self.gateways)
-        text = (ROOT / "docs/examples/haproxy.cfg").read_text()
-        for example, address in {"*:80": f"127.0.0.1:{port}", "10.0.0.5:8080": one, "10.0.0.6:8080": two}.items():
-            assert example in text, f"the example has no address {example}"
-            text = text.replace(example, address)
-        # By default, haproxy allocates memory for the whole limit of open files. A query takes two connections.
-        file = self.write("haproxy.cfg", f"global\n    maxconn {2 * CONNECTIONS_MAX}\n{text}")
+        gateways = [f"{gateway.address}:{gateway.http}" for gateway in self.gateways]
+        # A query takes two connections.
+        file = self.write("haproxy.cfg", haproxy_configuration(port, *gateways, connections_max=2 * CONNECTIONS_MAX))
         return wait_until_ready(Server("haproxy", self.start(program, "-f", file), port))
 
     def start(self, *command: str | Path) -> Process:
@@ -223,12 +222,7 @@ def wait_until_ready(server: Server) -> Server:
     return server
 
 
-def find_daemon(name: str) -> str:
-    if not (program := shutil.which(name) or shutil.which(name, path="/usr/sbin")):
+def require_daemon(name: str) -> str:
+    if not (program := find_daemon(name)):
         fail(f"{name} is not installed", f"apt-get install {name}")
     return program
-
-
-def is_listening(address: str, port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex((address, port)) == 0

@@ -6,7 +6,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from ..processes import Command, fail, spawn
+from scripts.rig.programs import Command
+
+from ..processes import fail, spawn
 
 SPINNER = Path(__file__).with_name("spinner.py")
 # Leaves enough of each core to stop the benchmark.

@@ -8,13 +8,14 @@ With --bin, DIR has portcullis, libportcullis_client.so and examples/round_trip.
 A trial: scripts/benchmark clients --bin target/debug --rounds 1 --orders 100
 """
 
-import re
-import socket
 from pathlib import Path
+
+from scripts.rig.ports import free_ports
+from scripts.rig.programs import Command
 
 from .. import demo
 from ..bench import ROOT, TARGET, Bench, add_bin, add_rounds, core_pair, open_bench, plain_parser, within
-from ..processes import Command, Servers, fail, free_ports, require, run, wait_for
+from ..processes import Servers, fail, require, run
 from ..tables import paragraph, ratio_range, table, with_range
 
 LIBRARY = "libportcullis_client.so"
@@ -84,10 +85,8 @@ def compile_c_client(bench: Bench, library: Path) -> Path:
 
 def start_venue(bench: Bench, servers: Servers, core: int) -> str:
     """Returns the address of SBE order entry."""
-    fix, stream = free_ports(2, socket.SOCK_STREAM)
-    (servers.directory / "venue.toml").write_text(demo.configuration(bench.programs, fix, stream, SETTINGS))
-    venue = servers.start(bench.portcullis, "serve", "venue.toml", "--data", "venue")
-    wait_for(lambda: "ready\n" in servers.output(), venue)
+    fix, stream = free_ports(2)
+    venue = servers.start_venue(bench.portcullis, demo.configuration(bench.programs, fix, stream, SETTINGS))
     # The main thread runs the gateway and the engine.
-    run(["taskset", "--pid", "--cpu-list", str(core), str(venue.child.pid)])
-    return str(re.findall(r"SBE +(127\.0\.0\.1:\d+)", servers.output())[0])
+    run(["taskset", "--pid", "--cpu-list", str(core), str(venue.pid)])
+    return f"127.0.0.1:{venue.port('SBE')}"

@@ -12,9 +12,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from scripts.rig.programs import Command
+
 from .. import realistic, tables
 from ..bench import Bench, Cores, Result, add_bin, add_data, core_pair, is_in_memory, open_bench, plain_parser, within
-from ..processes import Command, fail, run, timed_progress, warn
+from ..processes import fail, run, timed_progress, warn
 from . import goals
 from .docs import machine
 

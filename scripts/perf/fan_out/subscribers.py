@@ -11,6 +11,8 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
 
+from scripts.rig import fix
+
 from ..hosts.capture import SNAPSHOT_OR_CONTROL
 from ..processes import fail
 from . import wire
@@ -195,7 +197,7 @@ class FixClients(Connections):
         self.depth = depth
 
     def subscribe(self) -> None:
-        logon = wire.fix_message("A", 1, f"98=0|108=600|141=Y|554={wire.FIX_COMP_ID.lower()}")
+        logon = fix.encode("A", wire.FIX_COMP_ID, 1, f"98=0|108=600|141=Y|554={wire.FIX_COMP_ID.lower()}")
         for _ in range(self.count):
             connection = self.connect(FIX_MARKET_DATA, logon)
             response = connection.recv(4096, socket.MSG_PEEK)
@@ -214,7 +216,7 @@ class FixClients(Connections):
         for number, first in enumerate(range(0, len(self.symbols), SYMBOLS_PER_REQUEST), 2):
             symbols = self.symbols[first : first + SYMBOLS_PER_REQUEST]
             fields = f"262={number}|263=1|264={self.depth}|265=1|267=3|269=0|269=1|269=2|146={len(symbols)}"
-            yield wire.fix_message("V", number, "|55=".join([fields, *symbols]))
+            yield fix.encode("V", wire.FIX_COMP_ID, number, "|55=".join([fields, *symbols]))
 
     def parse_samples(self) -> list[Received]:
         return [wire.parse_fix(capture.stream) for capture in self.captures.values()]

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..processes import Process, Servers, fail
+from ..processes import Servers, fail
 from . import wire
 from .delivery import Delivery, Published, compare
 from .subscribers import FixClients, Subscribers, TcpFeed, Unicast, UnicastLines
@@ -55,7 +55,7 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
         filled = venue.read_shadow_commands() + options.book
         load = venue.start_load(f"--mix realistic --sessions {SESSIONS} --book {options.book} --rate {case.rate}")
         while venue.read_shadow_commands() < filled:
-            check_running(load)
+            load.require_no_exit()
             subscribers.read_for(POLL_INTERVAL_S)
         if not is_fix:
             subscribers.subscribe()
@@ -68,8 +68,8 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
             sequences = range(first_sequence, read_next_sequence())
             end = venue.read_counters()
             resident_mib = venue.process.resident_mib()
-            check_running(load)
-            load.kill()
+            load.require_no_exit()
+            load.stop()
         drain(venue, subscribers)
         subscribers.check_buffers()
         published = Published(range(0) if is_fix else sequences, read_trades(venue, sequences, symbols))
@@ -103,7 +103,7 @@ def measure_unfollowed_us(programs: Path, options: Options) -> float:
             start = venue.read_counters()
             clients.read_for(options.seconds)
             end = venue.read_counters()
-        check_running(load)
+        load.require_no_exit()
         if clients.disconnects:
             fail(f"the venue disconnected {clients.disconnects} clients", "see its messages below")
         rate = venue.stop_and_read_rate(start.time_s, end.time_s)
@@ -116,11 +116,6 @@ def new_subscribers(case: Case, symbols: Sequence[str]) -> Subscribers:
     if case.kind in FEEDS:
         return FEEDS[case.kind](case.subscribers)
     return FixClients(case.subscribers, symbols, FIX_DEPTHS[case.kind])
-
-
-def check_running(process: Process) -> None:
-    if process.child.poll() is not None:
-        fail(f"{process.command[0]} has exited", "see its messages below")
 
 
 def drain(venue: Venue, subscribers: Subscribers) -> None:
@@ -152,5 +147,5 @@ def profile(venue: Venue) -> Iterator[None]:
     words = f"perf record -e cpu-clock -g --no-buildid-cache --tid {venue.thread_id} --output"
     recorder = venue.servers.start(*words.split(), venue.options.profile)
     yield
-    check_running(recorder)
-    recorder.stop()
+    recorder.require_no_exit()
+    recorder.stop(gracefully=True)

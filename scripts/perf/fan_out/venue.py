@@ -6,15 +6,18 @@ The ports are fixed, since the script has its own network namespace.
 import bisect
 import json
 import os
-import re
 import socket
 import time
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 
+from scripts.rig.configuration import demo_configuration, with_settings
+from scripts.rig.http import http_get
+from scripts.rig.process import Process
+
 from ..hosts.capture import PACKET
-from ..processes import Process, Servers, cpu_ns_by_thread_id, fail, http_get, run, wait_for
+from ..processes import Servers, cpu_ns_by_thread_id, fail, run, wait_for
 
 LOOPBACK = "127.0.0.1"
 FIX_MARKET_DATA = (LOOPBACK, 9003)
@@ -59,14 +62,13 @@ class Venue:
         self.options = options
         self.thread = thread
         self.history = servers.directory / "venue/feed"
-        (servers.directory / "venue.toml").write_text(configuration(programs, options))
-        self.process = servers.start(programs / "portcullis", "serve", "venue.toml", "--data", "venue")
-        wait_for(lambda: "ready\n" in servers.output() and self.find_thread(), self.process)
+        self.process = servers.start_venue(programs / "portcullis", configuration(programs, options))
+        wait_for(self.find_thread, self.process)
         [self.thread_id] = self.find_thread()
         os.sched_setaffinity(self.thread_id, {options.serving_core})
 
     def find_thread(self) -> list[int]:
-        tasks = Path(f"/proc/{self.process.child.pid}/task").iterdir()
+        tasks = Path(f"/proc/{self.process.pid}/task").iterdir()
         return [int(task.name) for task in tasks if (task / "comm").read_text().strip() == self.thread]
 
     def start_load(self, words: str) -> Process:
@@ -74,7 +76,7 @@ class Venue:
         return self.servers.start(self.options.generator, "load", *common.split(), *words.split())
 
     def read_counters(self) -> Counters:
-        cpu_ns = cpu_ns_by_thread_id(self.process.child.pid)[self.thread_id]
+        cpu_ns = cpu_ns_by_thread_id(self.process.pid)[self.thread_id]
         return Counters(time.time(), cpu_ns / 1e9, time.process_time())
 
     def read_shadow_commands(self) -> int:
@@ -83,7 +85,7 @@ class Venue:
 
     def stop_and_read_rate(self, start_s: float, end_s: float) -> float:
         """Commands a second by their log times, in the part of this interval that the journal still has."""
-        self.process.kill()  # It could delete a segment during the search.
+        self.process.stop()  # It could delete a segment during the search.
         stats = json.loads(self.read_journal("stats"))
         retained = range(stats["firstSeq"], stats["firstSeq"] + stats["commands"])
         start_s = max(start_s, self.read_log_time_s(retained[0]))
@@ -126,7 +128,6 @@ def read_metrics(*names: str) -> list[int]:
 
 
 def configuration(programs: Path, options: Options) -> str:
-    text = run([programs / "portcullis", "serve", "--print-config"])
     replaced = {
         "durability": '"process"',
         "placement": '"fused"',
@@ -134,8 +135,7 @@ def configuration(programs: Path, options: Options) -> str:
         "instruments_max": 64 + len(SYMBOLS),
         "pages_max": 32 * len(SYMBOLS),
     }
-    for key, value in replaced.items():
-        text = re.sub(rf"(?m)^{key} = .*", f"{key} = {value}", text)
+    text = with_settings(demo_configuration(programs / "portcullis"), replaced)
     text = text.replace("\n[host]", f'\n[host]\nready = "{LOOPBACK}:{METRICS_PORT}"')
     text = text.replace(
         "\n[feed]",

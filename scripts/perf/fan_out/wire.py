@@ -6,7 +6,6 @@ Formats: docs/wire/feed.md, docs/wire/feed-replay.md and docs/fix/market-data.md
 import bisect
 import re
 import struct
-import time
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -76,13 +75,6 @@ def lease_request(token: int, *, lines_only: bool = False) -> bytes:
 def live_feed_request() -> bytes:
     packet = control_packet(REPLAY_REQUEST, struct.pack("<IIHqq", 1, 0, 1, -1, -1))
     return struct.pack("<HH", FRAME_BYTES + len(packet), TCP_ENCODING) + packet
-
-
-def fix_message(kind: str, number: int, fields: str) -> bytes:
-    now = time.strftime("%Y%m%d-%H:%M:%S", time.gmtime())
-    body = f"35={kind}|49={FIX_COMP_ID}|56=PORTCULLIS|34={number}|52={now}|{fields}|"
-    message = f"8=FIX.4.4|9={len(body)}|{body}".replace("|", "\x01").encode()
-    return message + b"10=%03d\x01" % (sum(message) % 256)
 
 
 def trade_id(template: int, data: bytes, body_at: int = 0) -> int:

@@ -5,15 +5,16 @@ It keeps its sequence numbers, and resends an order without a response with Poss
 
 import itertools
 import math
-import socket
 import threading
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from scripts.rig import fix
+
 from ..availability.deployment import Host
 from ..availability.load import Outcome
-from ..fan_out.wire import FIX_COMP_ID, FIX_TRAILER, FIX_TRAILER_BYTES, fix_message
+from ..fan_out.wire import FIX_COMP_ID
 from .pauses import Order
 
 # For a connection, a logon or an order's report. A host that stays silent for this long is given up.
@@ -22,8 +23,6 @@ RECONNECT_INTERVAL_S = 0.02
 ORDER_INTERVAL_S = 0.02
 # It rests, so the feed shows it. The REST requests use another instrument.
 ORDER_FIELDS = "55=ACME|54=1|38=1|40=2|44=5|59=1"
-
-Message = dict[str, str]
 
 
 @dataclass
@@ -51,9 +50,7 @@ class FixClient:
     def __init__(self, hosts: Sequence[Host]) -> None:
         self.hosts = itertools.cycle(hosts)
         self.orders: list[FixOrder] = []
-        self.connection: socket.socket | None = None
-        self.received = b""
-        self.next_number = 1
+        self.session = fix.FixClient(FIX_COMP_ID)
 
     def list_orders(self) -> list[Order]:
         return [Order(FIX_COMP_ID, order.due_s, order.accepted_s) for order in self.orders]
@@ -68,91 +65,54 @@ class FixClient:
             while not self.try_order(order):
                 if stop.wait(RECONNECT_INTERVAL_S):
                     break
-        self.disconnect()
+        self.session.close()
 
     def try_order(self, order: FixOrder) -> bool:
         """Returns whether the order has its response."""
         try:
-            if self.connection is None:
+            if self.session.connection is None:
                 self.log_on(next(self.hosts))
             report = self.exchange_order(order)
         except OSError:
-            self.disconnect()
+            self.session.close()
             return False
-        if report["35"] == "8" and report["39"] != "8":
+        if report[35] == "8" and report[39] != "8":
             order.accepted_s = time.monotonic()
         else:
-            order.rejection = report.get("58", "")
+            order.rejection = report.get(58, "")
         return True
 
     def log_on(self, host: Host) -> None:
-        self.connection = socket.create_connection((host.address, host.fix), RESPONSE_TIMEOUT_S)
-        self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.send("A", f"98=0|108=30|553={FIX_COMP_ID}|554={FIX_COMP_ID.lower()}")
+        self.session.connect(host.address, host.fix, RESPONSE_TIMEOUT_S)
+        self.session.send("A", f"98=0|108=30|553={FIX_COMP_ID}|554={FIX_COMP_ID.lower()}")
         self.receive(time.monotonic() + RESPONSE_TIMEOUT_S)
 
-    def exchange_order(self, order: FixOrder) -> Message:
+    def exchange_order(self, order: FixOrder) -> fix.Message:
         deadline_s = time.monotonic() + RESPONSE_TIMEOUT_S
         self.send_order(order)
         while True:
             message = self.receive(deadline_s)
-            if order.cl_ord_id in (message.get("11"), message.get("379")):
+            if order.cl_ord_id in (message.get(11), message.get(379)):
                 return message
-            if message["35"] == "1":
-                self.send("0", f"112={message['112']}")
-            elif message["35"] == "2":
+            if message[35] == "1":
+                self.session.send("0", f"112={message[112]}")
+            elif message[35] == "2":
                 # The gap fill also covers the order that was just sent.
-                self.fill_gap(int(message["7"]))
+                self.fill_gap(int(message[7]))
                 self.send_order(order)
 
     def send_order(self, order: FixOrder) -> None:
         poss_resend = "97=Y|" if order.was_sent else ""
         order.was_sent = True
-        self.send("D", f"{poss_resend}11={order.cl_ord_id}|60={format_now()}|{ORDER_FIELDS}")
+        self.session.send("D", f"{poss_resend}11={order.cl_ord_id}|60={fix.timestamp()}|{ORDER_FIELDS}")
 
     def fill_gap(self, first_number: int) -> None:
-        assert self.connection
-        self.connection.sendall(fix_message("4", first_number, f"43=Y|122={format_now()}|123=Y|36={self.next_number}"))
+        fields = f"43=Y|122={fix.timestamp()}|123=Y|36={self.session.next_number}"
+        self.session.open_socket.sendall(fix.encode("4", FIX_COMP_ID, first_number, fields))
 
-    def send(self, kind: str, fields: str) -> None:
-        assert self.connection
-        message = fix_message(kind, self.next_number, fields)
-        self.next_number += 1
-        self.connection.sendall(message)
-
-    def receive(self, deadline_s: float) -> Message:
+    def receive(self, deadline_s: float) -> fix.Message:
         """A Logout raises OSError, as the end of the connection and the deadline do."""
-        assert self.connection
-        while (length := find_message_length(self.received)) is None:
-            remaining_s = deadline_s - time.monotonic()
-            if remaining_s <= 0:
-                raise TimeoutError
-            self.connection.settimeout(remaining_s)
-            data = self.connection.recv(65536)
-            if not data:
-                raise ConnectionError("the connection has ended")
-            self.received += data
-        text = self.received[: length - 1].decode()
-        self.received = self.received[length:]
-        message = dict(field.split("=", 1) for field in text.split("\x01"))
-        if message["35"] == "5":
+        message = self.session.receive(deadline_s)
+        if message[35] == "5":
             raise ConnectionError("logged out")
         return message
-
-    def disconnect(self) -> None:
-        if self.connection:
-            self.connection.close()
-        self.connection = None
-        self.received = b""
-
-
-def find_message_length(received: bytes) -> int | None:
-    """Of the first message, if it is complete."""
-    trailer = received.find(FIX_TRAILER)
-    if trailer < 0 or len(received) < trailer + FIX_TRAILER_BYTES:
-        return None
-    return trailer + FIX_TRAILER_BYTES
-
-
-def format_now() -> str:
-    return time.strftime("%Y%m%d-%H:%M:%S", time.gmtime())

@@ -14,7 +14,7 @@ def find_followed_host(deployment: Deployment, consumer: Server, machine: str) -
     with deployment.machines.enter(machine):
         sockets = run(["ss", "--tcp", "--numeric", "--info", "--processes", "--oneline", "state", "established"])
     hosts = {f"{host.address}:{host.stream}": host.name for host in deployment.members}
-    pid = consumer.process.child.pid
+    pid = consumer.process.pid
     streams = [it for it in CONNECTION.finditer(sockets) if int(it["pid"]) == pid and it["peer"] in hosts]
     if not streams:
         return None

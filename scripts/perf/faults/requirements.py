@@ -5,6 +5,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from scripts.rig.postgres import installed_programs
+
 # The Debian package of each program.
 PACKAGES = {
     "ip": "iproute2",
@@ -23,7 +25,7 @@ def find_obstacle() -> str | None:
     if os.geteuid() != 0:
         return "network namespaces, loop devices and fsfreeze need root"
     missing = {package for program, package in PACKAGES.items() if shutil.which(program) is None}
-    if not any(Path("/usr/lib/postgresql").glob("*/bin/initdb")):
+    if not installed_programs():
         missing.add("postgresql")
     if missing:
         return f"these packages are not installed, or not in PATH: {' '.join(sorted(missing))}"

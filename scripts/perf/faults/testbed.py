@@ -40,14 +40,14 @@ class Testbed:
         return followed
 
     def kill(self, victim: Server) -> None:
-        victim.process.child.kill()
+        victim.process.send_signal(signal.SIGKILL)
         self.exclude_host(victim)
         if victim in self.deployment.gateways:
             self.deployment.gateways.remove(victim)
 
     def pause(self, victim: Server) -> None:
-        self.repairs.callback(victim.process.child.send_signal, signal.SIGCONT)
-        victim.process.child.send_signal(signal.SIGSTOP)
+        self.repairs.callback(victim.process.send_signal, signal.SIGCONT)
+        victim.process.send_signal(signal.SIGSTOP)
         self.exclude_host(victim)
 
     def cut_network(self, victim: Server) -> None:

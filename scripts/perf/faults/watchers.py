@@ -7,8 +7,10 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from contextlib import ExitStack
 
+from scripts.rig.programs import Command
+
 from ..availability.deployment import Deployment
-from ..processes import Command, spawn
+from ..processes import spawn
 from .pauses import Sighting
 
 RECORDS_INTERVAL_S = 0.05

@@ -1,12 +1,13 @@
 """The venue's configuration: the demo's, changed as `portcullis-perf load --start` changes it, on a host's address."""
 
 import copy
-import json
 import secrets
 import tomllib
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
+
+from scripts.rig.configuration import as_toml
 
 from ..processes import fail, run
 
@@ -80,16 +81,3 @@ def of_members(config: Table, addresses: Sequence[str], changes: Sequence[Table]
             member["cluster"] = {"name": name, "hosts": hosts, "election_ms": ELECTION_MS}
         files.append(as_toml(member))
     return files
-
-
-def as_toml(config: Table) -> str:
-    return "".join(f"{table} = {inline(value)}\n" for table, value in config.items())
-
-
-def inline(value: Any) -> str:
-    """As TOML."""
-    if isinstance(value, dict):
-        return "{ " + ", ".join(f"{json.dumps(key)} = {inline(inner)}" for key, inner in value.items()) + " }"
-    if isinstance(value, list):
-        return f"[{', '.join(map(inline, value))}]"
-    return json.dumps(value, ensure_ascii=False)

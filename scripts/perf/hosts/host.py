@@ -12,7 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..processes import RESPONSE_TIMEOUT_S, Child, Command, fail, spawn, warn
+from scripts.rig.programs import Command
+
+from ..processes import RESPONSE_TIMEOUT_S, Child, fail, spawn, warn
 
 SSH = "ssh -T -o BatchMode=yes -o ConnectTimeout=20 -o ServerAliveInterval=15"
 CLEANUP_TIMEOUT_S = 60

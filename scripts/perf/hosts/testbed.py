@@ -7,8 +7,10 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from scripts.rig.programs import Command
+
 from ..bench import ROOT, WARM_UP_S, Bench, Cores, Result
-from ..processes import Command, fail, warn
+from ..processes import fail, warn
 from . import config
 from .host import POLL_S, START_TIMEOUT_S, Host, Program, ProgramFailure
 

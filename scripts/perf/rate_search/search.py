@@ -7,10 +7,12 @@ import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
+from scripts.rig.programs import Command
+
 from .. import tables, throughput
 from ..bench import Bench, Cores
 from ..open_loop import REALISTIC_SESSIONS, SESSIONS
-from ..processes import Command, fail, warn
+from ..processes import fail, warn
 from . import lag
 from .verdict import Trial
 
