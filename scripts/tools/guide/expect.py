@@ -1,20 +1,15 @@
 """Comparisons with the page, and waits for a condition."""
 
 import re
-import time
-from collections.abc import Callable
+from functools import partial
+
+from scripts.rig import waiting
+from scripts.rig.failure import Mismatch
 
 # Only a failing test waits this long.
 TIMEOUT_S = 90
-POLL_INTERVAL_S = 0.05
 
-
-class Failure(Exception):
-    """The example cannot go on."""
-
-
-class Mismatch(Failure):
-    """The venue has responded, but not as the page says."""
+wait_for = partial(waiting.wait_for, timeout_s=TIMEOUT_S, pause_s_max=0.05)
 
 
 def expect_fields(shown: list[str], actual: list[str]) -> None:
@@ -41,11 +36,3 @@ def expect_excerpt(shown: list[str], actual: list[str]) -> None:
     pattern = "".join(r"(?:.*\n)*" if line == "…" else re.escape(normalised(line)) for line in shown)
     if not re.fullmatch(pattern, "".join(map(normalised, actual))):
         raise Mismatch("\n".join(["the page has", *shown, "but the program prints", *actual]))
-
-
-def wait_for(description: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + TIMEOUT_S
-    while not condition():
-        if time.monotonic() > deadline:
-            raise Failure(f"waited {TIMEOUT_S} s for {description}")
-        time.sleep(POLL_INTERVAL_S)

@@ -11,8 +11,10 @@ from decimal import Decimal
 from types import SimpleNamespace
 from typing import Any
 
+from scripts.rig.failure import Mismatch
+
 from . import DOCS
-from .expect import Mismatch, wait_for
+from .expect import wait_for
 from .venues import FeedAddresses
 
 example = SimpleNamespace(**runpy.run_path(str(DOCS / "examples/feed_books.py")))

@@ -3,7 +3,7 @@
 import re
 from dataclasses import dataclass, field
 
-from .expect import Failure
+from scripts.rig.failure import Failure
 
 # The first line of a step. `player.py` says what each step does.
 STEP = re.compile(r"\w+ +[<>] |(\$|#|feed|status|snapshot|book|price) ")

@@ -6,7 +6,9 @@ from collections import Counter
 from collections.abc import Callable
 from decimal import Decimal
 
-from .expect import Failure, Mismatch, expect_excerpt, expect_fields, expect_lines, wait_for
+from scripts.rig.failure import Failure, Mismatch
+
+from .expect import expect_excerpt, expect_fields, expect_lines, wait_for
 from .feed import STATUS_MESSAGES, Subscriber
 from .fix import Session
 from .page import Step
@@ -36,7 +38,7 @@ class Player:
             r"replay < (.*)": self.expect_replayed,
             r"book (.*)": self.expect_book,
             r"# The time is (\d\d:\d\d)\.": venue.advance_clock,
-            r"# The network loses the next message to (BUYER|SELLER)\.": lambda name: self.sessions[name].receive(),
+            r"# The network loses the next message to (BUYER|SELLER)\.": self.lose_response,
             r"# The network loses the next message from (BUYER|SELLER)\.": self.lose_request,
             r"# The network loses the next feed packet on both lines\.": self.subscriber.line.lose_packet,
             r"# The connection of (BUYER|SELLER) breaks\.": lambda name: self.sessions[name].disconnect(),
@@ -55,7 +57,7 @@ class Player:
     def expect_no_more_messages(self) -> None:
         for session in self.sessions.values():
             if session.connection and (unread := session.drain()):
-                raise Mismatch(f"the page lacks a message to {session.name}: {'|'.join(unread[0])}")
+                raise Mismatch(f"the page lacks a message to {session.comp_id}: {'|'.join(unread[0])}")
         if unread_feed := self.subscriber.snapshot or self.subscriber.replayed:
             raise Mismatch(f"the page ends within a snapshot or replay: {unread_feed}")
 
@@ -65,17 +67,20 @@ class Player:
             session.close()
 
     def send(self, name: str, message: str) -> None:
-        self.sessions[name].send(message.split("|"))
+        self.sessions[name].send_shown(message.split("|"))
         if not self.shows_reports:
             # The sender comes first: its request must be executed before the other side can have a fill.
             for session in [self.sessions[name], *self.sessions.values()]:
                 session.drain()
 
     def expect_fix(self, name: str, message: str) -> None:
-        actual = self.sessions[name].receive()
+        actual = self.sessions[name].receive_shown()
         if PARTITION_UNAVAILABLE in actual and PARTITION_UNAVAILABLE not in message:
             raise Failure(f"{LATE_FUNDS}: {'|'.join(actual)}")
         expect_fields(message.split("|"), actual)
+
+    def lose_response(self, name: str) -> None:
+        self.sessions[name].receive_shown()
 
     def lose_request(self, name: str) -> None:
         self.sessions[name].loses_next_request = True

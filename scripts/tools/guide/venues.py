@@ -5,19 +5,21 @@ Their configurations are the Guide's example market and the TOML templates in th
 
 import json
 import re
-import subprocess
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from string import Template
 from typing import Any
 
-from .expect import TIMEOUT_S, Failure, wait_for
+from scripts.rig.failure import Failure
+from scripts.rig.process import Process
+from scripts.rig.programs import Command, run
+
+from .expect import TIMEOUT_S, wait_for
 
 MARKET = Path(__file__).resolve().parents[3] / "docs/examples/guide-market.toml"
 PASSWORD = "the password of the guide"
 HOST_NUMBERS = {"a": 1, "b": 2, "c": 3, "d": 4}
-LOG_LINES_SHOWN = 10
 
 
 @dataclass
@@ -39,7 +41,7 @@ class Venue:
         self.directory = directory
         self.page_configuration = page_configuration
         self.environment = {"TMPDIR": str(directory), "HOME": str(directory), "PORTCULLIS_TEST_SLACK_S": "30"}
-        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.processes: dict[str, Process] = {}
         self.feed = FeedAddresses()
         # The data directory of the host that gets the operator's commands.
         self.leader = "a"
@@ -51,20 +53,17 @@ class Venue:
 
     def start(self) -> None:
         self.start_host("a")
-        self._wait_for_log("a", r"\bready\b")
+        self.processes["a"].await_pattern(r"\bready\b")
 
     def stop(self) -> None:
         for process in self.processes.values():
-            process.kill()
-            process.wait()
+            process.stop()
 
     def start_host(self, host: str, *options: str) -> None:
         self._spawn(host, "serve", self._write_configuration(host), *options)
 
     def kill_host(self, host: str) -> None:
-        process = self.processes.pop(host)
-        process.kill()
-        process.wait()
+        self.processes.pop(host).stop()
 
     def advance_clock(self, time: str) -> None:
         raise Failure(f"only a sandbox can move its clock to {time}")
@@ -82,10 +81,7 @@ class Venue:
         return any(row["session"] == comp_id and row["connected"] for row in self.show("sessions"))
 
     def log_tails(self) -> str:
-        lines = []
-        for log in sorted(self.directory.glob("*.log")):
-            lines += [f"-- {log.name}", *log.read_text(errors="replace").splitlines()[-LOG_LINES_SHOWN:]]
-        return "\n".join(lines)
+        return "\n".join(f"-- {host}.log\n{process.log_tail()}" for host, process in self.processes.items())
 
     def _write_configuration(self, host: str) -> str:
         template = Template("".join(Path(__file__).with_name(name).read_text() for name in self.templates))
@@ -96,38 +92,14 @@ class Venue:
         return file.name
 
     def _spawn(self, host: str, *arguments: str) -> None:
-        with (self.directory / f"{host}.log").open("ab") as log:
-            self.processes[host] = subprocess.Popen(
-                [self.program, *arguments], cwd=self.directory, env=self.environment, stdout=log, stderr=log
-            )
+        process = Process(self.directory, host, environment=self.environment, timeout_s=TIMEOUT_S)
+        process.command = [self.program, *arguments]
+        process.start()
+        self.processes[host] = process
 
     def _run(self, *arguments: str, stdin: str = "") -> str:
-        result = subprocess.run(
-            [self.program, *arguments],
-            cwd=self.directory,
-            env=self.environment,
-            input=stdin,
-            capture_output=True,
-            text=True,
-            timeout=TIMEOUT_S,
-            check=False,
-        )
-        if result.returncode:
-            raise Failure(f"portcullis {' '.join(arguments)}: {result.stdout}{result.stderr}")
-        return result.stdout
-
-    def _require_running(self) -> None:
-        for host, process in self.processes.items():
-            if process.poll() is not None:
-                raise Failure(f"host {host} has exited with {process.returncode}")
-
-    def _wait_for_log(self, host: str, pattern: str) -> str:
-        def matches() -> list[str]:
-            self._require_running()
-            return re.findall(pattern, (self.directory / f"{host}.log").read_text(), re.MULTILINE)
-
-        wait_for(f"the start of host {host}", matches)
-        return matches()[0]
+        command: Command = [self.program, *arguments]
+        return run(*command, stdin=stdin, directory=self.directory, environment=self.environment, timeout_s=TIMEOUT_S)
 
 
 class Sandbox(Venue):
@@ -139,7 +111,7 @@ class Sandbox(Venue):
     def start(self) -> None:
         options = ["--no-market", "--clock=manual", "--start=2026-01-05T07:00:00Z", "--port=9011"]
         self._spawn("a", "sandbox", *options, "--apply", self._write_configuration("a"))
-        addresses = json.loads(self._wait_for_log("a", r"^\{.*\}\n"))
+        addresses = json.loads(self.processes["a"].await_pattern(r"^\{.*\}\n")[0])
         self.leader = addresses["data"]
         self.control = addresses["control"]
         self.feed = FeedAddresses(addresses["feed"]["a"], addresses["feed"]["snapshot"])
@@ -172,7 +144,8 @@ class Cluster(Venue):
 
     def _has_settled(self) -> bool:
         """Partition 1 has a leader and current voters, and partition 2 either trades or is known to be down."""
-        self._require_running()
+        for process in self.processes.values():
+            process.require_no_exit()
         voters = [host for host in self.processes if host != "d"]
         try:
             members = self._run("operate", "--data", voters[0], "cluster")
