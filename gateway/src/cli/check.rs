@@ -7,7 +7,7 @@ use crate::server::startup::Assignment;
 use config::partitions::{PartitionedFile, directory_of};
 use config::{Config, ConfigError};
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use sys::threads::clock::utc_now_ns;
 
@@ -22,9 +22,6 @@ pub struct CheckArgs {
     /// print those of the running venue.
     #[arg(long)]
     pub calendar: bool,
-    /// Data directory of the venue, if `serve` gets this option too.
-    #[arg(long, value_name = "DIR")]
-    pub data: Option<PathBuf>,
     /// Print JSON.
     #[arg(long)]
     pub json: bool,
@@ -35,6 +32,14 @@ pub struct CheckArgs {
 /// # Errors
 /// None: mistakes in the file are printed.
 pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
+    run_with_data(args, None)
+}
+
+/// The same for a venue whose data directory is not the one that its file names.
+///
+/// # Errors
+/// See [`run`].
+pub fn run_with_data(args: &CheckArgs, data: Option<&Path>) -> anyhow::Result<ExitCode> {
     end_with_reader();
     let checked = match PartitionedFile::read(&args.config) {
         Ok(Some(file)) => file.check(),
@@ -43,7 +48,7 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     };
     match checked {
         Ok(mut configs) => {
-            if let Some(data) = &args.data {
+            if let Some(data) = data {
                 for (number, config) in (1..).zip(&mut configs) {
                     config.host.data = directory_of(data, number);
                 }

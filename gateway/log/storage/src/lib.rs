@@ -29,6 +29,7 @@ pub mod truncation;
 /// What the programs need of this crate. It is not a part of the public API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::derived::message_store::directories::session_directories;
     pub use crate::feed_epoch::internal::{move_epoch, next_epoch};
     pub use crate::journal::segments::PagePreparer;
     pub use crate::recovery::steps::{EndRules, start_by_rules};

@@ -4,7 +4,7 @@
 //! journal's files. So a slow follower costs its own connection and nothing else. Only committed
 //! batches are sent.
 
-use crate::derived::message_store::session_directories;
+use crate::derived::message_store::directories::session_directories;
 use crate::derived::snapshots::{Snapshots, Unusable};
 use crate::identity::Identity;
 use crate::journal::{JournalReader, JournalReaders};

@@ -9,6 +9,7 @@
 
 mod damage;
 mod details;
+pub(crate) mod directories;
 mod index;
 mod messages;
 mod packed;
@@ -42,17 +43,6 @@ pub struct MessageStoreId {
     pub session: u32,
     /// Generation, from 1.
     pub generation: u32,
-}
-
-/// The directories of the sessions. `sessions/` can have others, such as a volume's `lost+found`.
-///
-/// # Errors
-/// An error of the file system.
-pub fn session_directories(disk: &impl Disk, data: &Path) -> io::Result<Vec<PathBuf>> {
-    let is_numbered = |name: &str| name.parse::<u32>().is_ok();
-    let mut all = disk.list(&data.join("sessions"), "")?;
-    all.retain(|path| path.file_name().and_then(|name| name.to_str()).is_some_and(is_numbered));
-    Ok(all)
 }
 
 /// The end of a message store.
