@@ -1,4 +1,4 @@
-//! The next change of phase that the schedule or an expiry will make. Changes nothing.
+//! The next change of phase that the schedule, the end of a call or an expiry will make. Changes nothing.
 //!
 //! The timetable has only the next time of each line, which is enough for the first change.
 
@@ -42,15 +42,29 @@ impl<'a> Outlook<'a> {
         Self { engine, lines }
     }
 
-    /// For the instrument with this index. `None`: nothing is scheduled, or an auction comes first
-    /// that ends at a time of its own.
+    /// For the instrument with this index. `None`: nothing is scheduled, or its auction waits for
+    /// the operator.
     pub fn next_phase(&self, at: usize) -> Option<NextPhase> {
         let admin = &self.engine.admin;
         let index = InstrumentIndex(at as u32);
         let instrument = self.engine.instruments.get(at)?;
         let is_listed = admin.instruments.get(index.0) == EntityStatus::Active
             && !admin.calendar.has_expired(index);
-        if !is_listed || instrument.phase == Phase::VolatilityAuction || instrument.is_extended() {
+        if !is_listed {
+            return None;
+        }
+
+        // A volatility auction, an extension and a reopening call have their own end.
+        if instrument.volatility_ends != u64::MAX {
+            let scheduled = admin.phase_facts(Some(at)).scheduled;
+            let phase = match instrument.extension.map(|it| it.next_phase).or(scheduled) {
+                None | Some(Phase::VolatilityAuction) => Phase::Continuous,
+                Some(phase) => phase,
+            };
+            if phase != instrument.phase {
+                return Some(NextPhase { phase, time: instrument.volatility_ends });
+            }
+        } else if instrument.is_extended() {
             return None;
         }
 

@@ -2,6 +2,7 @@
 
 use crate::inspect::VenueStatus;
 use crate::market_state::MarketState;
+use crate::words::shell_word;
 use engine::Engine;
 use engine::rules::market::extension::{extended_price, is_extended_by_range, waits_for_operator};
 use engine::rules::skipped_ids::possible_loss;
@@ -219,12 +220,6 @@ impl TradingHealth {
         self.links.iter().for_each(|link| check_link(link, now, &mut found));
         found
     }
-}
-
-/// Quotes a text if a shell would interpret it.
-fn shell_word(text: &str) -> String {
-    let is_plain = text.chars().all(|it| it.is_ascii_alphanumeric() || "-_./:".contains(it));
-    if is_plain { text.into() } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
 /// Whether more than 80 % of a limit is used.

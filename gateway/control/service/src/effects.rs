@@ -12,6 +12,7 @@ use config::planning::store::{Names, name_of};
 use engine::Engine;
 use engine::rules::market::extension::extended_price;
 use engine::state::admin::approvals::Approvable;
+use engine::state::admin::references::reversal;
 use engine::state::book::slot::OrderId;
 use engine::state::inspection::{open_order, standing_trade};
 use engine::state::partitions::funds::{BalanceKey, sharing_peers};
@@ -105,6 +106,11 @@ fn effects(command: &Command, names: &Names, engine: &Engine) -> Vec<Effect> {
         | Command::Bust(_) => {
             let step = encode(command, names).unwrap_or_default();
             step.commands().next().and_then(Approvable::read).and_then(|it| of_money(engine, &it))
+        }
+        Command::Reverse(entry)
+            if reversal(engine.admin(), entry.reference.as_bytes()).is_some() =>
+        {
+            None
         }
         Command::Reverse(entry) => {
             ledger_post(entry, names).ok().and_then(|it| of_entry(engine, &it, Direction::Reversed))

@@ -78,7 +78,9 @@ impl Core {
         let health = HealthRow::of(&self.leading().ok_or_else(|| self.not_leader())?.health);
         let consumers = self.on_host(|host| host.consumers().ok()).await;
         let problems = self.problems_of_venue().await;
-        Ok(HostReply::Status { health, consumers, problems, markets: self.markets().await })
+        let markets = self.markets().await;
+        let partition = self.partitions().map(|(own, _)| own);
+        Ok(HostReply::Status { health, consumers, problems, markets, partition })
     }
 
     /// `None`: this host does not lead.

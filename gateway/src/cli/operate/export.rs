@@ -1,20 +1,14 @@
 //! `portcullis operate export`: reads the pages of an export, and prints them as one document.
 
 use super::{OperateArgs, caller, fail};
+use admin::Response;
 use admin::client::send_local;
 use admin::envelope::{ExportPage, Operation, Request};
 use admin::request::Paging;
-use admin::{Kind, Response};
 use anyhow::bail;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::process::ExitCode;
-
-const AWAITS_DEPOSITS: &str = "\
-# The accounts without `funded` get balance checks with their first deposit, but at once in a venue
-# where `apply` creates them. To trade on credit there, give them `funded = false`.
-
-";
 
 /// Prints nothing unless it has all pages, because a part of an export looks like a whole one.
 pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<ExitCode> {
@@ -26,7 +20,6 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
     let mut paging = Paging::default();
     let mut toml = String::new();
     let mut json = JsonTables::default();
-    let mut awaits_deposits = false;
     loop {
         let operation = Operation::Export(ExportPage { paging: paging.clone(), has_balances });
         let mut response = send_local(
@@ -44,8 +37,6 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
         } else {
             toml += if toml.is_empty() { "" } else { "\n" };
             toml += &toml::to_string(tables)?;
-            let accounts = tables.get(Kind::Account.table()).and_then(Value::as_array);
-            awaits_deposits |= accounts.into_iter().flatten().any(|it| it.get("funded").is_none());
         }
         if paging.after.is_none() {
             break;
@@ -56,7 +47,7 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
         let envelope = json!(Response::data(())).to_string();
         println!("{}", envelope.replacen("null", &json.object(), 1));
     } else {
-        print!("{}{toml}", if awaits_deposits { AWAITS_DEPOSITS } else { "" });
+        print!("{toml}");
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -37,6 +37,8 @@ fn the_balance_that_a_dry_run_names_is_the_one_after_the_command() {
     }
     let repeated = done(&venue, "--dry-run ledger hold 300 USD from=70/MAIN reference=h");
     assert_eq!(repeated["data"], Value::Null);
+    let reversed = done(&venue, "--dry-run reverse deposit 1 USD to=70/MAIN reference=a");
+    assert_eq!(reversed["data"], Value::Null);
 }
 
 #[test]

@@ -63,13 +63,15 @@ fn an_account_that_waits_for_its_first_deposit_is_not_exported_as_one_on_credit(
     let accounts = "[[account]]\nfirm = 1\nname = 'WAITS'\n\
                     [[account]]\nfirm = 1\nname = 'CREDIT'\nfunded = false";
     let first = small(URING).merge(accounts).remove("account[CLIENT7]").start();
-    assert!(run(&first, "export").stdout.starts_with(b"# The accounts without `funded`"));
     let apply = format!("apply {}", export_to_file(&first));
-    assert_eq!(done(&first, &apply)["changes"], Value::Null);
-    assert!(bids(&mut first.log_on("CLIENT7"), "BTC-USD", "1"));
-
     let second = small(URING).remove("account[CLIENT7]").remove("session[CLIENT7].account").start();
-    done(&second, &apply);
-    let is_funded = |name| get(&second, &format!("account {name}"))["funded"].take();
-    assert_eq!(["1/WAITS", "7/CLIENT7", "1/CREDIT"].map(is_funded), [true, true, false]);
+    for venue in [&first, &second] {
+        done(venue, &apply);
+        assert!(bids(&mut venue.log_on("CLIENT7"), "BTC-USD", "1"));
+        for account in ["1/WAITS", "1/CREDIT"] {
+            done(venue, &format!("deposit 5 USD {account}"));
+        }
+        let is_funded = |name| get(venue, &format!("account {name}"))["funded"].take();
+        assert_eq!(["1/WAITS", "1/CREDIT"].map(is_funded), [true, false]);
+    }
 }

@@ -45,6 +45,24 @@ fn status_names_the_next_phase_that_will_really_begin() {
 }
 
 #[test]
+fn a_call_with_an_end_of_its_own_comes_before_the_schedule() {
+    let mut venue = start();
+    let close = hours_from_now(3);
+    done(
+        &venue,
+        &format!("set schedule lines=[{{time='{close}',phase='closed',instrument='ACME'}}]"),
+    );
+    done(&venue, "set venue reopen_ms=600000");
+    done(&venue, "phase ACME opening-auction");
+    venue.kill_9();
+    venue.launch_with("--halted");
+    done(&venue, "phase ACME continuous");
+    done(&venue, "reopen");
+    let call = json!([["ACME"], "opening-auction", "continuous"]);
+    testkit::wait_until("the reopening call runs", || markets(&venue)[1] == call);
+}
+
+#[test]
 fn the_calendar_of_a_file_without_a_schedule_is_that_of_the_commands() {
     let mut venue = start();
     let calendar = |venue: &Venue| {

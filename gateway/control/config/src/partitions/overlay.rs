@@ -63,7 +63,7 @@ pub(super) fn remove_host_tables(file: &mut Table) -> Result<Vec<&'static str>, 
     if file.get("partition").is_some_and(Value::is_array) {
         let overlays = take_overlays(file)?;
         set_count(file, overlays.len() + 1)?;
-        removed.push("partition");
+        removed.push("[[partition]]");
     }
     Ok(removed)
 }

@@ -2,8 +2,9 @@
 //!
 //! Checks names and types of fields. Next: `plan/` checks their meaning.
 
+use super::export::AWAIT_DEPOSIT;
 use super::former_names::FileSymbols;
-use super::funding::{describes_implicit, is_funded_implicit};
+use super::funding::is_funded_implicit;
 use super::import::Place;
 use super::rename::Rename;
 use super::store::{Document, Store};
@@ -134,6 +135,8 @@ pub struct Draft {
     pub(super) rename: Option<Rename>,
     /// Those of an export.
     pub(super) balances: Vec<Balance>,
+    /// As in a host's file, a new account without `funded` gets it with its first deposit.
+    accounts_await_deposit: bool,
     /// Set if a second key approves it: the steps before and after its own.
     pub approval: Option<[Change; 2]>,
     /// The time at which it is logged, if the engine's may be much earlier.
@@ -180,14 +183,24 @@ impl Draft {
                 ));
             }
         }
-        let entities = tables.iter().filter(|(name, _)| *name != Balance::TABLE);
+        match tables.get(AWAIT_DEPOSIT).map(Value::as_bool) {
+            None => {}
+            Some(Some(is_set)) => self.accounts_await_deposit = is_set,
+            Some(None) => {
+                self.problems.push(Problem::new(
+                    AWAIT_DEPOSIT,
+                    "is no flag",
+                    "write true or false",
+                ));
+            }
+        }
+        let entities = tables
+            .iter()
+            .filter(|(name, _)| ![Balance::TABLE, AWAIT_DEPOSIT].contains(&name.as_str()));
         for (kind, mut fields) in self.entities_in(store, entities) {
             let key = Key::of(kind, &fields);
             if !seen.insert(key.clone()) {
                 self.problems.push(Problem::new(key, "is defined twice", "remove one of them"));
-                continue;
-            }
-            if describes_implicit(store, &key, &fields) {
                 continue;
             }
             let mut kept = store.get(&key).unwrap_or_default();
@@ -269,7 +282,9 @@ impl Draft {
         if self.origin != Origin::File && before.is_none() {
             // A null must not turn off the balance checks of a new account.
             for (name, value) in defaults(key.kind) {
-                fields.entry(name).or_insert(value);
+                if name != "funded" || !self.accounts_await_deposit {
+                    fields.entry(name).or_insert(value);
+                }
             }
         }
         if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed

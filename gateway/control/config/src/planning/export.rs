@@ -22,6 +22,10 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+/// The key of an export that has accounts without `funded`. Otherwise `apply` would create them as
+/// funded.
+pub const AWAIT_DEPOSIT: &str = "accounts_await_deposit";
+
 /// The tables of one moment. It shares the catalog's entries, and makes their JSON page by page.
 pub struct Export {
     rows: Vec<Row>,
@@ -39,10 +43,16 @@ enum Row {
     Balance(Entry, u32, i128),
 }
 
+impl Row {
+    const fn lacks_funded(&self) -> bool {
+        matches!(self, Self::Account(_, AccountState { awaits_deposit: true, .. }))
+    }
+}
+
 /// What only the engine knows.
 struct AccountState {
     is_funded: bool,
-    /// It is not funded, and nothing but `funded = false` would keep a deposit from changing that.
+    /// It is not funded, and a deposit would change that.
     awaits_deposit: bool,
     /// The assets whose first deposit it has had.
     endowed: Box<[u32]>,
@@ -89,8 +99,10 @@ impl Export {
                 );
                 let endowed = held.iter().filter(|(_, it)| it.endowed).map(|(at, _)| *at).collect();
                 let is_funded = at.is_some_and(|at| risk.accounts().get(at).funded);
+                let id = key_of(&entry).id;
                 let awaits_deposit = !is_funded
-                    && !Obstacle::of(&key_of(&entry).id, engine).is_some_and(Obstacle::is_lasting);
+                    && !entity(kind, &id, entry.value()).contains_key("funded")
+                    && !Obstacle::of(&id, engine).is_some_and(Obstacle::is_lasting);
                 rows.push(Row::Account(entry, AccountState { is_funded, awaits_deposit, endowed }));
             }
         }
@@ -152,6 +164,9 @@ impl Export {
     /// These of them, as tables.
     pub fn tables(&self, range: Range<usize>) -> Fields {
         let mut tables = Fields::new();
+        if range.start == 0 && self.rows.iter().any(Row::lacks_funded) {
+            tables.insert(AWAIT_DEPOSIT.into(), true.into());
+        }
         let mut lists = BTreeMap::<&str, Vec<Fields>>::new();
         for row in &self.rows[range] {
             let (Row::Entity(entry)

@@ -106,7 +106,7 @@ impl Obstacle {
 
 /// The command that gives a named account balance checks, and changes nothing else.
 pub(crate) fn fund_command(id: &str, store: &Store) -> String {
-    let word = crate::review::shell_word(id);
+    let word = admin::words::shell_word(id);
     if store.has(&Key::new(Kind::Account, id)) {
         format!("portcullis operate set account {word} funded=true")
     } else {
@@ -158,17 +158,6 @@ fn table_of_implicit(id: &str) -> Option<Fields> {
     let firm: u32 = firm.parse().ok()?;
     let table = json!({"firm": firm, "name": name, "shared": true, "funded": true});
     Kind::Account.normalize(&fields_of(&table)).ok()
-}
-
-/// Whether a table only describes an implicit account of this venue, as its export does.
-pub(super) fn describes_implicit(store: &Store, key: &Key, table: &Fields) -> bool {
-    if key.kind != Kind::Account || table.contains_key("funded") || store.has(key) {
-        return false;
-    }
-    let mut funded = table.clone();
-    funded.insert("funded".into(), true.into());
-    Kind::Account.normalize(&funded).ok() == table_of_implicit(&key.id)
-        && store.member_index.implicit_accounts.values().any(|account| account.id() == key.id)
 }
 
 /// Whether this is the implicit account of a file's session, which only a deposit has given a table.

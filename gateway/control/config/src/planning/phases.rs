@@ -54,7 +54,7 @@ pub(crate) fn concerns(line: &ScheduleLine, instrument: &Instrument) -> bool {
     is_for_all(line) || names(line, instrument)
 }
 
-const fn is_for_all(line: &ScheduleLine) -> bool {
+pub(crate) const fn is_for_all(line: &ScheduleLine) -> bool {
     line.instrument.is_none() && line.group.is_none()
 }
 

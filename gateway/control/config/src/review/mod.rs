@@ -20,6 +20,7 @@ use crate::planning::lists;
 use crate::planning::store::{Store, fields};
 use crate::{Config, Instrument, StatedKeys};
 use admin::reference::Status;
+use admin::words::shell_word;
 use admin::{Key, Kind};
 use engine::{Engine, Limits};
 use serde::Serialize;
@@ -180,14 +181,4 @@ pub(crate) fn listed(names: impl ExactSizeIterator<Item = impl Display>) -> Stri
 /// What follows a command for the first of `count` names.
 const fn likewise(count: usize) -> &'static str {
     if count > 1 { ", and likewise for the others" } else { "" }
-}
-
-/// A text as one argument of a shell's command.
-pub(crate) fn shell_word(text: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,".contains(c);
-    if text.chars().all(is_plain) {
-        text.into()
-    } else {
-        format!("'{}'", text.replace('\'', r"'\''"))
-    }
 }

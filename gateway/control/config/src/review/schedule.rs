@@ -2,7 +2,7 @@
 //! phases.
 
 use super::{Doubt, Setup, likewise, listed, shell_word};
-use crate::planning::phases::concerns;
+use crate::planning::phases::{concerns, is_for_all};
 use crate::{Config, Instrument, Phase, ScheduleLine};
 use admin::entity::fields_of;
 use admin::reference::Weekday;
@@ -141,7 +141,8 @@ pub(super) fn ignored_holidays(setup: &Setup<'_>, settings: &Config) -> Option<D
     };
     // Beside markets that have holidays, another may be meant to trade every day.
     let is_meant_to_rest = |line: &&ScheduleLine| {
-        weekly.is_empty() || weekly.iter().any(|other| has_same_target(line, other))
+        let overlaps = |other: &&ScheduleLine| is_for_all(other) || has_same_target(line, other);
+        weekly.is_empty() || is_for_all(line) || weekly.iter().any(overlaps)
     };
     let open = Vec::from_iter(lines.iter().filter(opens_daily).filter(is_meant_to_rest));
     if open.is_empty() && weekly.is_empty() {
@@ -165,7 +166,11 @@ pub(super) fn ignored_holidays(setup: &Setup<'_>, settings: &Config) -> Option<D
              `days`",
             listed(open.iter().map(|line| &line.time))
         ),
-        fix: fix_of_lines(setup, settings, &open, edit, with_days),
+        // Each command replaces all lines, so a second one would undo the first.
+        fix: match lines_without_zone(setup, settings) {
+            Some(_) => format!("after the fix of `time_zone`, {edit}"),
+            None => fix_of_lines(setup, settings, &open, edit, with_days),
+        },
     })
 }
 

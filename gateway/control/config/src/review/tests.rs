@@ -132,7 +132,10 @@ fn a_coming_holiday_is_named_if_the_market_opens_on_it() {
     assert_silent(&of("2027-01-11", &[weekly_open, daily_close]));
     assert_silent(&of("2027-01-08", &[daily_open, daily_close]));
     let always = &line("02:00", "continuous", "instrument = 'SHARE'");
-    assert_silent(&of("2027-01-11", &[weekly_open, weekly_close, always, SHARE]));
+    let beside_all = of("2027-01-11", &[weekly_open, weekly_close, always, SHARE]);
+    assert_warns(&beside_all, Topic::IgnoredHolidays, &["lines at 02:00 have no"]);
+    let of_pair = &line("09:00", "continuous", &format!("{week}\ninstrument = 'PAIR'"));
+    assert_silent(&of("2027-01-11", &[of_pair, always, SHARE, PAIR, "price_max = '9'"]));
 }
 
 #[test]

@@ -20,6 +20,8 @@ pub enum HostReply {
         problems: Vec<CurrentProblem>,
         /// `None`: the engine has not answered in time.
         markets: Option<Vec<MarketState>>,
+        /// The partition that they are of, if the venue has several.
+        partition: Option<u8>,
     },
     Consumers(Vec<ConsumerStatus>),
     Timings {
@@ -34,11 +36,12 @@ impl HostReply {
         match self {
             Self::Done => json!({"ok": true, "result": "Done"}),
             Self::Failed(error) => json!({"ok": false, "error": error}),
-            Self::Status { health, consumers, problems, markets } => {
+            Self::Status { health, consumers, problems, markets, partition } => {
                 let mut table = health.table();
                 table["current_problems"] = json!(problems);
                 table["consumers"] = json!(consumers);
                 table["markets"] = json!(markets);
+                table["markets_partition"] = json!(partition);
                 table
             }
             Self::Consumers(rows) => {

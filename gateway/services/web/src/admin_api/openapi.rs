@@ -145,7 +145,10 @@ fn schema(shape: Shape, generator: &mut SchemaGenerator) -> Value {
         Shape::Tables => {
             let balance = generator.subschema_for::<admin::balance::Balance>();
             let next = "Only in a page of an export: the `after` of the next one.";
+            let waits =
+                "A new account without `funded` gets balance checks with its first deposit.";
             let others = [
+                ("accounts_await_deposit".into(), json!({"type": "boolean", "description": waits})),
                 ("balance".into(), json!({"type": "array", "items": balance})),
                 ("next".into(), json!({"type": "string", "readOnly": true, "description": next})),
             ];

@@ -212,7 +212,7 @@ impl Planner<'_> {
         let has_terms = terms != j::InstrumentTerms { symbol: define.symbol, ..Message::ZERO };
         // Without terms, the command only removes earlier ones.
         if edit.changes_any(Property::Term)
-            && (has_terms || known.is_some() && !self.has_earlier_hosts)
+            && (has_terms || known.is_some() && !self.hosts_lack_customers)
         {
             self.push(&terms)?;
         }
@@ -353,7 +353,7 @@ impl Planner<'_> {
             }
         }
         let code = self.asset_code(name)?;
-        if !self.has_earlier_hosts || name.len() > code.len() {
+        if !self.hosts_lack_customers || name.len() > code.len() {
             self.push(&define)?;
         }
         self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())?;

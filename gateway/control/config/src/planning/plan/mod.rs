@@ -84,7 +84,7 @@ impl Plan {
         if let Some(rename) = &draft.rename {
             return rename.plan(rules, store, engine, host);
         }
-        let has_earlier_hosts = !rules.has_customers();
+        let hosts_lack_customers = !rules.has_customers();
         let loosenings = complete(&mut draft, rules, store, engine);
         let Draft {
             edits,
@@ -121,7 +121,7 @@ impl Plan {
                 Some(_) => Scheduled::new(&settings, engine),
                 None => Scheduled::default(),
             },
-            has_earlier_hosts,
+            hosts_lack_customers,
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
@@ -159,7 +159,7 @@ impl Plan {
         }
         let mut plan = planner.plan;
         plan.summary = planner.place.map(|place| place.result);
-        if has_earlier_hosts && plan.problems.is_empty() {
+        if hosts_lack_customers && plan.problems.is_empty() {
             plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
         }
         plan.growth.set_limits(engine.limits(), &planner.validator.limits());
@@ -241,7 +241,7 @@ struct Planner<'a> {
     is_dry_run: bool,
     is_trial: bool,
     scheduled: Scheduled<'a>,
-    has_earlier_hosts: bool,
+    hosts_lack_customers: bool,
     /// The rules that all hosts know.
     rules: Rules,
     /// The tables of a host's file that differ from `store.baseline`.
@@ -399,7 +399,7 @@ impl<'a> Planner<'a> {
     }
 
     fn end_step(&mut self) {
-        let per_note = if self.has_earlier_hosts { 1 } else { Note::PACKED_MAX };
+        let per_note = if self.hosts_lack_customers { 1 } else { Note::PACKED_MAX };
         if !self.is_dry_run {
             for changes in self.plan.changes[self.noted..].chunks(per_note) {
                 match changes {

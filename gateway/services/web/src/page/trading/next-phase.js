@@ -23,7 +23,8 @@ const REFRESH_MS = 30_000;
 const DUE_DELAY_MS = 1000;
 
 const line = h("p", { id: "next-phase", hidden: true });
-let timer = 0;
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let timer;
 let newestRequest = 0;
 
 /** @param {{phase: string, nextPhase: string, nextTime: number}} phases */
