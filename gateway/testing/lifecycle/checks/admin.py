@@ -1,5 +1,6 @@
 """The operator's view. It never lags: a read sees every confirmed write."""
 
+import json
 from collections import Counter
 
 from checks.registry import check
@@ -97,6 +98,16 @@ def audit_trail(world: World) -> None:
     compare_audit("audit trail", world, world.admin.items("audit", "audit", limit=100))
 
 
+def is_revocation(entry: Json) -> bool:
+    """Whether an audit entry only suspends or closes a session or a key."""
+    arguments = entry["arguments"]
+    if isinstance(arguments, str):  # The records have it as text.
+        arguments = json.loads(arguments)
+    statuses = [{"status": "suspended"}, {"status": "closed"}]
+    is_credential = arguments.get("kind") in ("session", "api-key", "admin-key")
+    return entry["command"] == "set" and is_credential and arguments.get("fields") in statuses
+
+
 def compare_audit(subject: str, world: World, entries: list[Json]) -> None:
     """Each request appears once, as its sender saw it. Only the hosts' files and an upgrade add further entries.
 
@@ -112,6 +123,12 @@ def compare_audit(subject: str, world: World, entries: list[Json]) -> None:
     same(f"{subject}, the venue's own entries", own_commands, world.model.own_commands if world.partition == 1 else [])
     entries = [entry for entry in entries if not entry["author"].startswith("venue@")]
     expected = [name for name, request in world.model.requests.items() if world.partition in request.partitions]
+    if world.partition > 1:
+        # A revocation overtakes a copy that is late, and then has an entry of its own.
+        overtaking = Counter(entry["request_id"] for entry in entries if is_revocation(entry))
+        unknown = [name for name, count in overtaking.items() if count > 1 or name not in world.model.requests]
+        same(f"{subject}, revocations that nobody has sent", unknown, [])
+        entries = [entry for entry in entries if not is_revocation(entry)]
     same(subject, Counter(entry["request_id"] for entry in entries), Counter(expected))
     for entry in entries:
         request = world.model.requests[entry["request_id"]]

@@ -7,7 +7,7 @@ use sys::tcp::encrypted::{SharedKey, connect};
 use testkit::{Venue, WAIT_TIMEOUT, scratch, wait_until};
 
 const HOLE_BYTES: u64 = 8 << 20;
-const STORE: &str = "sessions/sparse/0.out";
+const STORE: &str = "sessions/9999/0.out";
 
 /// The bytes in all pieces up to the snapshot.
 fn bytes_sent(venue: &Venue, request: &str) -> u64 {

@@ -72,11 +72,12 @@ fn an_instance_gets_ready_if_its_logon_precedes_the_snapshot_that_it_starts_from
     let (mut web, cable) = (Web::start(venue), Cable::to(venue.log_stream()));
     web.signal("KILL");
     await_session(false);
-    cable.cut();
+    // A cut cable closes each connection, like a venue with another key, and the gateway gives up.
+    cable.silence();
     web.respawn_from(&cable.address);
     await_session(true);
     recorded.age(|| {});
-    cable.mend();
+    cable.end_silence();
     web.await_ready();
     let order = format!("{LIMIT}&side=BUY&quantity=1&price=1");
     assert_eq!(web.request("POST", "CLIENT1", "order", &order).0, 200);

@@ -88,6 +88,13 @@ impl Cable {
     pub fn silence(&self) {
         self.quality.lock().unwrap().is_silent = true;
     }
+
+    /// Closes the connections that have lost bytes, and forwards new ones again.
+    pub fn end_silence(&self) {
+        self.cut();
+        self.quality.lock().unwrap().is_silent = false;
+        self.mend();
+    }
 }
 
 /// One direction of a connection, until it ends.
