@@ -50,17 +50,12 @@ impl Books {
         }
     }
 
+    #[inline]
     pub(super) fn on_arrival(&mut self, arrival: Arrival<'_>, report: &mut impl Listener) {
         match arrival {
             Arrival::Joined { sequence } => self.on_loss(sequence, report),
-            Arrival::Doubt => {
-                self.is_doubted = true;
-                self.instruments.values_mut().for_each(|i| i.on_doubt(report));
-            }
-            Arrival::Whole => {
-                self.is_doubted = false;
-                self.instruments.values_mut().for_each(|i| i.on_whole(report));
-            }
+            Arrival::Doubt => self.on_doubt(report),
+            Arrival::Whole => self.on_whole(report),
             Arrival::Lost { from, to } => {
                 report.on_event(FeedEvent::Gap { from, to });
                 self.on_loss(to, report);
@@ -84,6 +79,19 @@ impl Books {
             || self.instruments.values().any(Instrument::needs_snapshot)
     }
 
+    #[cold]
+    fn on_doubt(&mut self, report: &mut impl Listener) {
+        self.is_doubted = true;
+        self.instruments.values_mut().for_each(|instrument| instrument.on_doubt(report));
+    }
+
+    #[cold]
+    fn on_whole(&mut self, report: &mut impl Listener) {
+        self.is_doubted = false;
+        self.instruments.values_mut().for_each(|instrument| instrument.on_whole(report));
+    }
+
+    #[cold]
     fn on_loss(&mut self, to: u64, report: &mut impl Listener) {
         // Books affected by the lost part of an event are recovered from a snapshot, which is
         // always taken between two events.

@@ -413,13 +413,14 @@ impl Subscriber {
             let mut report = counted(statistics, listen);
             // Before the first message of the channel, no snapshot is of use.
             let next = arbiter.expected().unwrap_or(0);
-            for (recap, ..) in packet.messages().flat_map(md::SnapshotRecap::decode) {
-                books.with(recap.instrument.get(), &mut report, |instrument, _, _| {
-                    instrument.on_recap(recap, next)
-                });
-            }
-            for part in packet.messages().filter_map(Part::decode) {
-                books.describe(part.origin().1, &part, &mut report);
+            for message in packet.messages() {
+                if let Ok((recap, ..)) = md::SnapshotRecap::decode(message) {
+                    books.with(recap.instrument.get(), &mut report, |instrument, _, _| {
+                        instrument.on_recap(recap, next)
+                    });
+                } else if let Some(part) = Part::decode(message) {
+                    books.describe(part.origin().1, &part, &mut report);
+                }
             }
             let compares_orders = self.compares_orders;
             let mut user = SnapshotUser { books, report: &mut report, next, compares_orders };
