@@ -26,6 +26,7 @@ pub use generated::{journal, market_data, order_entry, types};
 /// For the other crates of portcullis; not a stable interface.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::generated::request_fields;
     pub use crate::recap::{INDICATIVE, RESULT, Recap};
 
     /// Most partitions of a venue.

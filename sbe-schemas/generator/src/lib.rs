@@ -69,6 +69,7 @@ pub fn outputs(room: &Path) -> Result<Vec<(PathBuf, String)>> {
     }
     outputs.extend(published(room)?);
     outputs.extend(client_messages(room)?);
+    outputs.push(request_fields(room)?);
     Ok(outputs)
 }
 
@@ -85,6 +86,14 @@ fn published(room: &Path) -> Result<Vec<(PathBuf, String)>> {
     let both: Vec<&Schema> = schemas.iter().map(|(_, schema)| schema).collect();
     outputs.push((docs.join("portcullis.lua"), lua::dissector(&both)));
     Ok(outputs)
+}
+
+/// The ids with which the venue's decoder names a wrong field.
+fn request_fields(room: &Path) -> Result<(PathBuf, String)> {
+    let file = "schemas/order-entry.xml";
+    let schema = schema::read(file, &fs::read_to_string(room.join(file)).context(file)?)?;
+    let text = format(&rust::field_ids::module(&schema))?;
+    Ok((room.join("src/generated/request_fields.rs"), text))
 }
 
 /// The typed messages of the C and Python libraries.

@@ -7,4 +7,5 @@ use crate::macros;
 pub mod journal;
 pub mod market_data;
 pub mod order_entry;
+pub mod request_fields;
 pub mod types;

@@ -76,7 +76,7 @@ impl Tails {
             line!(call, "    {next} to {} {inner}{wire}:\n        {kind}{since};", next + 1);
             next += 1;
         };
-        for Group { name, since, widths, level: entry } in &level.groups {
+        for Group { name, since, widths, level: entry, .. } in &level.groups {
             let end = parts(entry);
             let Level { name: of, block_length, doc, .. } = entry;
             let terms = format!("{of}Encoder to {end}, {block_length} bytes, widths {widths:?}");

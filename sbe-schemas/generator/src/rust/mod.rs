@@ -7,6 +7,7 @@
 //! Next: `versions.rs` (messages that grow), `groups.rs` (groups and var-data) and `spell.rs`
 //! (types, values, comments).
 
+pub(crate) mod field_ids;
 mod groups;
 mod spell;
 mod versions;

@@ -179,7 +179,8 @@ impl<'a> Reader<'_, 'a> {
         let level = self.level(element, format!("{outer}{}", pascal(&name)), since, true)?;
         let fits = block_length.holds(i128::from(level.block_length));
         element.must(fits, "its block is longer than its dimensions can say")?;
-        Ok(Group { name, since, widths: (block_length.size(), count.size()), level })
+        let id = element.get("id").and_then(|id| id.parse().ok());
+        Ok(Group { name, id, since, widths: (block_length.size(), count.size()), level })
     }
 
     fn data(&mut self, element: Element<'a>, name: String, since: u16) -> Result<Data> {

@@ -187,6 +187,7 @@ impl Level {
 
 pub struct Group {
     pub name: String,
+    pub id: Option<u16>,
     pub since: u16,
     /// Sizes of block length and count in the dimensions, bytes.
     pub widths: (usize, usize),

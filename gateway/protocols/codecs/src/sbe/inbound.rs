@@ -9,6 +9,7 @@ use crate::directory::Directory;
 use engine::LIST_ORDERS_MAX;
 use engine::state::orders::quotes::QUOTES_MAX;
 use sbe_schemas::header::{self, Message};
+use sbe_schemas::internal::request_fields as fields;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
@@ -28,8 +29,8 @@ const CAPACITIES: [u8; 6] = *b"AGIPRW";
 const QUOTES_AT: usize = size_of::<header::MessageHeader>() + size_of::<oe::MassQuote>() + 4;
 /// Offset of the first entry of a NewOrderList.
 const ORDERS_AT: usize = size_of::<header::MessageHeader>() + size_of::<oe::NewOrderList>() + 4;
-/// Field ids that several requests share.
-const CL_ORD_ID: u16 = 2;
+/// A reject that names no field.
+const NO_FIELD: u16 = 0;
 
 /// State of the venue and the connection for the checks.
 #[derive(Clone, Copy, Debug)]
@@ -150,7 +151,7 @@ fn rejected(template: u16, mut head: CommandHead, bad: Violation, slot: &mut Slo
             head.verdict = verdict.into();
             head.reason = reason;
             rejected.ref_id = if is_text(&name, 0) { name } else { [0; 36] };
-            rejected.ref_tag = RefTag::new((field != 0).then(|| field.into()));
+            rejected.ref_tag = RefTag::new((field != NO_FIELD).then(|| field.into()));
         }
     }
     slot.set(&j::Refused { head, ..rejected });
@@ -213,28 +214,31 @@ fn read(
         }
         oe::NewOrder::TEMPLATE_ID => {
             let m = block::<oe::NewOrder>(message)?;
-            let mut check = Check::begin(&mut head, m.head, &m.cl_ord_id, expected, true)?;
+            let mut check =
+                Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsRisk)?;
             new_order(m, head, &mut check, directory, slot)?;
         }
         oe::NewOrderShort::TEMPLATE_ID => {
             let m = block::<oe::NewOrderShort>(message)?;
             let name = decimal_name(m.cl_ord_id.get());
-            let mut check = Check::begin(&mut head, m.head, &name, expected, true)?;
+            let mut check = Check::begin(&mut head, m.head, &name, expected, Effect::AddsRisk)?;
             new_order_short(m, head, &mut check, directory, slot)?;
         }
         oe::CancelReplace::TEMPLATE_ID => {
             let m = block::<oe::CancelReplace>(message)?;
-            match Check::begin(&mut head, m.head, &m.cl_ord_id, expected, true) {
+            match Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsRisk) {
                 Ok(mut check) => cancel_replace(m, head, &mut check, slot)?,
                 Err(refusal) => refused_replace(m, head, refusal, directory, slot)?,
             }
         }
         oe::Cancel::TEMPLATE_ID => {
+            use fields::cancel as field;
             let m = block::<oe::Cancel>(message)?;
-            let mut check = Check::begin(&mut head, m.head, &m.cl_ord_id, expected, false)?;
-            check.name(&m.cl_ord_id, CL_ORD_ID)?;
-            check.target(&m.orig_cl_ord_id, 3, m.order_id.get())?;
-            check.known(m.side.known().is_some(), 6)?;
+            let mut check =
+                Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsNoRisk)?;
+            check.name(&m.cl_ord_id, field::CL_ORD_ID)?;
+            check.target(&m.orig_cl_ord_id, field::ORIG_CL_ORD_ID, m.order_id.get())?;
+            check.require(m.side.known().is_some(), field::SIDE)?;
             slot.set(&j::CancelOrder {
                 head,
                 cl_ord_id: m.cl_ord_id,
@@ -245,13 +249,15 @@ fn read(
             });
         }
         oe::MassAction::TEMPLATE_ID => {
+            use fields::mass_action as field;
             let m = block::<oe::MassAction>(message)?;
-            let mut check = Check::begin(&mut head, m.head, &m.cl_ord_id, expected, false)?;
-            check.name(&m.cl_ord_id, CL_ORD_ID)?;
-            check.known(is_text(&m.account, 0), 3)?;
-            check.known(m.side <= 2, 5)?;
-            check.known(m.action.known().is_some(), 6)?;
-            check.known(m.scope.known().is_some(), 7)?;
+            let mut check =
+                Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsNoRisk)?;
+            check.name(&m.cl_ord_id, field::CL_ORD_ID)?;
+            check.require(is_text(&m.account, 0), field::ACCOUNT)?;
+            check.require(m.side <= 2, field::SIDE)?;
+            check.require(m.action.known().is_some(), field::ACTION)?;
+            check.require(m.scope.known().is_some(), field::SCOPE)?;
             slot.set(&j::MassAction {
                 head,
                 cl_ord_id: m.cl_ord_id,
@@ -264,10 +270,12 @@ fn read(
             });
         }
         oe::OrderStatusRequest::TEMPLATE_ID => {
+            use fields::order_status_request as field;
             let m = block::<oe::OrderStatusRequest>(message)?;
-            let mut check = Check::begin(&mut head, m.head, &m.cl_ord_id, expected, false)?;
-            check.target(&m.cl_ord_id, CL_ORD_ID, m.order_id.get())?;
-            check.known(m.side.known().is_some(), 5)?;
+            let mut check =
+                Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsNoRisk)?;
+            check.target(&m.cl_ord_id, field::CL_ORD_ID, m.order_id.get())?;
+            check.require(m.side.known().is_some(), field::SIDE)?;
             slot.set(&j::OrderStatusRequest {
                 head,
                 cl_ord_id: m.cl_ord_id,
@@ -279,10 +287,11 @@ fn read(
             });
         }
         oe::MassStatusRequest::TEMPLATE_ID => {
+            use fields::mass_status_request as field;
             let m = block::<oe::MassStatusRequest>(message)?;
             let name = m.mass_status_req_id;
-            let mut check = Check::begin(&mut head, m.head, &name, expected, false)?;
-            check.name(&name, CL_ORD_ID)?;
+            let mut check = Check::begin(&mut head, m.head, &name, expected, Effect::AddsNoRisk)?;
+            check.name(&name, field::MASS_STATUS_REQ_ID)?;
             slot.set(&j::OrderMassStatusRequest {
                 head,
                 mass_status_req_id: name,
@@ -291,7 +300,7 @@ fn read(
         }
         oe::InstrumentListRequest::TEMPLATE_ID => {
             let m = block::<oe::InstrumentListRequest>(message)?;
-            Check::begin(&mut head, m.head, &[0; 36], expected, false)?;
+            Check::begin(&mut head, m.head, &[0; 36], expected, Effect::AddsNoRisk)?;
             slot.set(&j::InstrumentListRequest {
                 head,
                 request_id: m.request_id,
@@ -299,11 +308,13 @@ fn read(
             });
         }
         oe::AccountRequest::TEMPLATE_ID => {
+            use fields::account_request as field;
             let m = block::<oe::AccountRequest>(message)?;
-            let mut check = Check::begin(&mut head, m.head, &m.request_id, expected, false)?;
-            check.known(is_text(&m.request_id, 0), 2)?;
-            check.known(is_text(&m.account, 0), 3)?;
-            check.known(m.part.known().is_some(), 4)?;
+            let mut check =
+                Check::begin(&mut head, m.head, &m.request_id, expected, Effect::AddsNoRisk)?;
+            check.require(is_text(&m.request_id, 0), field::REQUEST_ID)?;
+            check.require(is_text(&m.account, 0), field::ACCOUNT)?;
+            check.require(m.part.known().is_some(), field::PART)?;
             slot.set(&j::AccountRequest {
                 head,
                 request_id: m.request_id,
@@ -317,7 +328,7 @@ fn read(
         oe::MassQuote::TEMPLATE_ID => mass_quote(message, head, expected, slot)?,
         oe::QuoteCancel::TEMPLATE_ID => {
             let m = block::<oe::QuoteCancel>(message)?;
-            Check::begin(&mut head, m.head, &[0; 36], expected, false)?;
+            Check::begin(&mut head, m.head, &[0; 36], expected, Effect::AddsNoRisk)?;
             slot.set(&j::QuoteCancel { head, quote_id: m.quote_id, instrument: m.instrument });
         }
         _ => return Err(unknown(message, head, expected)),
@@ -337,8 +348,8 @@ fn unknown(message: &[u8], mut head: CommandHead, expected: &Expected) -> Violat
     else {
         return Violation::Malformed;
     };
-    match Check::begin(&mut head, request, &[0; 36], expected, false) {
-        Ok(mut check) => check.bad(Verdict::BusinessReject, UNSUPPORTED_MESSAGE, 0),
+    match Check::begin(&mut head, request, &[0; 36], expected, Effect::AddsNoRisk) {
+        Ok(mut check) => check.bad(Verdict::BusinessReject, UNSUPPORTED_MESSAGE, NO_FIELD),
         Err(bad) => bad,
     }
 }
@@ -370,13 +381,14 @@ fn new_order(
     directory: &Directory,
     slot: &mut Slot,
 ) -> Result<(), Violation> {
-    check.name(&m.cl_ord_id, CL_ORD_ID)?;
-    check.known(is_text(&m.account, 0), 3)?;
-    check.known(m.side.known().is_some(), 5)?;
-    check.known(m.ord_type.known().is_some(), 6)?;
-    check.known(m.time_in_force.known().is_some(), 7)?;
-    check.known(m.self_trade.known().is_some(), 8)?;
-    check.known(m.capacity == 0 || CAPACITIES.contains(&m.capacity), 16)?;
+    use fields::new_order as field;
+    check.name(&m.cl_ord_id, field::CL_ORD_ID)?;
+    check.require(is_text(&m.account, 0), field::ACCOUNT)?;
+    check.require(m.side.known().is_some(), field::SIDE)?;
+    check.require(m.ord_type.known().is_some(), field::ORD_TYPE)?;
+    check.require(m.time_in_force.known().is_some(), field::TIME_IN_FORCE)?;
+    check.require(m.self_trade.known().is_some(), field::SELF_TRADE)?;
+    check.require(m.capacity == 0 || CAPACITIES.contains(&m.capacity), field::CAPACITY)?;
     let (instrument, symbol) = symbol(directory, m.instrument.get());
     slot.set(&j::NewOrder {
         head,
@@ -408,8 +420,9 @@ fn new_order_short(
     directory: &Directory,
     slot: &mut Slot,
 ) -> Result<(), Violation> {
-    check.known(m.side.known().is_some(), 6)?;
-    check.known(m.time_in_force.known().is_some(), 7)?;
+    use fields::new_order_short as field;
+    check.require(m.side.known().is_some(), field::SIDE)?;
+    check.require(m.time_in_force.known().is_some(), field::TIME_IN_FORCE)?;
     let (instrument, symbol) = symbol(directory, m.instrument.get());
     let is_market = m.price.get().is_none();
     slot.set(&j::NewOrder {
@@ -456,11 +469,12 @@ fn cancel_replace(
     check: &mut Check<'_>,
     slot: &mut Slot,
 ) -> Result<(), Violation> {
-    check.name(&m.cl_ord_id, CL_ORD_ID)?;
-    check.target(&m.orig_cl_ord_id, 3, m.order_id.get())?;
-    check.known(m.side.known().is_some(), 6)?;
-    check.known(m.ord_type.known().is_some(), 7)?;
-    check.known(m.time_in_force.known().is_some(), 8)?;
+    use fields::cancel_replace as field;
+    check.name(&m.cl_ord_id, field::CL_ORD_ID)?;
+    check.target(&m.orig_cl_ord_id, field::ORIG_CL_ORD_ID, m.order_id.get())?;
+    check.require(m.side.known().is_some(), field::SIDE)?;
+    check.require(m.ord_type.known().is_some(), field::ORD_TYPE)?;
+    check.require(m.time_in_force.known().is_some(), field::TIME_IN_FORCE)?;
     slot.set(&j::ReplaceOrder {
         head,
         cl_ord_id: m.cl_ord_id,
@@ -485,6 +499,7 @@ fn mass_quote(
     expected: &Expected,
     slot: &mut Slot,
 ) -> Result<(), Violation> {
+    use fields::mass_quote as field;
     let m = oe::MassQuote::view(message).map_err(|_| Violation::Malformed)?;
     let entries = m.quotes.len();
     let length = QUOTES_AT + entries * size_of::<oe::MassQuoteQuotes>();
@@ -492,10 +507,10 @@ fn mass_quote(
     if message.len() != length && !later {
         return Err(Violation::Malformed);
     }
-    let mut check = Check::begin(&mut head, m.block.head, &[0; 36], expected, true)?;
-    check.known(is_text(&m.block.account, 0), 3)?;
-    check.known(m.block.self_trade.known().is_some(), 4)?;
-    check.known((1..=QUOTES_MAX).contains(&entries), 6)?;
+    let mut check = Check::begin(&mut head, m.block.head, &[0; 36], expected, Effect::AddsRisk)?;
+    check.require(is_text(&m.block.account, 0), field::ACCOUNT)?;
+    check.require(m.block.self_trade.known().is_some(), field::SELF_TRADE)?;
+    check.require((1..=QUOTES_MAX).contains(&entries), field::QUOTES)?;
     let block = j::MassQuote {
         head,
         quote_id: m.block.quote_id,
@@ -524,6 +539,7 @@ fn new_order_list(
     directory: &Directory,
     slot: &mut Slot,
 ) -> Result<(), Violation> {
+    use fields::new_order_list as field;
     let m = oe::NewOrderList::view(message).map_err(|_| Violation::Malformed)?;
     let count = m.orders.len();
     let length = ORDERS_AT + count * size_of::<oe::NewOrderListOrders>();
@@ -532,17 +548,20 @@ fn new_order_list(
         return Err(Violation::Malformed);
     }
     let first = m.orders.iter().next().map_or([0; 36], |entry| entry.block.cl_ord_id);
-    let mut check = Check::begin(&mut head, m.block.head, &first, expected, true)?;
-    check.known(is_text(&m.block.account, 0), 2)?;
-    check.known(m.block.list_type.known().is_some(), 4)?;
-    check.known(m.block.self_trade.known().is_some(), 5)?;
-    check.known(m.block.capacity == 0 || CAPACITIES.contains(&m.block.capacity), 6)?;
-    check.known((1..=LIST_ORDERS_MAX).contains(&count), 7)?;
+    let mut check = Check::begin(&mut head, m.block.head, &first, expected, Effect::AddsRisk)?;
+    check.require(is_text(&m.block.account, 0), field::ACCOUNT)?;
+    check.require(m.block.list_type.known().is_some(), field::LIST_TYPE)?;
+    check.require(m.block.self_trade.known().is_some(), field::SELF_TRADE)?;
+    check.require(
+        m.block.capacity == 0 || CAPACITIES.contains(&m.block.capacity),
+        field::CAPACITY,
+    )?;
+    check.require((1..=LIST_ORDERS_MAX).contains(&count), field::ORDERS)?;
     for entry in m.orders.iter() {
-        check.name(&entry.block.cl_ord_id, 8)?;
-        check.known(entry.block.side.known().is_some(), 9)?;
-        check.known(entry.block.ord_type.known().is_some(), 10)?;
-        check.known(entry.block.time_in_force.known().is_some(), 11)?;
+        check.name(&entry.block.cl_ord_id, field::orders::CL_ORD_ID)?;
+        check.require(entry.block.side.known().is_some(), field::orders::SIDE)?;
+        check.require(entry.block.ord_type.known().is_some(), field::orders::ORD_TYPE)?;
+        check.require(entry.block.time_in_force.known().is_some(), field::orders::TIME_IN_FORCE)?;
     }
     let (instrument, symbol) = symbol(directory, m.block.instrument.get());
     let block = j::NewOrderList {
@@ -574,6 +593,13 @@ fn new_order_list(
     slot.set_with(write).ok_or(Violation::Malformed)
 }
 
+/// A venue that refuses orders still takes the requests that add no risk.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Effect {
+    AddsRisk,
+    AddsNoRisk,
+}
+
 /// Checks one request and can reject it.
 struct Check<'m> {
     number: u64,
@@ -587,7 +613,7 @@ impl<'m> Check<'m> {
         request: RequestHead,
         name: &'m [u8; 36],
         expected: &Expected,
-        enters: bool,
+        effect: Effect,
     ) -> Result<Self, Violation> {
         head.msg_seq_num = request.msg_seq_num;
         let mut check = Self { number: request.msg_seq_num.get(), name };
@@ -595,10 +621,10 @@ impl<'m> Check<'m> {
             return Err(Violation::Malformed);
         }
         if expected.throttled {
-            return Err(check.bad(Verdict::Throttled, 0, 0));
+            return Err(check.bad(Verdict::Throttled, 0, NO_FIELD));
         }
-        if enters && expected.refuses_orders {
-            return Err(check.bad(Verdict::BusinessReject, APPLICATION_NOT_AVAILABLE, 0));
+        if effect == Effect::AddsRisk && expected.refuses_orders {
+            return Err(check.bad(Verdict::BusinessReject, APPLICATION_NOT_AVAILABLE, NO_FIELD));
         }
         Ok(check)
     }
@@ -607,20 +633,20 @@ impl<'m> Check<'m> {
         Violation::Request { number: self.number, name: *self.name, verdict, reason, field }
     }
 
-    fn known(&mut self, is_known: bool, field: u16) -> Result<(), Violation> {
-        if is_known {
+    fn require(&mut self, is_valid: bool, field: u16) -> Result<(), Violation> {
+        if is_valid {
             return Ok(());
         }
         Err(self.bad(Verdict::BusinessReject, FIELD_IS_WRONG, field))
     }
 
     fn name(&mut self, name: &[u8; 36], field: u16) -> Result<(), Violation> {
-        self.known(is_text(name, 1), field)
+        self.require(is_text(name, 1), field)
     }
 
     /// The order of the request, by OrderID or by ClOrdID.
     fn target(&mut self, name: &[u8; 36], field: u16, order_id: u64) -> Result<(), Violation> {
-        self.known(is_text(name, usize::from(order_id == 0)), field)
+        self.require(is_text(name, usize::from(order_id == 0)), field)
     }
 }
 
