@@ -6,6 +6,7 @@ use super::confirmation::Awaited;
 use super::differences::moves_instrument;
 use super::funds::{Prepared, moves_money};
 use super::messages::{Forwarded, Job};
+use super::recalls::Turn;
 use super::restrictions::record_restriction;
 use crate::commands::{Lift, Sharing};
 use crate::reply::{Body, Relayed};
@@ -26,6 +27,47 @@ const REPEAT_INTERVAL: Duration = Duration::from_millis(50);
 
 const SEND_TO_FIRST: &str = "partition 1 owns the reference data, and the others copy it. Send the command there, without --partition";
 
+/// A command on its way through a venue with partitions.
+struct VenueCommand<'a> {
+    parsed: &'a Arc<Parsed>,
+    command: &'a Command,
+    author: String,
+    role: Role,
+}
+
+impl VenueCommand<'_> {
+    fn is_dry_run(&self) -> bool {
+        self.parsed.request.dry_run
+    }
+
+    /// A copy for another partition or thread.
+    fn forwarded(&self) -> Forwarded {
+        Forwarded {
+            id: self.parsed.request.id.clone(),
+            dry_run: self.is_dry_run(),
+            command: self.command.clone(),
+            author: self.author.clone(),
+            role: self.role,
+        }
+    }
+}
+
+/// Where a command is executed.
+enum Route<'a> {
+    /// In this partition, and then as far as it reaches. The lock keeps other commands from its
+    /// funds.
+    Here { reach: Reach, funds_lock: Option<Turn<'a>> },
+    /// Another partition has executed it, or its result was clear without that.
+    Answered(Body),
+}
+
+/// What this partition has made of a command.
+struct Executed {
+    response: Response,
+    /// The further partitions copy it.
+    action: Option<SharedAction>,
+}
+
 impl Core {
     pub(crate) async fn command_for_venue(
         &self,
@@ -36,64 +78,88 @@ impl Core {
     ) -> Handled<Body> {
         let request = &parsed.request;
         let command = parsed.command().expect("it is a command");
-        let forwarded = || Forwarded {
-            id: request.id.clone(),
-            dry_run: request.dry_run,
-            command: command.clone(),
-            author: author.clone(),
-            role,
-        };
+        let call = VenueCommand { parsed, command, author, role };
         if revoked_by(command).is_some()
             && command.is_permitted(role)
             && !request.dry_run
             && self.partitions().is_none_or(|(own, _)| own == FIRST)
             && self.is_shadow_behind().await
-            && let Some(response) = self.revoke_at_once(&request.id, &author, command).await?
+            && let Some(response) = self.revoke_at_once(&request.id, &call.author, command).await?
         {
-            let awaited = Awaited::of(forwarded(), &response, None);
+            let awaited = Awaited::of(call.forwarded(), &response, None);
             return Ok(self.with_copies(Body::Response(response), awaited, false).await);
         }
         let partitions = self.partitions().filter(|_| command.is_permitted(role));
         let Some((own, count)) = partitions else {
-            let response = self.command(parsed, author, role, None).await?;
+            let response = self.command(parsed, call.author, role, None).await?;
             // It may have added the first further partition.
             return Ok(self
                 .with_copies(Body::Response(response), Awaited::default(), request.dry_run)
                 .await);
         };
-        let mut reach = match reach_of(command, &self.view().names) {
+        match self.route_command(&call, own, count).await? {
+            Route::Answered(body) => Ok(body),
+            Route::Here { reach, funds_lock } => {
+                let executed = self.execute_routed(&call, reach, own, lift).await?;
+                drop(funds_lock);
+                Ok(self.await_copies(&call, executed, reach, own).await)
+            }
+        }
+    }
+
+    async fn route_command(
+        &self,
+        call: &VenueCommand<'_>,
+        own: u8,
+        count: u8,
+    ) -> Handled<Route<'_>> {
+        let mut reach = match reach_of(call.command, &self.view().names) {
             Reach::Only(home) if home == u64::from(own) || !(1..=count.into()).contains(&home) => {
                 Reach::Local
             }
             reach => reach,
         };
-        let mut turn = None;
-        if reach == Reach::Local && moves_money(command) {
-            match self.prepare_funds(&forwarded(), own).await? {
-                Prepared::Here(taken) => turn = taken,
+        let mut funds_lock = None;
+        if reach == Reach::Local && moves_money(call.command) {
+            match self.prepare_funds(&call.forwarded(), own).await? {
+                Prepared::Here(lock) => funds_lock = lock,
                 Prepared::Elsewhere(holder) => reach = Reach::Only(holder.into()),
-                Prepared::Decided(response) => return Ok(response.into()),
+                Prepared::Decided(response) => return Ok(Route::Answered(response.into())),
             }
         }
-        let action = match (reach, own) {
-            (Reach::Only(home), FIRST) => {
-                let job = Job::Execute(Box::new(forwarded()));
-                return Ok(Body::Relayed(Relayed(self.run_job(home as u8, job).await?)));
+        match reach {
+            Reach::Only(home) if own == FIRST => {
+                let job = Job::Execute(Box::new(call.forwarded()));
+                Ok(Route::Answered(Body::Relayed(Relayed(self.run_job(home as u8, job).await?))))
             }
-            (Reach::Only(home), _) => {
+            Reach::Only(home) => {
                 let error = format!(
                     "it concerns partition {home}. Send it to partition 1, without --partition"
                 );
-                return Err(Response::rejected(AdminResult::Invalid, error).into());
+                Err(Response::rejected(AdminResult::Invalid, error).into())
             }
-            (Reach::Catalog, 2..) => return Err(self.owned_by_first()),
-            (Reach::Venue, FIRST) => Some(SharedAction::new(&request.id, &author, command.clone())),
-            _ => None,
-        };
-        let step = match (reach, own) {
-            (Reach::Venue, 2..) => record_restriction(command, self.fixed.host.utc_ns()),
-            _ => action.as_ref().map(SharedAction::step),
-        };
+            Reach::Catalog if own != FIRST => Err(self.owned_by_first()),
+            _ => Ok(Route::Here { reach, funds_lock }),
+        }
+    }
+
+    async fn execute_routed(
+        &self,
+        call: &VenueCommand<'_>,
+        reach: Reach,
+        own: u8,
+        lift: Option<Lift>,
+    ) -> Handled<Executed> {
+        let VenueCommand { parsed, command, ref author, role } = *call;
+        let mut action = None;
+        let mut step = None;
+        if reach == Reach::Venue && own == FIRST {
+            let shared = SharedAction::new(&parsed.request.id, author, command.clone());
+            step = Some(shared.step());
+            action = Some(shared);
+        } else if reach == Reach::Venue {
+            step = record_restriction(command, self.fixed.host.utc_ns());
+        }
         let mut unmatched = Vec::new();
         if own == FIRST && reach == Reach::Running {
             unmatched = self.describe_unmatched_transfers().await?;
@@ -110,10 +176,23 @@ impl Core {
                 return Err(self.explain_interruption().await);
             }
         }
-        drop(turn);
-        if own == FIRST && reach == Reach::Running && response.ok {
+        if response.ok {
             response.warnings.extend(unmatched);
-            return Ok(self.with_running_partitions(response, &forwarded()).await);
+        }
+        Ok(Executed { response, action })
+    }
+
+    /// Completes the response with what the other partitions have made of the command.
+    async fn await_copies(
+        &self,
+        call: &VenueCommand<'_>,
+        Executed { mut response, action }: Executed,
+        reach: Reach,
+        own: u8,
+    ) -> Body {
+        let command = call.command;
+        if own == FIRST && reach == Reach::Running && response.ok {
+            return self.with_running_partitions(response, &call.forwarded()).await;
         }
         if own == FIRST && response.ok && moves_instrument(&response) {
             response.warnings.extend(self.describe_differences().await);
@@ -121,16 +200,16 @@ impl Core {
         let approves_control =
             matches!(command, Command::Approve(_)) && !response.changes.is_empty();
         if let Some(action) = action.as_ref()
-            && request.dry_run
+            && call.is_dry_run()
             && response.ok
         {
-            self.preview_action_elsewhere(action, role, &mut response).await;
+            self.preview_action_elsewhere(action, call.role, &mut response).await;
         }
         if own == FIRST && (reach != Reach::Local || approves_control) {
-            let awaited = Awaited::of(forwarded(), &response, action.as_ref());
-            return Ok(self.with_copies(Body::Response(response), awaited, request.dry_run).await);
+            let awaited = Awaited::of(call.forwarded(), &response, action.as_ref());
+            return self.with_copies(Body::Response(response), awaited, call.is_dry_run()).await;
         }
-        Ok(self.with_own_outcome(response, command, reach, own, request.dry_run).await)
+        self.with_own_outcome(response, command, reach, own, call.is_dry_run()).await
     }
 
     /// Executes a command of partition 1 in the others too.

@@ -54,8 +54,8 @@ impl Day {
             format!("the records end before this day, at {}", timestamp(last_ns))
         })?;
         // The day that has the rows after `begins_ns`.
-        let &(_, covered_ns, is_sealed, accounts) =
-            days.iter().find(|it| it.0 >= date).expect("it has an end");
+        let &TradingDay { ends_ns: covered_ns, is_sealed, accounts, .. } =
+            days.iter().find(|day| day.date >= date).expect("it has an end");
         // An earlier version has not noted when its opening entries were made.
         let first: Option<(u64, String)> =
             database.one(&format!("SELECT time_ns, cause FROM {ledger} ORDER BY seq LIMIT 1"))?;
@@ -87,7 +87,7 @@ impl Day {
             differences == 0,
             "its balances differ from the venue's; see `portcullis-records status`"
         );
-        let has_ended = is_sealed || date < days[0].0 && ends_ns <= last_ns;
+        let has_ended = is_sealed || date < days[0].date && ends_ns <= last_ns;
         Ok(Self { begins_ns, ends_ns, accounts, partial_until: (!has_ended).then_some(last_ns) })
     }
 
@@ -97,8 +97,14 @@ impl Day {
     }
 }
 
-/// A row of `trading_days`: date, end, whether it is sealed, and its accounts.
-type Known = (Date, u64, bool, Option<u32>);
+/// A row of `trading_days`.
+struct TradingDay {
+    date: Date,
+    ends_ns: u64,
+    is_sealed: bool,
+    /// How many there were at its end, if that is known.
+    accounts: Option<u32>,
+}
 
 /// The end of a day that has not ended.
 const OPEN: u64 = i64::MAX as u64;
@@ -106,32 +112,34 @@ const OPEN: u64 = i64::MAX as u64;
 /// Where a day ends. One on which the venue was down ends with the one before it, and is empty.
 /// `None`: it is after the day that is open. Before the first known day, an earlier version may have
 /// recorded days that `are_unlisted`. They end at the same hour.
-fn end_of(days: &[Known], date: Date, are_unlisted: bool) -> anyhow::Result<Option<u64>> {
-    let &(first, first_ends_ns, ..) = days.first().context("no trading day is recorded yet")?;
-    if date < first {
+fn end_of(days: &[TradingDay], date: Date, are_unlisted: bool) -> anyhow::Result<Option<u64>> {
+    let first = days.first().context("no trading day is recorded yet")?;
+    if date < first.date {
         let earlier_ns =
-            u64::from((first - date).get_days().unsigned_abs()).saturating_mul(NS_PER_DAY);
-        return Ok(Some(if are_unlisted { first_ends_ns.saturating_sub(earlier_ns) } else { 0 }));
+            u64::from((first.date - date).get_days().unsigned_abs()).saturating_mul(NS_PER_DAY);
+        return Ok(Some(if are_unlisted { first.ends_ns.saturating_sub(earlier_ns) } else { 0 }));
     }
-    let &(day, ends_ns, is_sealed, _) = days.iter().rfind(|it| it.0 <= date).expect("the first is");
-    Ok(if is_sealed { Some(ends_ns) } else { (day == date).then_some(OPEN) })
+    let day = days.iter().rfind(|day| day.date <= date).expect("the first is");
+    Ok(if day.is_sealed { Some(day.ends_ns) } else { (day.date == date).then_some(OPEN) })
 }
 
 /// The sealed days in their order, and then the open one.
-fn known_days(database: &mut dyn Database) -> anyhow::Result<Vec<Known>> {
+fn known_days(database: &mut dyn Database) -> anyhow::Result<Vec<TradingDay>> {
     let sql = "SELECT day, ends_ns, is_sealed, accounts FROM trading_days
         ORDER BY is_sealed DESC, CASE WHEN is_sealed = 1 THEN ends_ns ELSE -changed_seq END";
     let mut days = Vec::new();
     for (day, ends_ns, is_sealed, accounts) in
         database.all::<(String, u64, bool, Option<u32>)>(sql)?
     {
-        days.push((day.parse()?, ends_ns, is_sealed, accounts));
+        days.push(TradingDay { date: day.parse()?, ends_ns, is_sealed, accounts });
         if !is_sealed {
             return Ok(days);
         }
     }
     // The calendar has been changed so that the last date would end again.
-    let next = days.last().map(|(last, ..)| last.tomorrow()).transpose()?;
-    days.extend(next.map(|next| (next, OPEN, false, None)));
+    if let Some(last) = days.last() {
+        let date = last.date.tomorrow()?;
+        days.push(TradingDay { date, ends_ns: OPEN, is_sealed: false, accounts: None });
+    }
     Ok(days)
 }
