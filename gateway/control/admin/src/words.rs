@@ -233,6 +233,12 @@ fn set_status(arguments: &[&str], status: &str) -> anyhow::Result<Command> {
     Ok(Command::Set(key, Fields::from_iter([("status".into(), status.into())])))
 }
 
+/// A text as one argument of a shell's command.
+pub fn shell_word(text: &str) -> String {
+    let is_plain = text.chars().all(|it| it.is_ascii_alphanumeric() || "-_./=:,".contains(it));
+    if is_plain { text.into() } else { format!("'{}'", text.replace('\'', r"'\''")) }
+}
+
 /// The kind with this name.
 ///
 /// # Errors

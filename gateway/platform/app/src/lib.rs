@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 
 mod compat;
+pub mod fetch;
 pub mod health;
 pub mod http;
 pub mod keys;

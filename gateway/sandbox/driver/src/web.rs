@@ -4,9 +4,10 @@ use crate::members::{DEMO, Members, WEB_SESSION};
 use crate::venue::{MEMBER_SECRET, Venue};
 use admin::Kind;
 use anyhow::{Context, ensure};
+use app::fetch::Service;
 use serde_json::{Value, json};
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::io::{BufRead, BufReader, Write};
+use std::net::SocketAddr;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
@@ -87,17 +88,7 @@ impl Web {
     pub(crate) fn is_ready(&mut self) -> anyhow::Result<bool> {
         let is_running = self.process.try_wait()?.is_none();
         ensure!(is_running, "{PROGRAM} has ended; its reason is on standard error");
-        let probe = || -> std::io::Result<bool> {
-            let mut stream = TcpStream::connect(self.address)?;
-            let mut status = [0; 12];
-            stream.set_read_timeout(Some(PROBE_TIMEOUT))?;
-            stream.write_all(
-                b"GET /ready HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n",
-            )?;
-            stream.read_exact(&mut status)?;
-            Ok(status.ends_with(b"200"))
-        };
-        Ok(probe().unwrap_or(false))
+        Ok(Service { address: self.address, timeout: PROBE_TIMEOUT }.is_ready())
     }
 }
 

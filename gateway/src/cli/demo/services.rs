@@ -2,9 +2,9 @@
 
 use super::files::{READ_KEY, SECRETS_KEY, VenueFile};
 use super::{operate, ports, print_place, spawn};
-use crate::cli::http::http_body;
 use crate::server::supervisor::process::{POLL, Supervised, stop_all};
 use anyhow::Context;
+use app::fetch::Service;
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::net::SocketAddr;
 use std::os::unix::process::CommandExt;
@@ -138,8 +138,8 @@ impl Services {
 /// Waits until the recorder has created its tables, since the web gateway warns if they are missing.
 fn await_tables(recorder: SocketAddr) {
     let deadline = Instant::now() + with_slack(RECORDER_TIMEOUT);
-    let is_ready = || http_body(recorder, RECORDER_TIMEOUT, "GET /ready HTTP/1.1\r\n").is_some();
-    while !is_ready() && Instant::now() < deadline {
+    let service = Service { address: recorder, timeout: RECORDER_TIMEOUT };
+    while !service.is_ready() && Instant::now() < deadline {
         std::thread::sleep(POLL);
     }
 }

@@ -1,7 +1,7 @@
 //! Facts about this host: files of `/proc` and `/sys`, cloud metadata, output of other programs.
 //! Reading them changes nothing and never takes long.
 
-use crate::cli::http::http_body;
+use app::fetch::Service;
 use net::stream::uring;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -76,13 +76,10 @@ impl Facts for ThisHost {
     }
 
     fn metadata(&self, path: &str) -> Option<String> {
-        let token =
-            "PUT /latest/api/token HTTP/1.1\r\nX-aws-ec2-metadata-token-ttl-seconds: 60\r\n";
-        let token = http_body(self.metadata, self.metadata_timeout, token)?;
-        let question = format!(
-            "GET /latest/meta-data/{path} HTTP/1.1\r\nX-aws-ec2-metadata-token: {token}\r\n"
-        );
-        http_body(self.metadata, self.metadata_timeout, &question)
+        let service = Service { address: self.metadata, timeout: self.metadata_timeout };
+        let lifetime = ["X-aws-ec2-metadata-token-ttl-seconds", "60"];
+        let token = service.put("/latest/api/token", &[lifetime])?;
+        service.get(&format!("/latest/meta-data/{path}"), &[["X-aws-ec2-metadata-token", &token]])
     }
 
     fn output_of(&self, program: &str, arguments: &[&str]) -> Option<String> {
@@ -126,7 +123,7 @@ mod tests {
                 let (mut stream, _) = listener.accept().unwrap();
                 let lines = BufReader::new(stream.try_clone().unwrap()).lines().map(Result::unwrap);
                 let head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
-                let has_token = head.iter().any(|line| line == "X-aws-ec2-metadata-token: secret");
+                let has_token = head.iter().any(|line| line == "x-aws-ec2-metadata-token: secret");
                 let body = match head[0].as_str() {
                     "PUT /latest/api/token HTTP/1.1" => Some("secret"),
                     "GET /latest/meta-data/placement/region HTTP/1.1" if has_token => {

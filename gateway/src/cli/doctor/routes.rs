@@ -5,6 +5,7 @@
 
 use crate::cli::doctor::Finding;
 use crate::cli::doctor::facts::Facts;
+use admin::words::shell_word;
 use config::Config;
 use std::net::Ipv4Addr;
 
@@ -43,11 +44,6 @@ pub(super) fn look(facts: &impl Facts, path: &str, partitions: &[Config]) -> Fin
     let seen = format!("no route for {}: the feed works, but slows orders", missing.join(", "));
     let fix = format!("sudo scripts/tune-host --apply --feed-routes {}", shell_word(path));
     Finding { fix, ..Finding::pass(SUBJECT, seen) }
-}
-
-fn shell_word(text: &str) -> String {
-    let is_plain = text.chars().all(|it| it.is_ascii_alphanumeric() || "/._-".contains(it));
-    if is_plain { text.to_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
 /// A line of `/proc/net/route`.

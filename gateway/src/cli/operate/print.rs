@@ -32,6 +32,9 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
             venue_problems::print(&venue_problems::of_earlier_release(&response["rows"][0]));
         }
         print_markets(&Option::<Vec<_>>::deserialize(&response["markets"])?.unwrap_or_default());
+        if let Some(own) = response["markets_partition"].as_u64() {
+            eprintln!("these are the phases of partition {own}; `--partition N status` has others");
+        }
         print_table(columns, response);
     } else if let Some(added) = response["added"].as_array()
         && response["dry_run"] != true

@@ -17,7 +17,7 @@ use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
 
 use crate::stream::busy_poll;
-use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE, forward_to_connections};
 use crate::stream::reads::{Read, ReadLog, ReadStart};
 use crate::stream::timestamps::{TimestampSource, Timestamps};
 use crate::stream::transport::{
@@ -370,6 +370,8 @@ fn note_read_error(error: io::Error, io: &mut Io, ended: &mut Option<CloseReason
 }
 
 impl StreamTransport for MioTransport {
+    forward_to_connections!(connections);
+
     fn name(&self) -> &'static str {
         "mio"
     }
@@ -408,32 +410,8 @@ impl StreamTransport for MioTransport {
         self.connections.take_events(events)
     }
 
-    fn received(&self, conn: ConnId) -> &[u8] {
-        self.connections.received(conn)
-    }
-
-    fn consume(&mut self, conn: ConnId, bytes: usize) {
-        self.connections.consume(conn, bytes);
-    }
-
-    fn reserve(&mut self, conn: ConnId, bytes: usize) -> Option<&mut [u8]> {
-        self.connections.reserve(conn, bytes)
-    }
-
-    fn commit(&mut self, conn: ConnId, bytes: usize) {
-        self.connections.commit(conn, bytes);
-    }
-
     fn flush(&mut self) {
         self.settle();
-    }
-
-    fn hold_small_sends(&mut self, is_on: bool) {
-        self.connections.hold_small_sends(is_on);
-    }
-
-    fn queued_bytes(&self, conn: ConnId) -> usize {
-        self.connections.queued_bytes(conn)
     }
 
     fn close(&mut self, conn: ConnId, how: Close) {
@@ -506,10 +484,6 @@ impl StreamTransport for MioTransport {
 
     fn record_reads(&mut self, reads_max: usize) {
         self.connections.reads = ReadLog::with_capacity(reads_max);
-    }
-
-    fn take_reads(&mut self, reads: &mut Vec<Read>) {
-        self.connections.reads.move_to(reads);
     }
 
     fn doorbell(&self) -> Doorbell {

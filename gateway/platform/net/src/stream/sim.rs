@@ -12,7 +12,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE, forward_to_connections};
 use crate::stream::reads::{ClockReading, Read, ReadLog, ReadStart};
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -376,6 +376,8 @@ fn hang_up(wire: &mut Wire, link: usize) {
 }
 
 impl StreamTransport for SimTransport {
+    forward_to_connections!(connections);
+
     fn name(&self) -> &'static str {
         "sim"
     }
@@ -402,22 +404,6 @@ impl StreamTransport for SimTransport {
         self.connections.take_events(events)
     }
 
-    fn received(&self, conn: ConnId) -> &[u8] {
-        self.connections.received(conn)
-    }
-
-    fn consume(&mut self, conn: ConnId, bytes: usize) {
-        self.connections.consume(conn, bytes);
-    }
-
-    fn reserve(&mut self, conn: ConnId, bytes: usize) -> Option<&mut [u8]> {
-        self.connections.reserve(conn, bytes)
-    }
-
-    fn commit(&mut self, conn: ConnId, bytes: usize) {
-        self.connections.commit(conn, bytes);
-    }
-
     fn flush(&mut self) {
         let net = self.net.clone();
         let mut wire = net.wire();
@@ -426,14 +412,6 @@ impl StreamTransport for SimTransport {
                 self.transmit(&mut wire, slot);
             }
         }
-    }
-
-    fn hold_small_sends(&mut self, is_on: bool) {
-        self.connections.hold_small_sends(is_on);
-    }
-
-    fn queued_bytes(&self, conn: ConnId) -> usize {
-        self.connections.queued_bytes(conn)
     }
 
     fn close(&mut self, conn: ConnId, how: Close) {
@@ -458,10 +436,6 @@ impl StreamTransport for SimTransport {
 
     fn record_reads(&mut self, reads_max: usize) {
         self.connections.reads = ReadLog::with_capacity(reads_max);
-    }
-
-    fn take_reads(&mut self, reads: &mut Vec<Read>) {
-        self.connections.reads.move_to(reads);
     }
 
     fn read_clock(&self) -> ClockReading {

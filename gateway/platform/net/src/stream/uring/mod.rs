@@ -28,7 +28,7 @@ use io_uring::types::{Fd, Napi};
 use io_uring::{IoUring, cqueue, opcode};
 use socket2::Socket;
 
-use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE, forward_to_connections};
 use crate::stream::reads::{Read, ReadLog, ReadStart};
 use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
@@ -461,6 +461,8 @@ fn fd_of(io: &Io) -> Option<Fd> {
 }
 
 impl StreamTransport for UringTransport {
+    forward_to_connections!(connections);
+
     fn name(&self) -> &'static str {
         "uring"
     }
@@ -499,22 +501,6 @@ impl StreamTransport for UringTransport {
         self.connections.take_events(events)
     }
 
-    fn received(&self, conn: ConnId) -> &[u8] {
-        self.connections.received(conn)
-    }
-
-    fn consume(&mut self, conn: ConnId, bytes: usize) {
-        self.connections.consume(conn, bytes);
-    }
-
-    fn reserve(&mut self, conn: ConnId, bytes: usize) -> Option<&mut [u8]> {
-        self.connections.reserve(conn, bytes)
-    }
-
-    fn commit(&mut self, conn: ConnId, bytes: usize) {
-        self.connections.commit(conn, bytes);
-    }
-
     fn flush(&mut self) {
         self.reap();
         self.arm_listeners();
@@ -526,14 +512,6 @@ impl StreamTransport for UringTransport {
         if self.ready_order.is_some() {
             self.reap(); // Its events must be taken before more bytes arrive.
         }
-    }
-
-    fn hold_small_sends(&mut self, is_on: bool) {
-        self.connections.hold_small_sends(is_on);
-    }
-
-    fn queued_bytes(&self, conn: ConnId) -> usize {
-        self.connections.queued_bytes(conn)
     }
 
     fn close(&mut self, conn: ConnId, how: Close) {
@@ -610,10 +588,6 @@ impl StreamTransport for UringTransport {
         if let Some(order) = &mut self.ready_order {
             order.reserve(reads_max);
         }
-    }
-
-    fn take_reads(&mut self, reads: &mut Vec<Read>) {
-        self.connections.reads.move_to(reads);
     }
 
     fn writes_files(&self) -> bool {

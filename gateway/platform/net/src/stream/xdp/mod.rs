@@ -35,6 +35,7 @@ use sys::threads::{clock, poll};
 
 use crate::multicast::interfaces::Interface;
 use crate::stream::busy_poll;
+use crate::stream::connections::forward_to_connections;
 use crate::stream::reads::{Read, ReadLog};
 use crate::stream::transport::{
     Close, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
@@ -115,6 +116,8 @@ impl XdpTransport {
 }
 
 impl StreamTransport for XdpTransport {
+    forward_to_connections!(streams);
+
     fn name(&self) -> &'static str {
         "xdp"
     }
@@ -150,34 +153,10 @@ impl StreamTransport for XdpTransport {
         self.streams.take_events(events)
     }
 
-    fn received(&self, conn: ConnId) -> &[u8] {
-        self.streams.received(conn)
-    }
-
-    fn consume(&mut self, conn: ConnId, bytes: usize) {
-        self.streams.consume(conn, bytes);
-    }
-
-    fn reserve(&mut self, conn: ConnId, bytes: usize) -> Option<&mut [u8]> {
-        self.streams.reserve(conn, bytes)
-    }
-
-    fn commit(&mut self, conn: ConnId, bytes: usize) {
-        self.streams.commit(conn, bytes);
-    }
-
     fn flush(&mut self) {
         if self.is_send_due || self.streams.touched() > 0 {
             self.send(clock::monotonic_ns());
         }
-    }
-
-    fn hold_small_sends(&mut self, is_on: bool) {
-        self.streams.hold_small_sends(is_on);
-    }
-
-    fn queued_bytes(&self, conn: ConnId) -> usize {
-        self.streams.queued_bytes(conn)
     }
 
     fn close(&mut self, conn: ConnId, how: Close) {
@@ -221,10 +200,6 @@ impl StreamTransport for XdpTransport {
 
     fn record_reads(&mut self, reads_max: usize) {
         self.streams.reads = ReadLog::with_capacity(reads_max);
-    }
-
-    fn take_reads(&mut self, reads: &mut Vec<Read>) {
-        self.streams.reads.move_to(reads);
     }
 
     fn doorbell(&self) -> Doorbell {
