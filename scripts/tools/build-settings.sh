@@ -17,9 +17,12 @@ export CMAKE_TOOLCHAIN_FILE=$PWD/scripts/tools/unoptimised.cmake
 export GNUMAKEFLAGS='CFLAGS=-O0\ -g0\ -I$$(DEP_ZSTD_ROOT)/include\ -I$$(DEP_Z_ROOT)/include'
 
 full_tier_only=(perf microbench c-client fix-oracle quickfix-clients loom-tests)
+# Only `cargo fuzz` builds the fuzz targets.
+tested_packages=(--workspace --exclude=fix-fuzz)
 # Kafka's client and the archive take minutes to build.
-standard_tier=(--workspace "${full_tier_only[@]/#/--exclude=}" --no-default-features --features records/databases)
-full_tier=(--workspace --features records/kafka-tls)
+standard_tier=("${tested_packages[@]}" "${full_tier_only[@]/#/--exclude=}")
+standard_tier+=(--no-default-features --features records/databases)
+full_tier=("${tested_packages[@]}" --features records/kafka-tls)
 
 # With these beside `-p NAME`, Cargo resolves the same features as for the whole tier.
 standard_tier_features=(-p test-features --no-default-features)

@@ -10,6 +10,8 @@ libfuzzer_sys::fuzz_target!(|address: &str| {
         && let Ok((_, again)) = options::take(&rest, &["sslmode"])
     {
         // Pairs that begin like a URL are read as one the second time.
-        assert!(again.is_empty() || address.starts_with("postgres") != rest.starts_with("postgres"));
+        assert!(
+            again.is_empty() || address.starts_with("postgres") != rest.starts_with("postgres")
+        );
     }
 });

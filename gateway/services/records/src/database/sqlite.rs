@@ -6,7 +6,7 @@ use crate::facts::table::{Column, Kind, Table};
 use crate::facts::{Row, Value};
 use crate::failure::Failure;
 use rusqlite::functions::{Aggregate, Context, FunctionFlags};
-use rusqlite::types::{ToSqlOutput, ValueRef};
+use rusqlite::types::{Assign, ValueRef};
 use rusqlite::{Connection, ErrorCode, OpenFlags, ToSql, params_from_iter};
 use std::path::Path;
 use std::time::Duration;
@@ -106,15 +106,15 @@ impl From<rusqlite::Error> for Failure {
 }
 
 impl ToSql for Value {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(match self {
-            Self::Null => ToSqlOutput::from(rusqlite::types::Null),
+    fn to_sql(&self, target: Assign) -> rusqlite::Result<()> {
+        match self {
+            Self::Null => target.assign_null(),
             Self::Int(number) => match i64::try_from(*number) {
-                Ok(number) => number.into(),
-                Err(_) => number.to_string().into(),
+                Ok(number) => target.assign_int(number),
+                Err(_) => number.to_string().into_sql(target),
             },
-            Self::Text(text) => text.as_str().into(),
-        })
+            Self::Text(text) => text.to_sql(target),
+        }
     }
 }
 
