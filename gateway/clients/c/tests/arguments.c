@@ -43,8 +43,8 @@ static void requests(const char *hosts) {
     pc_memory before = memory_of(session);
     pc_instrument instrument;
     pc_report report;
-    pc_status (*const calls[])(pc_session *, const pc_order *) = {
-        pc_session_new_order, pc_session_replace, pc_session_cancel};
+    typedef pc_status (*order_call)(pc_session *, const pc_order *);
+    static const order_call calls[] = {pc_session_new_order, pc_session_replace, pc_session_cancel};
     for (size_t i = 0; i < COUNT(calls); i++) {
 #define SEND_WITH(change) (order = valid, change, INVALID(calls[i](session, &order)))
         INVALID(calls[i](NULL, &valid));
