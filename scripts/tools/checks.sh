@@ -16,6 +16,12 @@ features_job() { # NAME
     if $full; then job "$1" scripts/tools/same-features --full; else job "$1" scripts/tools/same-features; fi
 }
 
+# Nothing is linked, so the build script of libFuzzer gets a path instead of compiling it.
+clippy_job() { # NAME
+    job "$1" env CUSTOM_LIBFUZZER_PATH=/unused/libfuzzer.a cargo clippy --quiet --locked --workspace --all-targets \
+        --features records/kafka-tls,fix-fuzz/web -- -D warnings
+}
+
 # In the environment that `cargo clippy` sets, rustdoc reuses the crates that it has checked.
 api_job() { # NAME
     job "$1" env RUSTC_WORKSPACE_WRAPPER="$(rustc --print sysroot)/bin/clippy-driver" \
@@ -50,19 +56,16 @@ aws_job() { # NAME
 #     name                 tier     lane      runner and its arguments
 check features             standard compiler  features_job
 check rustfmt              static   compiler  job cargo fmt --all --check
-check clippy               static   compiler  job cargo clippy --quiet --locked "${full_tier[@]}" --all-targets \
-    -- -D warnings
+check lint                 static   compiler  job scripts/lint
+check clippy               static   compiler  clippy_job
 check public-api           static   compiler  api_job
 check doc-tests            full     compiler  job cargo test --quiet --locked --doc "${standard_tier[@]}"
 # A whole tier turns on marketdata's publisher, which the C library must do without.
 check subscriber           slow     compiler  job cargo clippy --quiet --locked --package=c-client -- -D warnings
 check public-api-checker   slow     compiler  job scripts/api --test
-check fuzz-targets         slow     compiler  job cargo check --quiet --locked --no-default-features --features web \
-    --manifest-path gateway/testing/fuzz/Cargo.toml --target-dir "$target"
 
 check loom                 slow     computing job env RUSTFLAGS="--cfg loom" cargo test --quiet -p loom-tests \
     --target-dir "$target/loom"
-check lint                 full     computing job scripts/lint
 check alert-rules          full     computing job_with promtool promtool test rules docs/examples/alerts_test.yml
 check inhibit-rules        full     computing job scripts/tools/test-inhibit-rules
 check benchmark-rules      full     computing job python3 -B -m unittest \
@@ -73,13 +76,13 @@ check instructions         full     computing instructions_job
 
 check examples             core     1a        job scripts/tools/test-examples "$programs"
 check lifecycle            full     2a        job $lifecycle/run --bin "$programs" --seed 1
-check upgrade-users        full     2a        job $lifecycle/upgrade-users --bin "$programs"
+check upgrade-users        slow     2a        job $lifecycle/upgrade-users --bin "$programs"
 check c-client-programs    full     2a        job scripts/tools/test-c-client "$programs"
 check manual               full     2a        job scripts/manual --programs "$programs"
 check feed-examples        full     2b        job scripts/tools/test-examples "$programs" feed
 check python-client        full     2b        job scripts/tools/test-python-client "$programs"
 check tutorial             full     2b        job scripts/tools/test-tutorial "$programs"
-check lifecycle-partitions full     3a        job $lifecycle/run --bin "$programs" --seed 1 --partitions 2
+check lifecycle-partitions slow     3a        job $lifecycle/run --bin "$programs" --seed 1 --partitions 2
 check codecs               slow     3b        job scripts/test-codecs "$programs/portcullis"
 check quickfix-adapters    slow     3b        job scripts/test-quickfix-adapters "$programs"
 check walkthrough          full     3b        job scripts/tools/test-walkthrough "$programs"
@@ -96,19 +99,42 @@ check perf-faults          slow     7a        job scripts/benchmark faults --bin
     --only leader-freeze
 
 #          test binary              filter
+# Large sizes, long runs and benchmarks.
 slow_tests perf-perf
-slow_tests gateway-process          in_the_other_fix_
-slow_tests gateway-process          each_omission_
-slow_tests gateway-process          callgrind::
-slow_tests records-records          kafka::
-slow_tests records-records          queries::
-slow_tests web-clients              bots::
-slow_tests web-clients              growth::
-slow_tests records-records          s3::
-slow_tests records-records          age::
-slow_tests web-clients              past::the_same_holds_
-slow_tests web-clients              registries::
-slow_tests web-clients              eleven_thousand_symbols
 slow_tests engine-engine            a_million_open_orders
+slow_tests gateway-process          callgrind::
 slow_tests gateway-process          more_instruments_
-slow_tests quickfix-clients-clients sbe_tool_
+slow_tests gateway-process          no_value_of_any_field_
+slow_tests records-records          age::
+slow_tests records-records          queries::
+slow_tests records-records          a_large_uncross_
+slow_tests web-clients              a_large_uncross_
+slow_tests web-clients              a_long_history_
+slow_tests web-clients              growth::
+slow_tests web-clients              past::the_same_holds_
+
+# Further variants of a test that the gate has.
+slow_tests gateway-process          further_transports::
+slow_tests gateway-process          in_the_other_
+slow_tests gateway-process          each_omission_
+slow_tests gateway-process          when_a_leader_is_paused
+slow_tests records-records          _work_as_in_sqlite
+slow_tests web-clients              for_another_workload
+
+# Loads that wait for real timers, or for a full disk.
+slow_tests gateway-process          timed_rules_and_limits_
+slow_tests gateway-process          ordinary_day::
+slow_tests gateway-process          a_standby_leaves_a_host_that_advances_
+slow_tests gateway-process          a_standby_leaves_a_host_whose_path_
+slow_tests gateway-process          behind_a_load_balancer_a_standby_
+slow_tests gateway-process          a_full_disk_stops_
+
+# Third-party programs. The gate has QuickFIX C++, PostgreSQL and Redis.
+slow_tests quickfix-clients-clients java::
+slow_tests quickfix-clients-clients validation::
+slow_tests records-records          kafka::
+slow_tests records-records          s3::
+slow_tests web-clients              bots::
+slow_tests web-clients              browser::
+slow_tests web-clients              ccxt_
+slow_tests web-clients              registries::

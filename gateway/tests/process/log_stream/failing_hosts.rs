@@ -56,6 +56,7 @@ fn a_backup_continues_on_another_host_if_its_own_goes_silent() {
 }
 
 #[test]
+#[ignore = "full tier: trades for as long as real timers run"]
 fn a_standby_leaves_a_host_that_advances_far_behind_and_the_leader_lists_that_host() {
     let venue = Watched::start();
     let [a, b, c] = venue.streams();
@@ -74,6 +75,7 @@ fn a_standby_leaves_a_host_that_advances_far_behind_and_the_leader_lists_that_ho
 }
 
 #[test]
+#[ignore = "full tier: trades for as long as real timers run"]
 fn a_standby_leaves_a_host_whose_path_to_it_is_narrower_than_the_log() {
     let venue = Watched::start();
     let [a, b, c] = venue.streams();
@@ -103,6 +105,7 @@ fn a_standby_survives_a_host_that_goes_silent_within_a_snapshot() {
 }
 
 #[test]
+#[ignore = "full tier: trades for as long as real timers run"]
 fn behind_a_load_balancer_a_standby_connects_again_while_its_host_is_behind() {
     let venue = Watched::start();
     let [a, b, c] = venue.streams();

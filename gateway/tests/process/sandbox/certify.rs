@@ -51,6 +51,7 @@ fn the_clients_for_sbe_and_for_market_data_pass() {
 }
 
 #[test]
+#[ignore = "full tier: the same cases in other versions"]
 fn the_client_passes_in_the_other_fix_versions() {
     for version in ["FIX.4.2", "FIXT.1.1"] {
         let client = format!("import sys; sys.argv.append('{version}')\n{CLIENT}");

@@ -33,38 +33,51 @@ pub const AUTO: Transport = Transport { name: "auto", placement: "auto", gateway
 pub const TRANSPORTS: [Transport; 4] = [URING, URING_GATEWAYS, MIO, MIO_SPLIT];
 
 /// `transport_tests!(function, MIO)` makes a test of `function(Transport)` for each of
-/// [`TRANSPORTS`]. The named one is in the standard tier, and the others are in the full tier.
+/// [`TRANSPORTS`]. The named one is in the standard tier. The landing gate adds one that differs in
+/// both the system interface and the threads. The two in `further_transports` are slow checks.
 #[macro_export]
 macro_rules! transport_tests {
     ($test:ident, URING) => {
-        $crate::transport_tests!(@ $test, uring URING;
-            uring_gateways URING_GATEWAYS, mio MIO, mio_split MIO_SPLIT);
+        $crate::transport_tests!(@ $test, uring URING; mio_split MIO_SPLIT;
+            uring_gateways URING_GATEWAYS, mio MIO);
     };
     ($test:ident, URING_GATEWAYS) => {
-        $crate::transport_tests!(@ $test, uring_gateways URING_GATEWAYS;
-            uring URING, mio MIO, mio_split MIO_SPLIT);
+        $crate::transport_tests!(@ $test, uring_gateways URING_GATEWAYS; mio MIO;
+            uring URING, mio_split MIO_SPLIT);
     };
     ($test:ident, MIO) => {
-        $crate::transport_tests!(@ $test, mio MIO;
-            uring URING, uring_gateways URING_GATEWAYS, mio_split MIO_SPLIT);
+        $crate::transport_tests!(@ $test, mio MIO; uring_gateways URING_GATEWAYS;
+            uring URING, mio_split MIO_SPLIT);
     };
     ($test:ident, MIO_SPLIT) => {
-        $crate::transport_tests!(@ $test, mio_split MIO_SPLIT;
-            uring URING, uring_gateways URING_GATEWAYS, mio MIO);
+        $crate::transport_tests!(@ $test, mio_split MIO_SPLIT; uring URING;
+            uring_gateways URING_GATEWAYS, mio MIO);
     };
-    (@ $test:ident, $name:ident $default:ident; $($other_name:ident $other:ident),*) => {
+    (
+        @ $test:ident, $name:ident $default:ident; $second_name:ident $second:ident;
+        $($further_name:ident $further:ident),*
+    ) => {
         mod $test {
             #[test]
             fn $name() {
                 super::$test($crate::rig::$default);
             }
-            $(
-                #[test]
-                #[ignore = "full tier: another transport"]
-                fn $other_name() {
-                    super::$test($crate::rig::$other);
-                }
-            )*
+
+            #[test]
+            #[ignore = "full tier: another transport"]
+            fn $second_name() {
+                super::$test($crate::rig::$second);
+            }
+
+            mod further_transports {
+                $(
+                    #[test]
+                    #[ignore = "full tier: another transport"]
+                    fn $further_name() {
+                        super::super::$test($crate::rig::$further);
+                    }
+                )*
+            }
         }
     };
 }
