@@ -136,7 +136,7 @@ pub struct Draft {
     /// Those of an export.
     pub(super) balances: Vec<Balance>,
     /// As in a host's file, a new account without `funded` gets it with its first deposit.
-    accounts_await_deposit: bool,
+    pub(super) accounts_await_deposit: bool,
     /// Set if a second key approves it: the steps before and after its own.
     pub approval: Option<[Change; 2]>,
     /// The time at which it is logged, if the engine's may be much earlier.

@@ -1,8 +1,8 @@
 //! An account without the key `funded` gets balance checks with its first deposit.
 //!
-//! Only a host's file makes such accounts. Those that an earlier release has made stay as they
-//! are, since their members may trade on credit. Next: the service's `funding.rs`, for the
-//! deposits that are no change of reference data.
+//! Only a host's file makes such accounts, or an export that has them. Those that an earlier
+//! release has made stay as they are, since their members may trade on credit. Next: the service's
+//! `funding.rs`, for the deposits that are no change of reference data.
 
 use super::draft::{Draft, Origin};
 use super::member_index::NamedAccount;
@@ -126,7 +126,9 @@ impl Draft {
     pub(super) fn fund_first_deposits(&mut self, store: &Store, engine: &Engine) {
         let is_unfunded =
             |id: &str| find(engine, id).is_some_and(|at| !engine.risk().accounts().get(at).funded);
-        let opening = self.balances.iter().filter(|_| takes_opening_balances(engine));
+        // The balances of an exported account that awaits its deposit come from trades on credit.
+        let are_deposits = takes_opening_balances(engine) && !self.accounts_await_deposit;
+        let opening = self.balances.iter().filter(|_| are_deposits);
         let opening =
             opening.filter(|it| store.member_index.undecided_accounts.contains_key(&it.account));
         let mut opened = BTreeSet::from_iter(opening.map(|it| it.account.clone()));

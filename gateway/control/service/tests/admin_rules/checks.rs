@@ -47,8 +47,9 @@ pub(crate) fn export_rebuilds(venue: &Venue) -> Result<(), String> {
         || (rebuilt.engine.admin().catalog.version(), &in_engine(&rebuilt)) != (sequence, &second)
     {
         return Err(format!(
-            "the second `apply` of the export has an effect: {}",
-            rebuilt.problems
+            "the second `apply` of the export has an effect: {}\n{}",
+            rebuilt.problems,
+            json!(export)
         ));
     }
     match rebuilt.export() {

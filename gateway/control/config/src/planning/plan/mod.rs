@@ -281,9 +281,15 @@ impl<'a> Planner<'a> {
 
     /// Before the first accounts that a deposit may have to fund.
     fn note_earlier_accounts(&mut self, edits: &[Edit]) {
-        let is_member = |edit: &Edit| matches!(edit.key.kind, Kind::Account | Kind::Session);
+        let may_await_deposit = |edit: &Edit| match (self.origin, edit.key.kind) {
+            (Origin::File, Kind::Account | Kind::Session) => true,
+            (Origin::Apply, Kind::Account) => {
+                edit.before.is_none() && !edit.after.contains_key("funded")
+            }
+            _ => false,
+        };
         let is_noted = self.engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes()).is_some();
-        if self.origin == Origin::File && !is_noted && edits.iter().any(is_member) {
+        if !is_noted && edits.iter().any(may_await_deposit) {
             let count = self.engine.risk().accounts().count();
             self.step.put(EARLIER_ACCOUNTS.as_bytes(), count.to_string().as_bytes());
         }
