@@ -4,6 +4,7 @@ import math
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from scripts.rig.programs import Command
 
@@ -72,12 +73,23 @@ def timed_rounds(bench: Bench, options: Command, series: Sequence[str]) -> list[
     return rounds
 
 
+def ratio_cells(bench: Bench, cores: Cores, case: Case) -> list[str]:
+    """Of the p50 and the p99, from short rounds between two runs of the floor."""
+    measure_round = partial(measure, bench, cores, case)
+    rounds = [measure_round() for _ in range(bench.rounds)]
+    if not floor.settle(f"latency with {case.durability}", rounds, bench, disturbance, measure_round):
+        return ["disturbed", "disturbed"]
+    ratios = [result["ratio"]["order_to_ack"] for result in rounds]
+    return [tables.with_range((ratio[at] for ratio in ratios), tables.hundredths) for at in ("p50", "p99")]
+
+
 def generate(bench: Bench, cores: Cores) -> str:
     rows = []
     for case in PAGE_CASES:
         options = f"--protocol {case.protocol.lower()} --placement {case.placement}".split()
         rounds = timed_rounds(bench, [*bench.new_venue(case.durability), *cores.options, *options], ["order_to_ack"])
         times = (tables.with_range(tables.latencies_us(rounds, at, "order_to_ack")) for at in ("p50", "p99"))
-        rows.append([case.protocol, case.durability, *times])
-    table = tables.table(["protocol", "durability", "p50 µs", "p99 µs"], rows)
-    return f"{table}\n\n{bench.method()} of at least {bench.latency_seconds:g} s."
+        rows.append([case.protocol, case.durability, *times, *ratio_cells(bench, cores, case)])
+    table = tables.table(["protocol", "durability", "p50 µs", "p99 µs", "p50 / floor", "p99 / floor"], rows)
+    method = f"{bench.method()} of at least {bench.latency_seconds:g} s."
+    return f"{table}\n\n{method} The ratios are from further, shorter rounds."

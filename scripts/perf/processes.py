@@ -4,6 +4,7 @@ No child outlives the script. scripts/rig starts the servers; its `Failure` beco
 """
 
 import os
+import resource
 import shlex
 import shutil
 import signal
@@ -226,3 +227,10 @@ def cpu_ns_by_thread(pid: int, *, with_waiting: bool = False) -> dict[str, int]:
             running_ns, waiting_ns, *_ = map(int, (task / "schedstat").read_text().split())
             times[name] = times.get(name, 0) + running_ns + (waiting_ns if with_waiting else 0)
     return times
+
+
+def allow_all_files() -> int:
+    """Raises this process's limit of open files as far as it may, and returns it."""
+    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    return files_max

@@ -20,6 +20,8 @@ SECONDS = 30
 SNAPSHOT_SETTING = "host.snapshot_commands=250000"
 STEAL_PERCENT_MAX = 1
 P50, P99, TYPICAL_P99 = "end-to-end p50 µs", "end-to-end p99 µs", "p99 of the median second, µs"
+WIRE_P50, WIRE_P99 = "wire p50 µs", "wire p99 µs"
+RATIO_ROW = "portcullis / floor"
 
 
 def load_options(bench: Bench) -> Command:
@@ -40,8 +42,9 @@ def generate(bench: Bench, cores: Cores) -> str:
     runs = [retry_once(measure) for _ in bench.each_round("realistic flow")]
     # A disturbance spoils the figure itself, so it is not enough to omit the floor.
     floor.settle("realistic flow", runs, replace(bench, omitted_floors=None), disturbance, measure)
-    rows = [row("portcullis", runs), row("floor", [run["floor"] for run in runs])]
-    table = tables.table(["server", P50, P99, TYPICAL_P99, "wire p50 µs", "wire p99 µs", "steal time, %"], rows)
+    floors = [run["floor"] for run in runs]
+    rows = [row("portcullis", runs), row("floor", floors), ratio_row(runs, floors)]
+    table = tables.table(["server", P50, P99, TYPICAL_P99, WIRE_P50, WIRE_P99, "steal time, %"], rows)
     method = f"{bench.method()} of {SECONDS} s at {tables.whole(RATE)} requests/s, with `{SNAPSHOT_SETTING}`."
     return f"{table}\n\n{tables.paragraph(method)}"
 
@@ -67,10 +70,20 @@ def disturbance(_index: int, result: Result, _seen: Sequence[Result]) -> str:
     return "; ".join(flaws)
 
 
-def row(server: str, runs: Sequence[Result]) -> list[str]:
-    def times(measure: str) -> list[str]:
-        return [tables.with_range(tables.latencies_us(runs, at, measure)) for at in ("p50", "p99")]
+def series_us(runs: Sequence[Result]) -> list[list[float]]:
+    """For each column of latencies, its value in each round."""
 
-    typical_p99 = tables.with_range(run["spread"]["latency_p99"]["median_ns"] / 1000 for run in runs)
+    def times(measure: str) -> list[list[float]]:
+        return [tables.latencies_us(runs, at, measure) for at in ("p50", "p99")]
+
+    typical_p99 = [run["spread"]["latency_p99"]["median_ns"] / 1000 for run in runs]
+    return [*times("latency"), typical_p99, *times("wire")]
+
+
+def row(server: str, runs: Sequence[Result]) -> list[str]:
     steal = ", ".join(tables.tenths(run["steal_percent"]) for run in runs)
-    return [server, *times("latency"), typical_p99, *times("wire"), steal]
+    return [server, *map(tables.with_range, series_us(runs)), steal]
+
+
+def ratio_row(runs: Sequence[Result], floors: Sequence[Result]) -> list[str]:
+    return [RATIO_ROW, *map(tables.ratio_range, series_us(runs), series_us(floors)), ""]

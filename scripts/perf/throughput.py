@@ -12,9 +12,9 @@ def generate(bench: Bench) -> str:
     for _ in bench.each_round("throughput"):
         for (protocol, durability), rounds in results.items():
             rounds.append(bench.load([*bench.new_venue(durability), "--protocol", protocol.lower(), *WORKLOAD.split()]))
-    header = ["protocol", "durability", "requests/s", "p50 µs", "p99 µs", "CPU µs per request"]
+    header = ["protocol", "durability", "requests/s", "CPU µs per request"]
     rows = (
-        [*case, *tables.rate_and_latency(rounds, shadow.mark(rounds)), tables.cpu_us(rounds)]
+        [*case, tables.with_range(tables.rates(rounds)) + shadow.mark(rounds), tables.cpu_us(rounds)]
         for case, rounds in results.items()
     )
     table = tables.table(header, rows)

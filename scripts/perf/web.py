@@ -4,7 +4,6 @@ import contextlib
 import hmac
 import itertools
 import json
-import resource
 import selectors
 import socket
 import statistics
@@ -22,7 +21,7 @@ from . import demo, history, realistic_log, shadow, tables
 from .bench import ROOT, Bench
 from .http_loop import Request, run_open_loop
 from .postgres import Postgres
-from .processes import Servers, fail, wait_for
+from .processes import Servers, allow_all_files, fail, wait_for
 
 ORDER = "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow=60000"
 ORDERS = 10_000
@@ -85,8 +84,7 @@ def expect(connection: socket.socket, text: bytes) -> None:
 @contextlib.contextmanager
 def started(bench: Bench, durability: str, instruments: int = 0, has_records: bool = False) -> Iterator[Web]:
     """The demo venue with further instruments, and a web gateway."""
-    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    allow_all_files()
     with Servers() as servers:
         if has_records:
             history.write(bench, servers)

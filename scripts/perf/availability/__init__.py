@@ -9,4 +9,5 @@ cpu_time.py     the CPU time of the servers
 search.py       finds the highest rate that holds the target for p99
 steal.py        takes a share of each core away, with spinner.py
 report.py       tables and targets
+block.py        the runs, and the table of the page
 """

@@ -9,31 +9,27 @@ two minutes. The exit status is 1 if it finds none.
 """
 
 import argparse
-import resource
 import sys
 
-from ..availability import audit, report, search
-from ..availability.cpu_time import CpuMeter, read_cpu_name
+from ..availability import audit, block, report, search
+from ..availability.cpu_time import read_cpu_name
 from ..availability.deployment import Deployment
-from ..availability.load import TIMEOUT_S, Generator
+from ..availability.load import TIMEOUT_S
 from ..availability.steal import SHARE_MAX, steal_cores
-from ..bench import Bench, add_bin, is_in_memory, open_bench, plain_parser, within
-from ..processes import Servers, fail, timed_progress
+from ..bench import Bench, add_bin, open_bench, plain_parser, within
+from ..processes import Servers, allow_all_files
 
 PROGRAMS = ("portcullis", "portcullis-web", "portcullis-records")
 RUN_S = 300
-STEP_S = 8
 # More than a load can last beyond its schedule, with the wait before a step of the search.
 OVERRUN_S_MAX = 3 * TIMEOUT_S
 
 
 def main() -> None:
     args = parse_arguments()
-    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    allow_all_files()
     with open_bench(args, needed=PROGRAMS) as bench, Servers() as servers:
-        if is_in_memory(servers.directory):
-            fail(f"{servers.directory.parent} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
+        block.require_disk(servers)
         if args.log:
             servers.callback(lambda: print(servers.output(), end="", file=args.log, flush=True))
         deployment = Deployment(servers, bench.programs, args.history_orders)
@@ -45,14 +41,11 @@ def main() -> None:
 def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deployment) -> bool:
     """Returns whether all targets are met."""
     with steal_cores(bench.allowed_cores, args.steal, args.seconds + OVERRUN_S_MAX):
-        meter = CpuMeter()
-        faults = [meter.sample_before(deployment.kill_leader), meter.sample_before(deployment.kill_gateway)]
-        with timed_progress("availability", args.seconds):
-            run = Generator(deployment.proxy.http).play(args.rate, args.seconds, faults)
-        cpu_s_by_group = meter.read_cpu_s_by_group()
+        killed = block.play_with_kills(deployment, args.rate, args.seconds)
+    run = killed.run
     print(f"{args.rate} requests/s for {args.seconds:g} s {describe_setup(args, bench)}:\n\n{report.render_load(run)}")
     print(f"PgBouncer passed on {deployment.count_pooled_queries()} queries.\n")
-    print(report.render_cpu_time(run, cpu_s_by_group), end="\n\n", flush=True)
+    print(report.render_cpu_time(run, killed.cpu_s_by_group), end="\n\n", flush=True)
 
     evidence = audit.collect_evidence(deployment)
     violations = audit.find_violations(run.outcomes, evidence)
@@ -65,14 +58,8 @@ def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deploymen
 
 def find_highest_rate(args: argparse.Namespace, bench: Bench, deployment: Deployment) -> bool:
     """Returns whether any rate holds."""
-    generator = Generator(deployment.proxy.http)
-
-    def measure(rate: int) -> search.Step:
-        with timed_progress(f"{rate} requests/s", args.seconds):
-            return search.measure_step(generator, rate, args.seconds)
-
     with steal_cores(bench.allowed_cores, args.steal, search.STEPS_MAX * (args.seconds + OVERRUN_S_MAX)):
-        steps = search.search(measure, args.rate)
+        steps = block.search_rate(deployment, args.rate, args.seconds)
     print(f"Steps of {args.seconds:g} s {describe_setup(args, bench)}:\n\n{search.render_steps(steps)}\n")
     print(search.render_result(steps, args.steal))
     return search.highest_held_rate(steps) > 0
@@ -89,7 +76,7 @@ def parse_arguments() -> argparse.Namespace:
     add = parser.add_argument
     text = "requests/s, or those of the search's first step (default: %(default)s)"
     add("--rate", metavar="R", type=within(int, search.RATE_MIN, search.RATE_MAX), default=500, help=text)
-    text = f"duration of the run (default: {RUN_S}), or of each step of the search (default: {STEP_S})"
+    text = f"duration of the run (default: {RUN_S}), or of each step of the search (default: {block.STEP_S})"
     add("--seconds", metavar="S", type=within(float, 3, 1800), default=None, help=text)
     add("--highest-rate", action="store_true", help="search for the highest rate, without kills")
     text = "pass this option to the web gateways; with 100, the history comes from PostgreSQL"
@@ -100,5 +87,5 @@ def parse_arguments() -> argparse.Namespace:
     add_bin(parser)
     args = parser.parse_args()
     if args.seconds is None:
-        args.seconds = STEP_S if args.highest_rate else RUN_S
+        args.seconds = block.STEP_S if args.highest_rate else RUN_S
     return args

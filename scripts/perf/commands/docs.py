@@ -9,7 +9,8 @@ that their figures are older. With the default loads, --minutes is then 55.
 
 `curves`, `disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is
 `realistic-rate` with a lighter flow and no curve. These run only with --only, and are printed unless the page has a
-block for them. Each measured block names the CPU of this machine.
+block for them. `availability` does not fit in a sitting, and needs --only too.
+Each measured block names the CPU of this machine.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 `fix-open-loop` has 20 rounds of 0.2 s for each of --rounds.
 Other rounds of latency last 10 s, or --seconds if that is longer.
@@ -58,6 +59,7 @@ from .. import (
     throughput,
     web,
 )
+from ..availability import block as availability
 from ..bench import (
     BASIC_PROGRAMS,
     PACKAGES,
@@ -139,7 +141,7 @@ BLOCKS = {
     "fix-open-loop": Block(335, lambda it, args: fix_open_loop.generate_block(it, loop(it, args), args.page)),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
     "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
-    "latency": Block(90, lambda bench, args: latency.generate(bench, cores(bench, args))),
+    "latency": Block(110, lambda bench, args: latency.generate(bench, cores(bench, args))),
     "curves": Block(110, lambda bench, args: curves.generate(for_latency(bench), loop(bench, args), args.page)),
     "partitions": Block(60, lambda bench, _: components.partitions(bench)),
     "subscriber": Block(25, lambda bench, _: components.subscriber(bench)),
@@ -150,17 +152,19 @@ BLOCKS = {
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
     "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
+    availability.BLOCK: Block(500, lambda bench, _: availability.generate(bench)),
     "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
     "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
     "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
     "sustained-rate": Block(350, lambda bench, args: rate_report.generate(bench, rate_plan(bench, args, "market"))),
 }
-NEED_SERVICES = {"web", "records", "records-age", "accounts", stores.BLOCK}
+NEED_SERVICES = {"web", "records", "records-age", "accounts", stores.BLOCK, availability.BLOCK}
 NEED_PLOTS = {"realistic-rate", "fix-open-loop", "curves"}
 NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", stores.BLOCK, *NEED_PLOTS}
 # The first has the CPU in its table, and the second is not measured on this machine.
 WITHOUT_CPU_NOTE = {"machine", "instructions"}
 UNPUBLISHED = {"cluster", "curves", "disk", "sustained", "sustained-rate"}
+OUTSIDE_SITTING = {*UNPUBLISHED, availability.BLOCK}
 
 
 def page_of(name: str, main: Path) -> Path | None:
@@ -267,7 +271,7 @@ def finish_sitting(opened: Bench, args: Namespace, deadline: float, problems: di
 
 def main() -> None:
     args = parse()
-    chosen = args.only or [name for name in BLOCKS if name not in UNPUBLISHED]
+    chosen = args.only or [name for name in BLOCKS if name not in OUTSIDE_SITTING]
     names = [name for name in chosen if name not in DERIVED]
     for name in names:
         if file := page_of(name, args.page):

@@ -9,7 +9,6 @@ the exit status is 75. Writes to $TMPDIR. docs/performance-services.md has the m
 
 import argparse
 import os
-import resource
 import sys
 import tempfile
 from pathlib import Path
@@ -21,7 +20,7 @@ from ..faults.disk import isolate_mounts
 from ..faults.requirements import find_obstacle
 from ..faults.rows import ROWS
 from ..faults.trial import Result, Settings, run_row
-from ..processes import fail, timed_progress, warn
+from ..processes import allow_all_files, fail, timed_progress, warn
 
 PROGRAMS = ("portcullis", "portcullis-web", "portcullis-records")
 ROW_ESTIMATE_S = 20
@@ -34,8 +33,7 @@ def main() -> None:
         sys.exit(os.EX_TEMPFAIL)
     if is_in_memory(Path(tempfile.gettempdir())):
         fail(f"{tempfile.gettempdir()} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
-    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    allow_all_files()
 
     results: dict[str, Result] = {}
     with open_bench(args, needed=PROGRAMS) as bench:

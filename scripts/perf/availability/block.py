@@ -1,0 +1,86 @@
+"""The table of the page: a run with both kills and a search for the highest rate, for each source of the history."""
+
+from dataclasses import dataclass
+
+from .. import tables
+from ..bench import Bench, is_in_memory
+from ..processes import Servers, allow_all_files, fail, timed_progress
+from . import audit, report, search
+from .cpu_time import CpuMeter
+from .deployment import Deployment
+from .load import Generator, Run
+
+BLOCK = "availability"
+RATE = 500
+RUN_S = 120
+STEP_S = 8
+HISTORY, P99 = "history of the web gateways", f"p99 at {RATE} requests/s, ms"
+DEFAULT_HISTORY = "Default: these queries are served from memory"
+# The titles of the rows, with their `--history-orders`.
+CASES = {DEFAULT_HISTORY: None, "`--history-orders 100`: they go to PostgreSQL": 100}
+
+
+@dataclass(frozen=True)
+class KilledRun:
+    run: Run
+    cpu_s_by_group: dict[str, float]
+
+
+def require_disk(servers: Servers) -> None:
+    if is_in_memory(servers.directory):
+        fail(f"{servers.directory.parent} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
+
+
+def play_with_kills(deployment: Deployment, rate: int, seconds: float) -> KilledRun:
+    meter = CpuMeter()
+    faults = [meter.sample_before(deployment.kill_leader), meter.sample_before(deployment.kill_gateway)]
+    with timed_progress("availability", seconds):
+        run = Generator(deployment.proxy.http).play(rate, seconds, faults)
+    return KilledRun(run, meter.read_cpu_s_by_group())
+
+
+def search_rate(deployment: Deployment, first_rate: int, step_s: float) -> list[search.Step]:
+    generator = Generator(deployment.proxy.http)
+
+    def measure(rate: int) -> search.Step:
+        with timed_progress(f"{rate} requests/s", step_s):
+            return search.measure_step(generator, rate, step_s)
+
+    return search.search(measure, first_rate)
+
+
+def measure_kills(bench: Bench, history_orders: int | None, seconds: int) -> list[str]:
+    """The cells for the p99 and the CPU time. A run with a failed request is not published."""
+    with Servers() as servers:
+        require_disk(servers)
+        deployment = Deployment(servers, bench.programs, history_orders)
+        killed = play_with_kills(deployment, RATE, seconds)
+        outcomes = killed.run.outcomes
+        violations = audit.find_violations(outcomes, audit.collect_evidence(deployment))
+    missed = [target for target, is_met in report.check_targets(outcomes, violations).items() if not is_met]
+    if failures := sum(outcome.failure is not None for outcome in outcomes):
+        missed.append(f"no request fails ({failures} did)")
+    if missed:
+        fail(f"the run is not published, because it misses: {'; '.join(missed)}", "see `benchmark availability`")
+    p99_ms = report.percentile_ms((outcome.latency_s for outcome in outcomes), 99)
+    cpu_us = 1e6 * sum(killed.cpu_s_by_group.values()) / len(outcomes)
+    return [tables.tenths(p99_ms), tables.figure(cpu_us)]
+
+
+def measure_highest_rate(bench: Bench, history_orders: int | None) -> str:
+    with Servers() as servers:
+        deployment = Deployment(servers, bench.programs, history_orders)
+        return tables.whole(search.highest_held_rate(search_rate(deployment, RATE, bench.scaled(STEP_S, 3))))
+
+
+def generate(bench: Bench) -> str:
+    allow_all_files()
+    seconds = bench.scaled(RUN_S, 10)
+    rows = [
+        [title, *measure_kills(bench, history_orders, seconds), measure_highest_rate(bench, history_orders)]
+        for title, history_orders in CASES.items()
+    ]
+    highest = f"highest rate with p99 below {report.P99_MS_MAX} ms, requests/s"
+    table = tables.table([HISTORY, P99, "CPU time for a request, µs", highest], rows)
+    note = f"Single runs of {seconds} s. At {RATE} requests/s, no request fails, and no order is lost or doubled."
+    return f"{table}\n\n{note}"
