@@ -1,24 +1,26 @@
 """Copies the README's figures from the tables of the page, so that they agree after a partial run too.
 
-Each cell has one value, and a median has its p99. The closed-loop FIX rates are left out, because they are bursts.
+No cell is empty, and a median has its p99. The closed-loop FIX rates are left out, because they are bursts.
 """
 
 from pathlib import Path
 
 from . import components, cpu, fix_open_loop, fix_servers, page, realistic, shadow, tables
+from .availability import block as availability
 from .processes import fail
 from .rate_search.report import RATE
 from .rate_search.verdict import P99_NS_MAX, limit_text
 
 BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
-SOURCES = {realistic.BLOCK, "realistic-rate", "fix-open-loop", "failover"}
+SOURCES = {realistic.BLOCK, "realistic-rate", "fix-open-loop", "failover", availability.BLOCK}
 VENUE = fix_servers.SERVERS["portcullis"].name
-# The compared systems by their names in the page's tables, with the headings of their columns.
-COLUMNS = {VENUE: "portcullis", "Artio with its log": "Artio", "Philadelphia": "Philadelphia"}
+# The compared systems by their names in the page's tables, with their names in the README.
+SYSTEMS = {VENUE: "portcullis", "Artio with its log": "Artio", "Philadelphia": "Philadelphia"}
 P99_LIMIT = limit_text(P99_NS_MAX)
 MAIN_CASE = "FIX, process"
-NO_FIGURE = "–"
+REFERENCE = "Philadelphia"
+PERCENTILES = {"p50": "median", "p99": "99th percentile"}
 
 
 def write(readme: Path, source: Path) -> None:
@@ -28,14 +30,15 @@ def write(readme: Path, source: Path) -> None:
 def headline(source: Path) -> str:
     # The subject and the rows of each source.
     groups = {
-        "fix-open-loop": ("round trip", compared_rows(source)),
-        realistic.BLOCK: (f"busy market at {tables.figure(realistic.RATE)} requests/s", realistic_rows(source)),
-        "realistic-rate": ("highest rate", saturation_rows(source)),
-        "failover": ("failover", failover_rows(source)),
+        realistic.BLOCK: ("the busy market", realistic_rows(source)),
+        "realistic-rate": ("the highest rate", saturation_rows(source)),
+        availability.BLOCK: ("REST", rest_rows(source)),
+        "failover": ("the pauses", failover_rows(source)),
     }
-    table = tables.table(["measurement", *COLUMNS.values()], (row for _, rows in groups.values() for row in rows))
-    cpus = {subject: cpu.of_block(source, block) for block, (subject, rows) in groups.items() if rows}
-    return cpu.with_summary(table, cpus)
+    own = tables.table(["measurement", "portcullis"], (row for _, rows in groups.values() for row in rows))
+    cpus = {"the round trip": cpu.of_block(source, "fix-open-loop")}
+    cpus |= {subject: cpu.of_block(source, block) for block, (subject, rows) in groups.items() if rows}
+    return cpu.with_summary(f"{compared_table(source)}\n\n{own}", cpus)
 
 
 def column(source: Path, block: str, heading: str) -> dict[str, str]:
@@ -62,31 +65,36 @@ def time_cell(cell: str, unit: str) -> str:
     return f"up to {slowest} {unit}" if lower else f"{slowest} {unit}"
 
 
-def own_row(title: str, figure: str) -> list[str]:
-    return [title, figure, *[NO_FIGURE] * (len(COLUMNS) - 1)]
+def with_ratio(time: str, ratio: str | None, reference: str) -> str:
+    """`ratio`: a cell of the page, if that has one."""
+    return f"{time}, {time_cell(ratio, f'× {reference}')}" if ratio else time
 
 
-def compared_rows(source: Path) -> list[list[str]]:
+def compared_table(source: Path) -> str:
+    """A system that did not sustain the rate has no row."""
     rate = tables.figure(fix_open_loop.RATES[0])
     servers = {row["server"]: row for row in page.rows(source, "fix-open-loop") if row["requests/s"] == rate}
     if VENUE not in servers:
         fail(f"{source} has no sustained latency at {rate} requests/s", "measure it with --only fix-open-loop")
 
-    def row(title: str, heading: str) -> list[str]:
-        return [title, *(time_cell(servers[name][heading], "µs") if name in servers else NO_FIGURE for name in COLUMNS)]
+    def cell(row: dict[str, str], at: str) -> str:
+        return with_ratio(time_cell(row[f"wire {at} µs"], "µs"), row.get(f"wire {at} / {REFERENCE}"), REFERENCE)
 
-    return [row("FIX round trip, median", "wire p50 µs"), row("FIX round trip, 99th percentile", "wire p99 µs")]
+    measured = {title: servers[name] for name, title in SYSTEMS.items() if name in servers}
+    rows = ([title, *(cell(row, at) for at in PERCENTILES)] for title, row in measured.items())
+    return tables.table(["FIX round trip", *PERCENTILES.values()], rows)
 
 
 def realistic_rows(source: Path) -> list[list[str]]:
     if not page.has_table(source, realistic.BLOCK):
         return []
 
-    def row(title: str, heading: str) -> list[str]:
-        return own_row(title, time_cell(column(source, realistic.BLOCK, heading)["portcullis"], "µs"))
+    def row(at: str, heading: str) -> list[str]:
+        cells = column(source, realistic.BLOCK, heading)
+        figure = with_ratio(time_cell(cells["portcullis"], "µs"), cells.get(realistic.RATIO_ROW), "the floor")
+        return [f"Busy market, {PERCENTILES[at]}", figure]
 
-    title = f"Busy market at {tables.figure(realistic.RATE)} requests/s"
-    return [row(f"{title}, median latency", realistic.P50), row(f"{title}, 99th percentile", realistic.P99)]
+    return [row("p50", realistic.WIRE_P50), row("p99", realistic.WIRE_P99)]
 
 
 def saturation(source: Path) -> dict[str, str] | None:
@@ -105,13 +113,19 @@ def saturation_rows(source: Path) -> list[list[str]]:
         return []
     lowest, *higher = median(row[RATE]).split(" to ")
     rate = f"at least {lowest}" if higher else lowest
-    return [
-        own_row(f"Busy market, highest rate with p99 within {P99_LIMIT}", f"{rate} requests/s"),
-        own_row("Busy market at that rate, 99th percentile", saturation_p99(row)),
-    ]
+    figure = f"{rate} requests/s, at {saturation_p99(row)}"
+    return [[f"Busy market, highest rate with p99 within {P99_LIMIT}", figure]]
+
+
+def rest_rows(source: Path) -> list[list[str]]:
+    services = source.with_name(page.SERVICES)
+    if not page.has_table(services, availability.BLOCK):
+        return []
+    p99 = column(services, availability.BLOCK, availability.P99)[availability.DEFAULT_HISTORY]
+    return [[f"REST at {availability.RATE} requests/s through failures, 99th percentile", f"{p99} ms"]]
 
 
 def failover_rows(source: Path) -> list[list[str]]:
     times = column(source, "failover", "ms")
-    titles = {"kill -9": "Failover after `kill -9`", "paused leader": "Failover if the leader hangs"}
-    return [own_row(title, time_cell(times[components.EVENTS[event]], "ms")) for event, title in titles.items()]
+    titles = {"kill -9": "Pause after a crash of the leader", "paused leader": "Pause after its silent failure"}
+    return [[title, time_cell(times[components.EVENTS[event]], "ms")] for event, title in titles.items()]

@@ -102,8 +102,8 @@ class FirstFigure(Planted):
         self.plant(measured(steal_percent=5), measured())
         page.replace(file, realistic.BLOCK, self.generate())
         headline = readme.headline(file)
-        self.assertIn("| Busy market at 10 000 requests/s, median latency | 40 µs | – | – |", headline)
-        self.assertIn("| Busy market at 10 000 requests/s, 99th percentile | 900 µs | – | – |", headline)
+        self.assertIn("| Busy market, median | 40 µs, 3.33 × the floor |", headline)
+        self.assertIn("| Busy market, 99th percentile | 900 µs, 15.79 × the floor |", headline)
         text = " ".join((ROOT / "README.md").read_text().split())
         for setting in ("10 000 requests/s", "(docs/transports.md#pinning)", "(docs/installation.md#feed-routes)"):
             self.assertIn(setting, text)

@@ -540,8 +540,7 @@ class SustainedSearch(Planted):
         brackets[2].held.result["latency"] = times(900, 7500)
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
         self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 7500 |", file.read_text())
-        self.assertIn("highest rate with p99 within 10 ms | 70 000 requests/s |", readme.headline(file))
-        self.assertIn("at that rate, 99th percentile | 7.5 ms |", readme.headline(file))
+        self.assertIn("highest rate with p99 within 10 ms | 70 000 requests/s, at 7.5 ms |", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held
@@ -644,6 +643,7 @@ class Page(Planted):
     def page_with(self, block: str, text: str) -> Path:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
+        file.with_name(page.SERVICES).write_text((ROOT / "docs" / page.SERVICES).read_text())
         page.replace(file, block, cpu.with_note(text, cpu.of_block(file, block)))
         return file
 
@@ -651,16 +651,15 @@ class Page(Planted):
         header = ["| server | requests/s | wire p50 µs | wire p99 µs |", "| --- | --- | --- | --- |"]
         return self.page_with("fix-open-loop", "\n".join([*header, *rows]))
 
-    def test_each_rival_keeps_its_column_and_each_cell_has_one_value(self) -> None:
+    def test_a_rival_without_figures_has_no_row_and_no_cell_is_empty(self) -> None:
         file = self.page_with_open_loop(
             "| floor | 10 000 | 1 | 2 |",
             "| Philadelphia | 10 000 | 3 (2 to 4) | 4 |",
             "| portcullis, process | 10 000 | 5 | 6 to 12 000 |",
         )
         headline = readme.headline(file)
-        self.assertIn("| measurement | portcullis | Artio | Philadelphia |", headline)
-        self.assertIn("median | 5 µs | – | 3 µs |", headline)
-        self.assertIn("99th percentile | up to 12 000 µs | – | 4 µs |", headline)
+        self.assertIn("| portcullis | 5 µs | up to 12 000 µs |\n| Philadelphia | 3 µs | 4 µs |\n", headline)
+        self.assertNotRegex(headline, r"Artio|\| –? ?\|")
 
     def test_a_rival_is_ahead_by_its_median_and_behind_only_by_its_whole_range(self) -> None:
         file = self.page_with_open_loop(
@@ -708,7 +707,7 @@ class Sitting(Planted):
     def test_the_estimates_leave_time_for_repeats(self) -> None:
         with patch.object(sys, "argv", ["docs", "--bin=programs"]):
             limit_s = 60 * docs.parse().minutes
-        total_s = sum(block.estimate_s for name, block in docs.BLOCKS.items() if name not in docs.UNPUBLISHED)
+        total_s = sum(block.estimate_s for name, block in docs.BLOCKS.items() if name not in docs.OUTSIDE_SITTING)
         self.assertLess(total_s + 2 * docs.RESERVE_S, limit_s)
 
     def test_a_failed_block_is_tried_again_and_then_marked_as_older(self) -> None:
