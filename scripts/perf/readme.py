@@ -113,7 +113,7 @@ def saturation_rows(source: Path) -> list[list[str]]:
         return []
     lowest, *higher = median(row[RATE]).split(" to ")
     rate = f"at least {lowest}" if higher else lowest
-    figure = f"{rate} requests/s, at {saturation_p99(row)}"
+    figure = f"{rate} requests/s, with a p99 of {saturation_p99(row)}"
     return [[f"Busy market, highest rate with p99 within {P99_LIMIT}", figure]]
 
 
