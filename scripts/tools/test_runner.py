@@ -17,6 +17,7 @@ SILENT_STUBS = """
     apt-get c++ cc cmake curl dpkg-deb ethtool faketime git gzip haproxy ip jq kcat kill make micromamba
     mmdebstrap mount mvn nft nginx npm openssl pkg-config prlimit prometheus promtool psql redis-server setpriv sqlite3
     strip systemd-nspawn tar tshark valgrind zstd chromium-headless-shell prometheus-alertmanager pgbouncer mkfs.ext4
+    cppcheck
 """.split()
 STUBS = {
     "id": "echo 0",
@@ -225,8 +226,9 @@ class CpuTimes(Checkout):
     def test_ci_ends_with_the_times_of_builds_and_tests(self) -> None:
         self.stub_tests(f"'{sys.executable}' -c 'import time\nwhile time.process_time() < 0.2: pass'")
         table = self.output_of(".ci/run").partition("== CPU time of all tiers\n")[2]
-        slowest, jobs = table.split("\n\n")
-        rows = [line.split() for line in jobs.splitlines()[1:-1]]
+        slowest, jobs, stages = table.split("\n\n")
+        self.assertRegex(stages, r"(?s)static checks +\d+\ncore tier +\d+\n.*full tier +\d+\n")
+        rows = [line.split() for line in jobs.splitlines()[1:]]
         cpu_s = {row[0]: float(row[1]) for row in rows}
         builds = {"build-core", "build-standard", "build-full", "build-programs"}
         self.assertEqual(set(cpu_s), {"engine-lib", "rustfmt", "clippy", "loom", "total", *builds})
