@@ -13,6 +13,7 @@ use crate::checks::first;
 use crate::{Config, ConfigError, text_of};
 pub use demo::demo_with_partitions;
 use std::path::{Path, PathBuf};
+use toml::de::DeTable;
 
 /// Most partitions of a venue.
 pub const PARTITIONS_MAX: u16 = engine::state::partitions::PARTITIONS_MAX as u16;
@@ -52,12 +53,12 @@ pub struct PartitionedFile {
 }
 
 impl PartitionedFile {
-    /// `None`: the text describes a single partition.
+    /// `None`: the text describes a single partition, or is not TOML.
     pub fn of(text: String, file: String) -> Option<Self> {
-        let header = |line: &str| {
-            Some(line.trim_start().strip_prefix("[[")?.split_once("]]")?.0.trim() == "partition")
-        };
-        text.lines().any(|line| header(line) == Some(true)).then_some(Self { file, text })
+        let tables = DeTable::parse(&text).ok()?;
+        let partitions = tables.get_ref().get("partition")?.get_ref().as_array()?;
+        let has_partitions = !partitions.is_empty();
+        has_partitions.then_some(Self { file, text })
     }
 
     /// The same for a file.

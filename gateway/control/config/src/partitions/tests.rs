@@ -24,6 +24,20 @@ fn the_demo_is_valid_with_any_number_of_partitions() {
 }
 
 #[test]
+fn every_spelling_of_the_tables_is_found() {
+    let demo = demo_with_partitions(2);
+    let tables: toml::Table = demo.parse().unwrap();
+    let inline = String::from_iter(tables.iter().map(|(key, value)| format!("{key} = {value}\n")));
+    let quoted = demo.replace("\n[[partition]]", "\n[[\"partition\"]]");
+    for text in [inline, quoted] {
+        assert!(!text.contains("\n[[partition]]"));
+        assert_eq!(check(text).unwrap().len(), 2);
+    }
+    let in_a_string = "[venue]\nname = '''\n[[partition]]\n'''";
+    assert!(PartitionedFile::of(in_a_string.into(), String::new()).is_none());
+}
+
+#[test]
 fn everything_that_is_shared_is_named() {
     let text = crate::DEMO.replacen("\n[host]\n", "\n[host]\ngateway_core = 0\n", 1)
         + "[log_stream]\nlisten = '0.0.0.0:9005'\n"
