@@ -540,7 +540,8 @@ class SustainedSearch(Planted):
         brackets[2].held.result["latency"] = times(900, 7500)
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
         self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 7500 |", file.read_text())
-        self.assertIn("highest rate with p99 within 10 ms | 70 000 requests/s, with a p99 of 7.5 ms |", readme.headline(file))
+        row = "highest rate with p99 within 10 ms | 70 000 requests/s, with a p99 of 7.5 ms |"
+        self.assertIn(row, readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held
