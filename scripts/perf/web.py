@@ -27,6 +27,8 @@ ORDER = "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&r
 ORDERS = 10_000
 # Orders are signed in advance, this many at a time.
 SIGNED_ORDERS = 2500
+# One key may send at most 10 000 orders a second.
+TRADING_KEYS = ("CLIENT1", "CLIENT2", "CLIENT3", "CLIENT4")
 SUBSCRIBERS, UPDATES = 10_000, 40
 MIXED_PER_S, MIXED_SECONDS = 500, 20
 FOLLOWED_PER_S, FOLLOWED_SECONDS = 20_000, 10
@@ -110,20 +112,22 @@ def start_gateway(bench: Bench, servers: Servers, venue: demo.Venue, records_url
     return Web(process, port, venue)
 
 
-def sign(text: str) -> str:
-    return hmac.new(b"client1", text.encode(), "sha256").hexdigest()
+def sign(text: str, key: str = "CLIENT1") -> str:
+    return hmac.new(key.lower().encode(), text.encode(), "sha256").hexdigest()
 
 
-def order(time_in_force: str = "IOC") -> bytes:
+def order(time_in_force: str = "IOC", key: str = "CLIENT1") -> bytes:
     """A signed request that differs from all others."""
     query = f"{ORDER}&timeInForce={time_in_force}&price=50000&newClientOrderId=o{next(serials)}"
     query += f"&timestamp={time.time_ns() // 10**6}"
-    return f"POST /api/v3/order?{query}&signature={sign(query)} HTTP/1.1\r\nX-MBX-APIKEY: CLIENT1\r\n\r\n".encode()
+    return f"POST /api/v3/order?{query}&signature={sign(query, key)} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
 
 
 def round_trips(web: Web, connections: int, count: int) -> tuple[float, list[float]]:
     """Orders a second, and their round trips in microseconds. Each connection has one in flight."""
-    requests, times = [order() for _ in range(count)], list[float]()
+    keys = itertools.islice(itertools.cycle(TRADING_KEYS), count)
+    requests = [order(key=key) for key in keys]
+    times: list[float] = []
     with selectors.DefaultSelector() as selector, contextlib.ExitStack() as sockets:
         all_sockets = [sockets.enter_context(web.connect()) for _ in range(connections)]
         sent, begun = dict[int, float](), time.perf_counter()
