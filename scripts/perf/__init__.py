@@ -33,6 +33,7 @@ instructions.py   the recorded instruction counts
 accounts.py       memory and time as accounts and instruments grow
 fan_out/          market data with many subscribers
 web.py            the web gateway; uses http_loop.py
+http_floor.py     an HTTP server that does no work
 availability/     REST requests while the leader and a web gateway are killed
 records.py        the recorder with PostgreSQL and SQLite, in both layouts
 stores.py         the recorder with Redis, Kafka and an archive

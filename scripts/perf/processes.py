@@ -21,7 +21,7 @@ from typing import NoReturn, TypeVar
 from scripts.rig import waiting
 from scripts.rig.failure import Failure
 from scripts.rig.process import Process
-from scripts.rig.programs import Command
+from scripts.rig.programs import Command, find_daemon
 from scripts.rig.venue import Venue
 
 Value = TypeVar("Value")
@@ -199,6 +199,12 @@ class Servers(ExitStack):
         venue.serve(configuration)
         wait_for(lambda: "ready\n" in venue.output(), venue)
         return venue
+
+
+def require_daemon(name: str) -> str:
+    if not (program := find_daemon(name)):
+        fail(f"{name} is not installed", f"apt-get install {name}")
+    return program
 
 
 def wait_for(attempt: Callable[[], object], *needed: Process) -> None:

@@ -65,9 +65,14 @@ def time_cell(cell: str, unit: str) -> str:
     return f"up to {slowest} {unit}" if lower else f"{slowest} {unit}"
 
 
-def with_ratio(time: str, ratio: str | None, reference: str) -> str:
-    """`ratio`: a cell of the page, if that has one."""
-    return f"{time}, {time_cell(ratio, f'× {reference}')}" if ratio else time
+def with_ratio(time: str, unit: str, ratio: str | None, reference: str) -> str:
+    """`time` and `ratio` are cells of the page. The slowest round's time never stands beside a median ratio."""
+    if not ratio:
+        return time_cell(time, unit)
+    if " to " in median(time):
+        highest_ratio = ratio.split(" to ")[-1].rstrip(")")
+        return f"{time_cell(time, unit)}, up to {highest_ratio} × {reference}"
+    return f"{time_cell(time, unit)}, {time_cell(ratio, f'× {reference}')}"
 
 
 def compared_table(source: Path) -> str:
@@ -78,7 +83,7 @@ def compared_table(source: Path) -> str:
         fail(f"{source} has no sustained latency at {rate} requests/s", "measure it with --only fix-open-loop")
 
     def cell(row: dict[str, str], at: str) -> str:
-        return with_ratio(time_cell(row[f"wire {at} µs"], "µs"), row.get(f"wire {at} / {REFERENCE}"), REFERENCE)
+        return with_ratio(row[f"wire {at} µs"], "µs", row.get(f"wire {at} / {REFERENCE}"), REFERENCE)
 
     measured = {title: servers[name] for name, title in SYSTEMS.items() if name in servers}
     rows = ([title, *(cell(row, at) for at in PERCENTILES)] for title, row in measured.items())
@@ -91,7 +96,7 @@ def realistic_rows(source: Path) -> list[list[str]]:
 
     def row(at: str, heading: str) -> list[str]:
         cells = column(source, realistic.BLOCK, heading)
-        figure = with_ratio(time_cell(cells["portcullis"], "µs"), cells.get(realistic.RATIO_ROW), "the floor")
+        figure = with_ratio(cells["portcullis"], "µs", cells.get(realistic.RATIO_ROW), "the floor")
         return [f"Busy market, {PERCENTILES[at]}", figure]
 
     return [row("p50", realistic.WIRE_P50), row("p99", realistic.WIRE_P99)]
@@ -121,8 +126,10 @@ def rest_rows(source: Path) -> list[list[str]]:
     services = source.with_name(page.SERVICES)
     if not page.has_table(services, availability.BLOCK):
         return []
-    p99 = column(services, availability.BLOCK, availability.P99)[availability.DEFAULT_HISTORY]
-    return [[f"REST at {availability.RATE} requests/s through failures, 99th percentile", f"{p99} ms"]]
+    rows = page.rows(services, availability.BLOCK)
+    row = next(row for row in rows if row[availability.HISTORY] == availability.DEFAULT_HISTORY)
+    figure = with_ratio(row[availability.P99], "ms", row.get(availability.RATIO), "the floor")
+    return [[f"REST at {availability.RATE} requests/s through failures, 99th percentile", figure]]
 
 
 def failover_rows(source: Path) -> list[list[str]]:

@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from unittest.mock import patch
 
+from . import http_floor
 from .availability import cpu_time, load, report, search, steal
 from .availability.audit import Evidence, RecordedOrder, find_violations
 from .availability.load import Generator, Outcome
@@ -204,6 +205,14 @@ class Loads(unittest.TestCase):
         self.assertLess(len(run.outcomes), 3000)
         self.assertEqual({outcome.status for outcome in run.outcomes}, {200})
         self.assertEqual(run.kills, [])
+
+    def test_the_floor_accepts_every_kind_of_request(self) -> None:
+        with http_floor.started() as port:
+            generator = Generator(port)
+            generator.play(2000, 0.3, [])  # Cancels begin once enough orders rest.
+            outcomes = generator.play(500, 0.2, []).outcomes
+        self.assertEqual(Counter(outcome.status for outcome in outcomes), {200: 100})
+        self.assertIn("cancel", {outcome.kind for outcome in outcomes})
 
     def test_a_second_run_repeats_no_client_order_id(self) -> None:
         with serve(respond_at_once) as port:

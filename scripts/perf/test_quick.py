@@ -108,6 +108,11 @@ class FirstFigure(Planted):
         for setting in ("10 000 requests/s", "(docs/transports.md#pinning)", "(docs/installation.md#feed-routes)"):
             self.assertIn(setting, text)
 
+    def test_the_slowest_round_has_the_highest_ratio(self) -> None:
+        ratio = "3.19 (3.09 to 21.13)"
+        self.assertEqual(readme.with_ratio("74 to 780", "µs", ratio, "floor"), "up to 780 µs, up to 21.13 × floor")
+        self.assertEqual(readme.with_ratio("80 (74 to 780)", "µs", ratio, "floor"), "80 µs, 3.19 × floor")
+
     def test_a_disturbed_or_incomplete_run_is_not_published(self) -> None:
         for result, evidence in (
             (measured(steal_percent=5), "steal time was 5.0 %"),

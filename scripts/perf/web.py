@@ -4,6 +4,7 @@ import contextlib
 import hmac
 import itertools
 import json
+import operator
 import selectors
 import socket
 import statistics
@@ -17,7 +18,7 @@ from scripts.rig.http import http_get
 from scripts.rig.ports import free_port
 from scripts.rig.process import Process
 
-from . import demo, history, realistic_log, shadow, tables
+from . import demo, history, http_floor, realistic_log, shadow, tables
 from .bench import ROOT, Bench
 from .http_loop import Request, run_open_loop
 from .postgres import Postgres
@@ -29,6 +30,7 @@ ORDERS = 10_000
 SIGNED_ORDERS = 2500
 # One key may send at most 10 000 orders a second.
 TRADING_KEYS = ("CLIENT1", "CLIENT2", "CLIENT3", "CLIENT4")
+FLOOR_SECONDS = 2
 SUBSCRIBERS, UPDATES = 10_000, 40
 MIXED_PER_S, MIXED_SECONDS = 500, 20
 FOLLOWED_PER_S, FOLLOWED_SECONDS = 20_000, 10
@@ -45,9 +47,7 @@ class Web:
     venue: demo.Venue
 
     def connect(self) -> socket.socket:
-        connection = socket.create_connection(("127.0.0.1", self.port))
-        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        return connection
+        return connect(self.port)
 
     def upgrade(self, path: str) -> socket.socket:
         connection = self.connect()
@@ -71,6 +71,12 @@ class Web:
 
         wait_for(has_caught_up, self.process, self.venue.process)
         return last
+
+
+def connect(port: int) -> socket.socket:
+    connection = socket.create_connection(("127.0.0.1", port))
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return connection
 
 
 def reject(response: bytes) -> NoReturn:
@@ -123,13 +129,13 @@ def order(time_in_force: str = "IOC", key: str = "CLIENT1") -> bytes:
     return f"POST /api/v3/order?{query}&signature={sign(query, key)} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
 
 
-def round_trips(web: Web, connections: int, count: int) -> tuple[float, list[float]]:
+def round_trips(port: int, connections: int, count: int) -> tuple[float, list[float]]:
     """Orders a second, and their round trips in microseconds. Each connection has one in flight."""
     keys = itertools.islice(itertools.cycle(TRADING_KEYS), count)
     requests = [order(key=key) for key in keys]
     times: list[float] = []
     with selectors.DefaultSelector() as selector, contextlib.ExitStack() as sockets:
-        all_sockets = [sockets.enter_context(web.connect()) for _ in range(connections)]
+        all_sockets = [sockets.enter_context(connect(port)) for _ in range(connections)]
         sent, begun = dict[int, float](), time.perf_counter()
 
         def send(at: int) -> None:
@@ -148,12 +154,12 @@ def round_trips(web: Web, connections: int, count: int) -> tuple[float, list[flo
         return count / (time.perf_counter() - begun), times
 
 
-def timed_round_trips(web: Web, connections: int, seconds: float) -> tuple[float, list[float]]:
+def timed_round_trips(port: int, connections: int, seconds: float) -> tuple[float, list[float]]:
     """The same for at least `seconds`, not counting the pauses for signing."""
     elapsed_s = 0.0
     times: list[float] = []
     while elapsed_s < seconds:
-        rate, further = round_trips(web, connections, SIGNED_ORDERS)
+        rate, further = round_trips(port, connections, SIGNED_ORDERS)
         elapsed_s += SIGNED_ORDERS / rate
         times += further
     return len(times) / elapsed_s, times
@@ -166,19 +172,25 @@ def p50_and_p99(values: list[float]) -> list[float]:
 
 def orders(bench: Bench, durability: str) -> str:
     results: dict[int, list[list[float]]] = {1: [], 16: []}
+    ratios: dict[int, list[list[float]]] = {connections: [] for connections in results}
     marks = dict.fromkeys(results, "")
     for _ in bench.each_round("web orders"):
-        with started(bench, durability) as web:
+        with started(bench, durability) as web, http_floor.started() as floor_port:
             for connections, rounds in results.items():
-                rate, times = timed_round_trips(web, connections, bench.latency_seconds)
-                rounds.append([rate, *p50_and_p99(times)])
+                _, floor_times = timed_round_trips(floor_port, connections, bench.scaled(FLOOR_SECONDS))
+                rate, times = timed_round_trips(web.port, connections, bench.latency_seconds)
+                latencies = p50_and_p99(times)
+                rounds.append([rate, *latencies])
+                ratios[connections].append(list(map(operator.truediv, latencies, p50_and_p99(floor_times))))
                 if not shadow.catches_up(web.venue.metrics, len(times) / rate):
                     marks[connections] = shadow.MARK
     rows = []
     for connections, rounds in results.items():
-        rates, *latencies = tables.columns(rounds)
-        rows.append([str(connections), rates + marks[connections], *latencies])
-    return shadow.with_note(tables.table(["connections", ORDER_RATE, "p50 µs", "p99 µs"], rows))
+        rates, *latency_cells = tables.columns(rounds)
+        ratio_cells = tables.columns(ratios[connections], tables.tenths)
+        rows.append([str(connections), rates + marks[connections], *latency_cells, *ratio_cells])
+    header = ["connections", ORDER_RATE, "p50 µs", "p99 µs", "p50 / floor", "p99 / floor"]
+    return shadow.with_note(tables.table(header, rows))
 
 
 def subscribers(bench: Bench, durability: str) -> str:
@@ -245,7 +257,7 @@ def instruments(bench: Bench, durability: str) -> str:
                     reject(response)
             threading.Thread(target=read_all, args=[stream], daemon=True).start()
             before = web.cpu_us()
-            round_trips(web, 16, ORDERS)
+            round_trips(web.port, 16, ORDERS)
             rows.append([tables.whole(further), tables.figure((web.cpu_us() - before) / ORDERS)])
     return tables.table(["further instruments", "CPU µs per order"], rows)
 

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from .. import tables
+from .. import http_floor, tables
 from ..bench import Bench, is_in_memory
 from ..processes import Servers, allow_all_files, fail, timed_progress
 from . import audit, report, search
@@ -14,7 +14,9 @@ BLOCK = "availability"
 RATE = 500
 RUN_S = 120
 STEP_S = 8
+FLOOR_S = 20
 HISTORY, P99 = "history of the web gateways", f"p99 at {RATE} requests/s, ms"
+RATIO = "p99 / floor"
 DEFAULT_HISTORY = "Default: these queries are served from memory"
 # The titles of the rows, with their `--history-orders`.
 CASES = {DEFAULT_HISTORY: None, "`--history-orders 100`: they go to PostgreSQL": 100}
@@ -49,8 +51,17 @@ def search_rate(deployment: Deployment, first_rate: int, step_s: float) -> list[
     return search.search(measure, first_rate)
 
 
+def measure_floor_p99_ms(seconds: float) -> float:
+    with http_floor.started() as port, timed_progress("floor", seconds):
+        outcomes = Generator(port).play(RATE, seconds, []).outcomes
+    if failed := next((outcome for outcome in outcomes if outcome.failure), None):
+        fail(f"a request to the floor failed: {failed.failure}", "repeat the run on a quiet machine")
+    return report.percentile_ms((outcome.latency_s for outcome in outcomes), 99)
+
+
 def measure_kills(bench: Bench, history_orders: int | None, seconds: int) -> list[str]:
-    """The cells for the p99 and the CPU time. A run with a failed request is not published."""
+    """The cells for the p99, its ratio to the floor and the CPU time. A run with a failed request is not published."""
+    floor_p99_ms = measure_floor_p99_ms(bench.scaled(FLOOR_S, 2))
     with Servers() as servers:
         require_disk(servers)
         deployment = Deployment(servers, bench.programs, history_orders)
@@ -64,7 +75,7 @@ def measure_kills(bench: Bench, history_orders: int | None, seconds: int) -> lis
         fail(f"the run is not published, because it misses: {'; '.join(missed)}", "see `benchmark availability`")
     p99_ms = report.percentile_ms((outcome.latency_s for outcome in outcomes), 99)
     cpu_us = 1e6 * sum(killed.cpu_s_by_group.values()) / len(outcomes)
-    return [tables.tenths(p99_ms), tables.figure(cpu_us)]
+    return [tables.tenths(p99_ms), tables.tenths(p99_ms / floor_p99_ms), tables.figure(cpu_us)]
 
 
 def measure_highest_rate(bench: Bench, history_orders: int | None) -> str:
@@ -81,6 +92,6 @@ def generate(bench: Bench) -> str:
         for title, history_orders in CASES.items()
     ]
     highest = f"highest rate with p99 below {report.P99_MS_MAX} ms, requests/s"
-    table = tables.table([HISTORY, P99, "CPU time for a request, µs", highest], rows)
+    table = tables.table([HISTORY, P99, RATIO, "CPU time for a request, µs", highest], rows)
     note = f"Single runs of {seconds} s. At {RATE} requests/s, no request fails, and no order is lost or doubled."
     return f"{table}\n\n{note}"

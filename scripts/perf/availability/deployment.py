@@ -15,11 +15,11 @@ from scripts.rig.haproxy import haproxy_configuration
 from scripts.rig.http import http_get
 from scripts.rig.ports import free_port, free_ports, is_listening
 from scripts.rig.process import Process
-from scripts.rig.programs import Command, find_daemon
+from scripts.rig.programs import Command
 
 from .. import demo
 from ..postgres import Postgres
-from ..processes import Servers, fail, run, wait_for
+from ..processes import Servers, require_daemon, run, wait_for
 from .load import CONNECTIONS_MAX
 from .machines import SERVICES, Loopback, Machines
 from .mix import KEYS
@@ -220,9 +220,3 @@ class Deployment:
 def wait_until_ready(server: Server) -> Server:
     wait_for(server.is_ready, server.process)
     return server
-
-
-def require_daemon(name: str) -> str:
-    if not (program := find_daemon(name)):
-        fail(f"{name} is not installed", f"apt-get install {name}")
-    return program

@@ -16,9 +16,9 @@ Each measured block names the CPU of this machine.
 Other rounds of latency last 10 s, or --seconds if that is longer.
 `readme`, `limits` and `standing` are derived from the other blocks, and run whenever one of their sources is measured.
 The plots go to images/ beside the page. The veth pairs of `curves` and `fix-open-loop` need root, ip and ethtool;
-without them, these use loopback and leave out xdp. `records` and `records-age` need PostgreSQL. `stores` needs
-redis-server, a JDK, Maven, and a recorder with its default features. `benchmark rival --help` lists what the
-comparisons need.
+without them, these use loopback and leave out xdp. `records` and `records-age` need PostgreSQL, and `web` needs
+haproxy. `stores` needs redis-server, a JDK, Maven, and a recorder with its default features.
+`benchmark rival --help` lists what the comparisons need.
 """
 
 import math
@@ -134,7 +134,7 @@ BLOCKS = {
     threads.BLOCK: Block(165, lambda bench, _: threads.generate_block(bench)),
     "records": Block(170, lambda bench, _: records.generate(bench, seconds=4, mixes=["realistic"])),
     stores.BLOCK: Block(120, lambda bench, _: stores.generate(bench)),
-    "web": Block(150, lambda bench, _: web.generate(bench)),
+    "web": Block(160, lambda bench, _: web.generate(bench)),
     fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),
     "cluster-latency": Block(450, replicated_latency),
     "realistic-rate": Block(450, lambda it, args: rate_block.generate(it, rate_plan(it, args, "realistic"), args.page)),
