@@ -60,6 +60,7 @@ jobs:
         run: |
           files=(portcullis*.deb portcullis*.tar.zst portcullis*.whl portcullis*.oci.tar)
           sha256sum "${files[@]}" >SHA256SUMS
-          notes=$GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/docs/upgrading.md#upgrade-notes
-          gh release create "$GITHUB_REF_NAME" --verify-tag --title "portcullis ${GITHUB_REF_NAME#v}" \
-            --notes "Read the [upgrade notes]($notes) before you install this version." "${files[@]}" SHA256SUMS
+          version=${GITHUB_REF_NAME#v}
+          notes=$GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/docs/CHANGELOG.md#${version//./}
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "portcullis $version" \
+            --notes "Read the [upgrade steps]($notes) before you install this version." "${files[@]}" SHA256SUMS
