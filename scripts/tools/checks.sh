@@ -22,10 +22,12 @@ clippy_job() { # NAME
         --features records/kafka-tls,fix-fuzz/web -- -D warnings
 }
 
-# In the environment that `cargo clippy` sets, rustdoc reuses the crates that it has checked.
-api_job() { # NAME
+# With the environment and the features of `cargo clippy`, rustdoc reuses the crates that it has checked.
+rustdoc_job() { # NAME
     job "$1" env RUSTC_WORKSPACE_WRAPPER="$(rustc --print sysroot)/bin/clippy-driver" \
-        CLIPPY_ARGS=-D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__ scripts/api
+        CLIPPY_ARGS=-D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__ \
+        RUSTDOC="$PWD/scripts/tools/rustdoc-check" RUSTDOCFLAGS="-D warnings" \
+        cargo doc --quiet --locked --workspace --no-deps --features records/kafka-tls
 }
 
 instructions_job() { # NAME
@@ -58,11 +60,10 @@ check features             standard compiler  features_job
 check rustfmt              static   compiler  job cargo fmt --all --check
 check lint                 static   compiler  job scripts/lint
 check clippy               static   compiler  clippy_job
-check public-api           static   compiler  api_job
+check rustdoc              static   compiler  rustdoc_job
 check doc-tests            full     compiler  job cargo test --quiet --locked --doc "${standard_tier[@]}"
 # A whole tier turns on marketdata's publisher, which the C library must do without.
 check subscriber           slow     compiler  job cargo clippy --quiet --locked --package=c-client -- -D warnings
-check public-api-checker   slow     compiler  job scripts/api --test
 
 check loom                 slow     computing job env RUSTFLAGS="--cfg loom" cargo test --quiet -p loom-tests \
     --target-dir "$target/loom"

@@ -26,7 +26,6 @@ STUBS = {
     "node": "echo v18.19.0",
     "javac": "echo javac 17",
     "go": "echo go version go1.19.8 linux/amd64",
-    "rustdoc": """echo '{"format_version":57}'""",
     "python3": f'[ "$1" = -c ] || exec "{sys.executable}" -S "$@"',
     "cargo": "case $1 in metadata) cat metadata.json ;; build | test) cat test.json ;; esac",
 }
@@ -47,7 +46,6 @@ class Checkout(unittest.TestCase):
         shutil.copy(ROOT / "scripts/test", self.root / "scripts")
         self.write("scripts/tools/checks.sh", CHECKS + "check loom full compiler job loom")
         self.write("scripts/tools/cpu-times.txt", "# header")
-        self.write("scripts/public-api/surface.py", "FORMAT_VERSION = 57")
 
         for name in [*SILENT_STUBS, *STUBS, "rustfmt", "clippy", "loom"]:
             self.stub(name, STUBS.get(name, ""))
@@ -111,10 +109,6 @@ class Requirements(Checkout):
         self.uninstall("apt-get")
         self.assertIn("apt-get install kcat", self.output_of(".ci/run", status=1))
         self.assertFalse(self.logs.exists())
-
-    def test_another_rustdoc_format_is_rejected(self) -> None:
-        self.stub("rustdoc", """echo '{"format_version":570}'""")
-        self.assertIn("RUSTUP_TOOLCHAIN", self.output_of(".ci/run", status=1))
 
     def test_the_standard_tier_waits_for_its_own_tools(self) -> None:
         self.uninstall("cc")
