@@ -1,8 +1,8 @@
 """The build backend (PEP 517) of the wheel, for pip, uv and scripts/package-python.
 
-The wheel has the Python package, the C library, two programs, the SBE schemas, the Python examples
-and the third-party notices. Cargo builds the binaries unless a setting names them. This module needs
-only the standard library of Python 3.9, so an installer downloads nothing for it.
+The wheel has the Python package, the C library, two programs, the SBE schemas, the Python examples,
+the changelog and the third-party notices. Cargo builds the binaries unless a setting names them. This
+module needs only the standard library of Python 3.9, so an installer downloads nothing for it.
 
 Config settings (`pip install --config-settings NAME=VALUE`):
 
@@ -275,6 +275,7 @@ def shared_files() -> dict[str, bytes]:
     # The examples find the schemas where the repository has them, and a wheel cannot have links.
     for name, content in read_tree(ROOT, "docs/examples/**/*.py", "sbe-schemas/schemas/*.xml").items():
         files[f"doc/portcullis/{name}"] = content
+    files["doc/portcullis/docs/CHANGELOG.md"] = (ROOT / "docs/CHANGELOG.md").read_bytes()
     return files
 
 
