@@ -37,7 +37,7 @@ jobs:
         run: find /unused -mindepth 2 -delete && df -h .
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
-          fetch-depth: 0 # `compare-release` builds the last release.
+          fetch-depth: 0 # Some slow checks build the last release.
       - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # `.ci/run` uses it to install MinIO, mdBook, Python 3.12 and Go.

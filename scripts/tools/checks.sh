@@ -12,6 +12,13 @@ guests_job() { # NAME KERNEL
     job "$1" bash -c "$install"' && exec gateway/testing/guests/run "$@"' "$1" --bin "$programs" --kernel "$2"
 }
 
+# The lifecycle test, after a rolling upgrade from the last release.
+upgrade_job() { # NAME PARTITIONS
+    # shellcheck disable=SC2016 # The job's shell expands them.
+    job "$1" bash -c 'earlier=$(scripts/tools/build-commit) && exec "$@" --earlier-bin "$earlier"' "$1" \
+        $lifecycle/run --bin "$programs" --seed 1 --partitions "$2"
+}
+
 features_job() { # NAME
     if $full; then job "$1" scripts/tools/same-features --full; else job "$1" scripts/tools/same-features; fi
 }
@@ -98,6 +105,8 @@ check guests-oldest-kernel slow     6a        guests_job 6.1
 check guests               slow     6b        guests_job 6.12
 check perf-faults          slow     7a        job scripts/benchmark faults --bin "$programs" --rate 100 \
     --only leader-freeze
+check rolling-upgrade      slow     8a        upgrade_job 1
+check rolling-partitions   slow     8a        upgrade_job 2
 
 #          test binary              filter
 # Large sizes, long runs and benchmarks.
