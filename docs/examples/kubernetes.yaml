@@ -2,6 +2,10 @@
 # Replace the images, the certificate and the subnets, and create the keys:
 #   kubectl create secret generic portcullis \
 #       --from-literal=member-key=$(openssl rand -hex 32) --from-literal=log-key=$(openssl rand -hex 32)
+# The venue creates its log only when told to, so that a pod with an empty volume cannot open a new venue. The first time:
+#   sed '/^ *args: .serve/s/]/, --first-host]/' kubernetes.yaml | kubectl apply -f -
+#   kubectl rollout status statefulset/portcullis
+#   kubectl apply -f kubernetes.yaml    # Removes the option again.
 # To follow a venue elsewhere, leave out the first three objects and change --from.
 apiVersion: v1
 kind: ConfigMap
@@ -16,7 +20,6 @@ data:
     day_end = "00:00"
     heartbeat_min_s = 5
     heartbeat_max_s = 120
-    reopen_ms = 30000
 
     [host]
     data = "/data/venue"
