@@ -5,8 +5,11 @@
 
 Needs nothing but Python. The Logon resets the sequence numbers (141=Y), so it can run any number of times;
 a real client keeps its numbers instead.
+
+The demo's passwords work only from loopback. For another host, give both sessions your own, and set SESSION_SECRET.
 """
 
+import os
 import socket
 import sys
 from datetime import datetime, timezone
@@ -32,7 +35,8 @@ class Session:
     def __init__(self, name):
         self.name, self.number, self.received = name, 1, b""
         self.socket = socket.create_connection((HOST, PORT), timeout=20)
-        self.send("A", [(98, 0), (108, 30), (141, "Y"), (553, name), (554, name.lower())])
+        password = os.environ.get("SESSION_SECRET", name.lower())
+        self.send("A", [(98, 0), (108, 30), (141, "Y"), (553, name), (554, password)])
         self.expect("A")
 
     def send(self, kind, fields):

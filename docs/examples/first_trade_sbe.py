@@ -5,10 +5,13 @@
 
 It needs nothing but Python: messages are written and read by what the published schema says, not by generated code.
 The rules are docs/wire/sbe.md. ACME's book must be empty: start a sandbox with --no-market.
+
+The demo's keys work only from loopback. For another host, give both sessions your own, and set SESSION_SECRET.
 """
 
 import hashlib
 import hmac
+import os
 import socket
 import struct
 import sys
@@ -131,7 +134,8 @@ class Client:
 
 def main():
     schema = Schema(SCHEMA)
-    seller, buyer = Client(schema, "BINARY1", "binary1"), Client(schema, "BINARY2", "binary2")
+    seller = Client(schema, "BINARY1", os.environ.get("SESSION_SECRET", "binary1"))
+    buyer = Client(schema, "BINARY2", os.environ.get("SESSION_SECRET", "binary2"))
     buyer.request("InstrumentListRequest", requestId=1)
     while (info := buyer.expect("InstrumentInfo"))["symbol"] != "ACME":
         pass
