@@ -8,7 +8,7 @@ import tempfile
 import tomllib
 from pathlib import Path
 
-from . import tuning, volume
+from . import follower, tuning, volume
 from .configuration import READY_PORT, Place, to_toml
 from .partitions import copy_key, count, for_host, founding_key
 from .release import Release
@@ -98,7 +98,7 @@ def start() -> None:
     if founding == "from-copy":
         unpack_copy(data, place().partition)
     if founding != "no":
-        options = founding_options(founding, has_partitions=ONLY.exists())
+        options = founding_options(founding)
         write(FIRST_HOST, f'[Service]\nEnvironment="OPTIONS={options}"\n')
     if not is_member:
         run("chown", "-R", "portcullis:portcullis", data)
@@ -116,16 +116,15 @@ def start() -> None:
         print("warning: this host is not tuned: see `journalctl -u portcullis-tune-host`", file=sys.stderr)
 
 
-def founding_options(founding: str, *, has_partitions: bool) -> str:
+def founding_options(founding: str) -> str:
     """The options of host a, for its first start only."""
     options = ["--first-host"]
     if founding == "from-copy":
-        if "--restored" in run("portcullis", "serve", "--help"):
-            options.append("--restored")
-        else:
+        known = run("portcullis", "serve", "--help")
+        # Up to release 0.7.0, --restored does not halt. Hosts b and c get the halt with the log.
+        options += [option for option in ("--restored", "--halted") if option in known]
+        if "--restored" not in options:
             print("warning: this release lacks --restored, and may repeat the ids of lost trades", file=sys.stderr)
-        if has_partitions:  # The copies end at different points. Hosts b and c get the halt with the log.
-            options.append("--halted")
     return " ".join(options)
 
 
@@ -155,7 +154,7 @@ def unpack_copy(data: Path, partition: int) -> None:
         shutil.rmtree(data / directory, ignore_errors=True)
     run("tar", "--extract", "--file", archive, "--directory", data)
     archive.unlink()
-    run("portcullis", "journal", "verify", data)
+    follower.verify(data, partition)
 
 
 def forward_traces() -> None:

@@ -99,7 +99,16 @@ def position(partition: int = 1) -> int:
     """The last command of a copy, after checking all of it. Fails if there is no copy or it is damaged."""
     if (directory(partition) / UNFINISHED).exists():
         raise Failure(f"the copy of partition {partition} is being replaced\n  fix: run this again")
-    return int(json.loads(run("portcullis", "journal", "verify", "--json", directory(partition)))["lastSeq"])
+    return verify(directory(partition), partition)
+
+
+def verify(data: Path, partition: int) -> int:
+    """Checks the log of one partition, and returns its last command."""
+    command = ["portcullis", "journal", "verify"]
+    # Partition 1's log names the others, whose directories `verify` would require. Release 0.7.0 lacks the option.
+    if partition == 1 and "--partition" in run(*command, "--help"):
+        command += ["--partition", "1"]
+    return int(json.loads(run(*command, "--json", data))["lastSeq"])
 
 
 def export() -> int | list[int]:

@@ -44,7 +44,7 @@ def test_trade(host: str, port: int, partition: int = 1, *, is_direct: bool = Fa
                 trade_id = Session(connection, venue, session).trade(symbol, password)
         except OSError as error:
             raise Failure(f"FIX at {host}:{port}: {error}") from error
-        sequence = operate("show", "instruments", "limit=1")["sequence"]
+        sequence = operate("--partition", "1", "show", "instruments", "limit=1")["sequence"]
     finally:
         for kind, name in reversed(opened):
             operate("close", kind, name)

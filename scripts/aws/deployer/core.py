@@ -27,7 +27,7 @@ def deploy(aws: Aws, values: Parameters, before: Stack | None) -> Stack:
     if warning := venue_file.durability_warning(release.configuration(aws)):
         say(warning)
     release.upload_programs(aws)
-    if count > 1 and "from-copy" in foundings.values():
+    if "from-copy" in foundings.values():
         link_epoch.request(aws)
     if growth:
         growth.run(count)
@@ -38,8 +38,8 @@ def deploy(aws: Aws, values: Parameters, before: Stack | None) -> Stack:
         deploy_partition(aws, number, inherited, found[number], foundings.get(number, ""))
     if before and any(values.get(key, old) != old for key, old in before.parameters.items() if key in HOST_SETTINGS):
         say("the hosts are as they were: `deploy replace` gives each the new size or image")
+    link_epoch.begin_if_requested(aws, count)
     if count > 1:
-        link_epoch.begin_if_requested(aws, count)
         wait_for_links(aws, count)
     return first
 

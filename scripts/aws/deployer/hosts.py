@@ -156,7 +156,7 @@ class Cluster:
 
     def link_problem(self, count: int) -> str:
         """Of partition 1, to which all others link. Empty if they do."""
-        links = json.loads(self.leading().run([*OPERATE, "show", "links"]))["rows"]
+        links = json.loads(self.leading().run([*OPERATE, "--partition", "1", "show", "links"]))["rows"]
         up = {link["partition"] for link in links if link["up"]}
         return "; ".join(f"partition {number} has no link" for number in range(2, count + 1) if number not in up)
 

@@ -10,7 +10,7 @@
   deploy replace a|b|c              replaces a host of the exchange; those of partition 2 are 2a, 2b and 2c
   deploy standby REGION             prepares a second region
   deploy promote FirstRegionIsOff=yes [NAME=VALUE…]
-                                    in the second region: creates core from the follower's copy; partitions stay halted
+                                    in the second region: creates core from the follower's copy, halted until you reopen
   deploy delete STACK VENUE         deletes a stack; the name of the venue confirms it
 
 Stacks, in the order of creation: network, core, watch, records, web, edge, feed, stream, second-region.

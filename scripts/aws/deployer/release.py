@@ -227,6 +227,3 @@ def check(file: Path, original: str, venue: Table, values: dict[str, str], packa
                 reason = str(failure).removeprefix(f"{program} check {work}/venue.toml: ")
                 reason = venue_file.relocate(reason, checked, original)
                 raise Failure(reason.replace(f"{work}/venue.toml", f"{file}, as the hosts get it")) from failure
-        demo = tomllib.loads(run(program, "serve", "--print-config"))
-    if public := venue_file.sessions_with_demo_credentials(venue, demo):
-        say(f"warning: these sessions have the demo's credentials, which are public: {', '.join(public)}")

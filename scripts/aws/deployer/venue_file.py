@@ -19,7 +19,7 @@ def read(file: Path) -> tuple[str, Table]:
         text = file.read_text(encoding="utf-8-sig")
         venue = tomllib.loads(text)
     except OSError as error:
-        fix = "name the configuration; `portcullis serve --print-config` prints one to begin with"
+        fix = "name the configuration; docs/examples/empty-venue.toml is one to begin with"
         raise Failure(f"{file}: {error.strerror}\n  fix: {fix}") from error
     except UnicodeError as error:
         raise Failure(f"{file} is not UTF-8\n  fix: save it with that encoding") from error
@@ -68,9 +68,3 @@ def durability_warning(venue: Table) -> str:
         " and trading does not resume when they are replaced\n"
         '  fix: set host.durability = "disk", or see "Durability" in docs/aws.md'
     )
-
-
-def sessions_with_demo_credentials(venue: Table, demo: Table) -> list[str]:
-    keys = ("password_hash", "hmac_key")
-    public = [one[key] for one in demo.get("session", []) for key in keys if key in one]
-    return [str(one.get("comp_id")) for one in venue.get("session", []) if any(one.get(key) in public for key in keys)]

@@ -37,6 +37,8 @@ FIRST, SECOND = "eu-central-1", "eu-west-1"
 MEMBER = "10.9.0.5"
 """A member of the exchange: outside of its network."""
 OPERATE = ["portcullis", "operate", "--data", "/var/lib/portcullis", "--json"]
+PASSWORD = "only-for-this-test"
+"""Of every FIX session. The demo's passwords work only from loopback."""
 ADDED = '\n[[instrument]]\nsymbol = "ADDED"\ntick = "1"\nlot = "1"\nquantity_max = "1"\n'
 
 
@@ -144,7 +146,11 @@ class Deployment:
 
     def create(self):
         """With keys that only this machine has."""
-        demo = run(self.work / "package/usr/bin/portcullis", "serve", "--print-config")
+        program = self.work / "package/usr/bin/portcullis"
+        demo = run(program, "serve", "--print-config").replace("\n[venue]\n", "\n[venue]\nreopen_ms = 0\n")
+        hashed = run(program, "hash-password", input=PASSWORD).strip()
+        demo = re.sub(r"(?m)^password_hash = .*", f'password_hash = "{hashed}"', demo)
+        os.environ["SESSION_SECRET"] = PASSWORD  # For first_trade.py.
         self.venue.write_text(demo + "\n[no_such_table]\n")
         assert self.attempt("files", self.venue) == 1 and not self.cloud.buckets
         os.environ["MEMBER_KEY"] = "the key of a member, 0123456789"
@@ -157,6 +163,7 @@ class Deployment:
         )
         # A busy machine must cause no elections.
         self.venue.write_text(text.replace("stall_ms = 1000", "stall_ms = 20000") + "[cluster]\nelection_ms = 1500\n")
+        self.deploy("files", FOLDER.parent.parent / "docs/examples/empty-venue.toml")
         self.deploy("files", self.venue)
         trial = self.start_trial()
         self.deploy("network")
@@ -223,7 +230,7 @@ class Deployment:
         addresses = self.cloud.stacks[FIRST, "portcullis-core"].outputs
         (hosts,) = [one["OutputValue"].split(",") for one in addresses if one["OutputKey"] == "OrderHosts"]
         self.cloud.region = FIRST
-        venue = {"hosts": [f"{one}:9001" for one in hosts], "session": "WEB1", "password": "text:web1"}
+        venue = {"hosts": [f"{one}:9001" for one in hosts], "session": "WEB1", "password": f"text:{PASSWORD}"}
         accounts = self.cloud.store_secret("accounts", to_toml({"venue": venue}))["ARN"]
         self.deploy("web", "Image=web", "Certificate=arn:aws:acm:c", f"Accounts={accounts}", "Sessions=WEB2")
         task = self.machines.templates[FIRST, "web"].resources("AWS::ECS::TaskDefinition")["OrdersTask"]
@@ -285,6 +292,8 @@ class Deployment:
         self.deploy("promote", "FirstRegionIsOff=yes", "Zones=three", region=SECOND)
         assert self.orders(SECOND) == orders, f"{self.orders(SECOND)} of {orders} orders have arrived"
         instance, leader = self.leader(SECOND)
+        assert "operator" in json.loads(leader.inside(*OPERATE, "status"))["rows"][0]["recovery"]
+        leader.inside(*OPERATE, "reopen")
         trade = leader.inside("/usr/local/sbin/portcullis-aws", "trade", self.machines.address(instance), "9001")
         assert json.loads(trade)["tradeId"] >= 10**12, f"no trade ids were skipped: {trade}"
         assert "--restored" not in self.hosts(SECOND)["a"][1].inside("systemctl", "show", "-pEnvironment", "portcullis")

@@ -32,8 +32,9 @@ from templates import FOLDER
 
 REGION = "eu-central-1"
 ADDED = '[[instrument]]\nsymbol = "GOLD"\npartition = 2\ntick = "1"\nlot = "1"\nquantity_max = "1"\n'
+PASSWORD = "only-for-this-test"
 ACCOUNTS = '[venue]\nhosts = ["10.40.0.11:9001", "10.40.16.11:9001", "10.40.32.11:9001"]\nsession = "WEB1"\n'
-ACCOUNTS += 'password = "text:web1"\n'
+ACCOUNTS += f'password = "text:{PASSWORD}"\n'
 
 
 class Processes:
@@ -176,6 +177,9 @@ def check_records(work):
 def small_venue() -> str:
     small = tomllib.loads(run("portcullis", "serve", "--print-config"))
     small["session"] = [one for one in small["session"] if one["comp_id"] in ("CLIENT1", "WEB1")]
+    for session in small["session"]:  # The demo's passwords work only from loopback.
+        session["password_hash"] = run("portcullis", "hash-password", input=PASSWORD).strip()
+    small["venue"]["reopen_ms"] = 0
     small["limits"] |= {"orders_max": 1024, "pages_max": 256, "trailing_stops_max": 64}
     # A busy machine must cause no elections.
     small["host"] |= {"stall_ms": 20000, "durability": "process"}

@@ -113,6 +113,8 @@ class Model:
                 response = {"cluster": self.view(instance.region)}
             case [_, "operate", *_, "hand-over", name]:
                 self.leader = response = name
+            case [_, "operate", *_, "status"]:
+                response = {"rows": [{"recovery": "operator" if "from-copy" in self.foundings else None}]}
             case [_, "release"]:
                 response = self.releases[instance.id]
             case [_, "upgrade"]:

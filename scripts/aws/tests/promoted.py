@@ -89,7 +89,7 @@ class Regions(linked.Processes):
             data.mkdir(parents=True)
             with mock.patch.object(exchange, "download", lambda key, to: to.write_bytes(files[key])):
                 exchange.unpack_copy(data, partition)
-        return exchange.founding_options(founding, has_partitions=True)
+        return exchange.founding_options(founding)
 
     def shell(self, instance: Instance, script: str) -> tuple[int, str, str]:
         if instance.stack != "second-region":

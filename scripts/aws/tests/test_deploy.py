@@ -34,7 +34,6 @@ PROXIED = VENUE + '[host]\ntrusted_proxies = ["10.40.0.0/16", "2001:db8::/32"]\n
 ACCOUNTS = '[venue]\nhosts = ["10.40.0.11:9001"]\nsession = "WEB1"\npassword = "text:secret"\n'
 CHECK = """#!/bin/sh
 case $1 in
-serve) printf '[[session]]\\nhmac_key = "text:demo"\\n' ;;
 check) ! line=$(grep -n wrong "$2") || { echo "$2: line ${line%%:*}: unknown key wrong" >&2; exit 1; } ;;
 esac
 """
@@ -287,10 +286,6 @@ class Files(Case):
         self.assertNotIn("durability", deploy(after(*READY), "core"))
         deploy(cloud := after(*READY), "files venue.toml", venue=disk.replace("disk", "process"))
         self.assertIn("warning: with durability process", deploy(cloud, "core"))
-
-    def test_the_demos_credentials_cause_a_warning(self):
-        venue = VENUE + '[[session]]\ncomp_id = "BINARY1"\nhmac_key = "text:demo"\n'
-        self.assertIn("which are public: BINARY1\n", deploy(Cloud(Model()), "files venue.toml", venue=venue))
 
     def test_keys_go_to_secrets_manager_and_not_to_the_bucket(self):
         cloud = after("files venue.toml")
@@ -786,8 +781,12 @@ class SecondRegion(Case):
         cloud = after(*STANDBY)
         cloud.machines.failing.add("c")
         self.assertEqual(attempt(cloud, "promote FirstRegionIsOff=yes", SECOND)[0], 1)
-        deploy(cloud, "core", region=SECOND)
+        self.assertIn("the venue is halted", deploy(cloud, "core", region=SECOND))
         self.assertEqual(cloud.machines.foundings, ["empty", "from-copy", "from-copy"])
+
+    def test_a_promotion_says_how_to_reopen(self) -> None:
+        output = deploy(after(*STANDBY), "promote FirstRegionIsOff=yes", region=SECOND)
+        self.assertIn("sudo portcullis operate --data /var/lib/portcullis reopen\n", output)
 
 
 class Verify(Case):

@@ -298,11 +298,11 @@ class Founding(unittest.TestCase):
     def test_a_copy_is_served_as_restored_if_the_release_has_the_option(self) -> None:
         for founding, help_text, expected in [
             ("empty", "--restored", "--first-host"),
-            ("from-copy", "--restored", "--first-host --restored"),
-            ("from-copy", "--halted", "--first-host"),
+            ("from-copy", "--halted --restored", "--first-host --restored --halted"),
+            ("from-copy", "--halted", "--first-host --halted"),
         ]:
             with mock.patch.object(exchange, "run", return_value=help_text), contextlib.redirect_stderr(io.StringIO()):
-                self.assertEqual(exchange.founding_options(founding, has_partitions=False), expected)
+                self.assertEqual(exchange.founding_options(founding), expected)
 
 
 class Export(unittest.TestCase):
