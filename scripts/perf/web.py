@@ -262,9 +262,10 @@ def instruments(bench: Bench, durability: str) -> str:
     return tables.table(["further instruments", "CPU µs per order"], rows)
 
 
-def signed(method: str, path: str, query: str, key: str = "CLIENT1") -> bytes:
+def signed(method: str, path: str, query: str, key: str = "CLIENT1", secret: str | None = None) -> bytes:
+    """By default with the key's secret in the demo."""
     query += f"&recvWindow=60000&timestamp={time.time_ns() // 1000}"
-    signature = hmac.new(key.lower().encode(), query.encode(), "sha256").hexdigest()
+    signature = hmac.new((secret or key.lower()).encode(), query.encode(), "sha256").hexdigest()
     return f"{method} /api/v3/{path}?{query}&signature={signature} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
 
 

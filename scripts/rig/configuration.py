@@ -16,11 +16,19 @@ OWN_GROUPS = f"239.{1 + os.getpid() // 256 % 64}.{os.getpid() % 256}."
 
 
 def demo_configuration(program: Path, *options: str) -> str:
-    return run(program, "serve", "--print-config", *options) + "\n"
+    """Like the built-in demo, it reopens at once after an outage."""
+    text = run(program, "serve", "--print-config", *options) + "\n"
+    return with_replacements(text, {r"^\[venue\].*": r"\g<0>\nreopen_ms = 0"})
 
 
 def hash_password(program: Path, password: str) -> str:
     return run(program, "hash-password", stdin=password)
+
+
+def permit_new_log(data: Path) -> None:
+    """For a single host beyond loopback. Unlike `--first-host`, this file does not stop an earlier release."""
+    data.mkdir(mode=0o700)
+    (data / "create-log").touch()
 
 
 def with_replacements(text: str, replacements: Mapping[str, str]) -> str:

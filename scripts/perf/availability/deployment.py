@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from scripts.rig.cluster import cluster_table, has_three_current_voters
+from scripts.rig.configuration import hash_password, with_settings
 from scripts.rig.haproxy import haproxy_configuration
 from scripts.rig.http import http_get
 from scripts.rig.ports import free_port, free_ports, is_listening
@@ -22,7 +23,7 @@ from ..postgres import Postgres
 from ..processes import Servers, require_daemon, run, wait_for
 from .load import CONNECTIONS_MAX
 from .machines import SERVICES, Loopback, Machines
-from .mix import KEYS
+from .mix import KEYS, SECRET
 
 POLL_INTERVAL_S = 0.1
 # In the order in which every consumer and client lists them.
@@ -83,6 +84,8 @@ class Deployment:
         self.history_orders = history_orders
         self.machines = machines or Loopback()
         self.founder = founder
+        # Once, because all hosts must have the same reference data.
+        self.password_hash = hash_password(programs / "portcullis", SECRET).strip()
         self.services_address = self.machines.address(SERVICES)
         self.postgres = Postgres(servers, own_session=True)
         self.pooler_port = self.start_pooler(pgbouncer)
@@ -157,6 +160,7 @@ class Deployment:
 
     def start_host(self, host: Host) -> Server:
         text = demo.configuration(self.programs, host.fix, host.stream, {"durability": '"disk"'})
+        text = with_settings(text, {"password_hash": f'"{self.password_hash}"'})
         text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{host.http}"')
         text = text.replace('"127.0.0.1', f'"{host.address}')
         if host.address != self.services_address:
@@ -182,9 +186,9 @@ class Deployment:
         port = free_port()
         address = self.machines.address(session)
         hosts = [f"{host.address}:{host.fix}" for host in self.members]
-        text = f'[venue]\nhosts = {hosts}\nsession = "{session}"\npassword = "text:{session.lower()}"\n'
+        text = f'[venue]\nhosts = {hosts}\nsession = "{session}"\npassword = "text:{SECRET}"\n'
         for key in KEYS:
-            text += f'[[key]]\nkey = "{key}"\nsession = "{key}"\nsecret = "text:{key.lower()}"\n'
+            text += f'[[key]]\nkey = "{key}"\nsession = "{key}"\nsecret = "text:{SECRET}"\n'
         options = [
             f"--listen={address}:{port}",
             f"--from={','.join(self.streams)}",

@@ -4,9 +4,11 @@ import itertools
 from collections import deque
 from dataclasses import dataclass
 
-from ..web import signed
+from .. import web
 
 KEYS = [f"CLIENT{number}" for number in range(1, 9)]
+# Of every session and API key. The demo's secrets work neither between machines nor behind a proxy.
+SECRET = "only-for-this-measurement"
 SYMBOL = "symbol=BTCUSD"
 RESTING_PRICE, TRADING_PRICE = 40_000, 50_000
 RESTING_ORDERS = 100
@@ -58,6 +60,10 @@ class Mix:
     def on_success(self, request: Request) -> None:
         if request.rests:
             self.resting.append(request)
+
+
+def signed(method: str, path: str, query: str, key: str) -> bytes:
+    return web.signed(method, path, query, key, SECRET)
 
 
 def order(number: int, key: str, side: str, price: int) -> Request:

@@ -14,6 +14,7 @@ from scripts.rig import fix
 
 from ..availability.deployment import Host
 from ..availability.load import Outcome
+from ..availability.mix import SECRET
 from ..fan_out.wire import FIX_COMP_ID
 from .pauses import Order
 
@@ -84,7 +85,7 @@ class FixClient:
 
     def log_on(self, host: Host) -> None:
         self.session.connect(host.address, host.fix, RESPONSE_TIMEOUT_S)
-        self.session.send("A", f"98=0|108=30|553={FIX_COMP_ID}|554={FIX_COMP_ID.lower()}")
+        self.session.send("A", f"98=0|108=30|553={FIX_COMP_ID}|554={SECRET}")
         self.receive(time.monotonic() + RESPONSE_TIMEOUT_S)
 
     def exchange_order(self, order: FixOrder) -> fix.Message:

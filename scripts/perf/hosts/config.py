@@ -28,6 +28,7 @@ Table = dict[str, Any]
 def common(portcullis: Path, sessions: int, settings: Sequence[str], *, is_realistic: bool = False) -> Table:
     """`settings`: TABLE.KEY=VALUE, where the value is TOML or else text."""
     config = tomllib.loads(run([portcullis, "serve", "--print-config"]))
+    config["venue"]["reopen_ms"] = 0
     config["fix"] |= {"rate_soft": 100_000_000, "rate_hard": 100_000_000}
     config["feed"]["history_mib"] = 256
     config["host"] |= {"preallocate_log": True, "placement": "fused"}

@@ -83,6 +83,7 @@ class Host:
             (r"127\.0\.0\.1:9002", self.address),
             (r"127\.0\.0\.1:900[13]", f"{self.ip}:0"),
             (r"239\.255\.42\.", f"239.{NETWORK}."),
+            (r"^\[venue\]", "[venue]\nreopen_ms = 0"),
             (r'^durability = "disk"', 'durability = "process"'),
             (r"^(stall_ms|logon_ms) = \d+", r"\1 = 60000"),
             (r"^timestamp_tolerance_s = \d+", "timestamp_tolerance_s = 3600"),

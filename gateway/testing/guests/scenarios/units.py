@@ -28,6 +28,7 @@ def venue(guest: Guest, units: list[str]) -> str:
     """One unit for each partition."""
     guest.check(INSTALL)
     configure(guest, partitions=len(units), data=f"/var/lib/portcullis/{len(units)}")
+    guest.check("chown -R portcullis: /var/lib/portcullis")
     try:
         for unit in units:
             guest.check(f"systemctl start {unit}")

@@ -11,6 +11,8 @@ from testbed import STEP_TIMEOUT_S
 from testbed.guest import GUEST_ADDRESS
 
 ADDRESS = (GUEST_ADDRESS, 9001)
+# Of every member. The demo's passwords work only from loopback.
+PASSWORD = "only-for-the-guests"
 BUY, SELL = 1, 2
 CL_ORD_ID, EXEC_ID, ORDER_ID, ORD_STATUS, EXEC_TYPE, TRADE_ID = 11, 17, 37, 39, 150, 527
 NEW, CANCELED, TRADE, ORDER_STATUS = "0", "4", "F", "I"
@@ -22,7 +24,7 @@ class Member(FixClient):
         super().__init__(f"CLIENT{number}")
         self.cl_ord_ids: set[str] = set()
         self.connect(*ADDRESS, STEP_TIMEOUT_S)
-        self.send("A", {98: 0, 108: 3600, 141: "Y", 554: self.comp_id.lower()})
+        self.send("A", {98: 0, 108: 3600, 141: "Y", 554: PASSWORD})
         logon = self.receive()
         require(logon[35] == "A", f"{self.comp_id} got {logon} instead of a Logon")
 

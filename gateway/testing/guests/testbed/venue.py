@@ -5,7 +5,8 @@ import tomllib
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from scripts.rig.configuration import as_toml, demo_configuration
+from scripts.rig.configuration import as_toml, demo_configuration, hash_password, with_settings
+from testbed.fix import PASSWORD
 from testbed.guest import GUEST_ADDRESS, Guest
 
 CONFIG = "/etc/portcullis/venue.toml"
@@ -17,9 +18,11 @@ DEFINE_PAUSE = "exec 4<> <(:); pause() { read -t 0.5 -u 4 || true; }"
 
 
 def configure(guest: Guest, *, partitions: int = 1, sessions: int = 4, feed: str = "socket", **host: object) -> None:
-    """Writes the demo's file with small tables, long timeouts and these keys of `[host]`."""
+    """Writes the demo's file with small tables, long timeouts and these keys of `[host]`. Permits a new log."""
     options = ["--partitions", str(partitions)] if partitions > 1 else []
-    demo = demo_configuration(guest.programs / "portcullis", *options)
+    program = guest.programs / "portcullis"
+    password_hash = hash_password(program, PASSWORD).strip()
+    demo = with_settings(demo_configuration(program, *options), {"password_hash": f'"{password_hash}"'})
     config = tomllib.loads(demo.replace("127.0.0.1", GUEST_ADDRESS))
     config["venue"]["day_end"] = time.strftime("%H:%M", time.gmtime(time.time() + 12 * 3600))
     config["host"] |= {"data": "/data/venue", "stall_ms": 20000, "segment_kib": 4096, **host}
@@ -28,6 +31,8 @@ def configure(guest: Guest, *, partitions: int = 1, sessions: int = 4, feed: str
     config["limits"] |= {"orders_max": 32768}
     config["session"] = config["session"][:sessions]
     guest.write(CONFIG, as_toml(config))
+    data = config["host"]["data"]
+    guest.check(f"install -d --mode=700 {data}; : >{data}/create-log")
 
 
 class Server:
