@@ -4,7 +4,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from actions.records import found_again, reconcile
+from actions.records import found_again, reopen
 from actions.registry import action
 from actions.trading import cross
 from checks import verify
@@ -49,8 +49,7 @@ def restore_backup(world: World) -> None:
     for number in rig.partitions:
         with rig.select(number):
             _restore(world)
-    if len(rig.partitions) > 1:
-        reconcile(world)
+    reopen(world)
     rig.heal()
     known = set(world.trading.trades())
     cross(world)
@@ -87,8 +86,9 @@ def _outrun_backup(world: World) -> None:
 
 def _restore(world: World) -> None:
     rig = world.rig
-    for tool in ("journal", "snapshot"):
-        _run(rig.program, tool, "verify", _backup_of(rig))
+    only = ["--partition", "1"] if world.partition == 1 else []  # The backup lacks the other partition.
+    _run(rig.program, "journal", "verify", *only, _backup_of(rig))
+    _run(rig.program, "snapshot", "verify", _backup_of(rig))
     for host in rig.hosts:
         shutil.rmtree(host.data)
     _backup_of(rig).rename(rig.hosts[0].data)

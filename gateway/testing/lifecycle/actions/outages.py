@@ -12,7 +12,7 @@ from actions.trading import MID, PRICE_STEP, accepted, bid, cross, trade, while_
 from actions.transfers import ROUTES, Instruction, await_arrival, execute, follow, prepare
 from checks import admin, feed, records, transfers, web
 from clients import rest
-from clients.commands import create, partition_transfer, rename_asset
+from clients.commands import change, create, partition_transfer, rename_asset
 from clients.session import ACCEPTED, PARTITION_DOWN
 from expect import eventually, same
 from model.transfers import CREDITED, IN_TRANSIT, RETURNED
@@ -20,6 +20,7 @@ from scripts.rig.failure import require
 from scripts.rig.waiting import wait_for
 from world import World
 
+LONG_OUTAGE_MS = 3_600_000
 OF_TRANSFERS = (transfers.conservation, transfers.states, transfers.recorded_transfers, transfers.recorded_totals)
 
 
@@ -68,6 +69,9 @@ def lose_first_partition(world: World) -> None:
     member, direct, trading = world.member(), world.sessions["DIRECT"], world.model.trading
     offer = replace(bid(world, member.sbe, "ETH-USD", MID + 7 * PRICE_STEP), side="Sell")
     accepted(world, replace(offer, qty=2 * offer.qty))
+    # After `outage_ms`, partition 2 would halt, because the routed sessions cannot cancel.
+    outage_ms = world.model.reference.entities["venue", ""].get("outage_ms")
+    world.execute(change("venue", outage_ms=LONG_OUTAGE_MS))
     with _lost(world):
         sent = _send_into_outage(world)
         to_another_account = replace(sent[0].transfer, reference=world.name("ref-"), payee="1/D1")
@@ -86,6 +90,7 @@ def lose_first_partition(world: World) -> None:
         await_arrival(world, instruction, CREDITED)
     world.settle()
     same("filled over REST", [it.filled for it in trading.orders.values() if it.terms is terms], [terms.qty])
+    world.execute(change("venue", outage_ms=outage_ms))
 
 
 @contextmanager

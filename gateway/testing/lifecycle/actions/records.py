@@ -72,8 +72,8 @@ def disaster_drill(world: World) -> None:
     done = rig.records("rewind", rig.recorder.file)
     rewound = done.stdout.count(f"lost trades: {len(lost)}\n")
     require(done.returncode == 0 and rewound == len(_store_names(rig)), f"{lost}: {done}")
+    warnings = reopen(world)
     if len(rig.partitions) > 1:
-        warnings = reconcile(world)
         require("is lost" in warnings, f"`reopen` does not warn of the lost transfer: {warnings}")
     rig.heal()
     cross(world)
@@ -152,21 +152,33 @@ def _restore(world: World) -> None:
 
 
 def found_again(world: World) -> None:
-    """Starts the selected partition, of whose hosts only the first has data: a restored copy."""
+    """Starts the selected partition, of whose hosts only the first has data: a restored copy. It is halted."""
     rig = world.rig
     world.feed.expect_new_epoch()
-    halted = ["--halted"] if len(rig.partitions) > 1 else []
     for host in rig.hosts:
-        host.start(*halted, *(["--first-host", "--restored"] if host is rig.hosts[0] else []))
+        host.start(*(["--first-host", "--restored"] if host is rig.hosts[0] else []))
     rig.leader()
 
 
-def reconcile(world: World) -> str:
-    """Follows "After a restore" in docs/outages.md. Returns the warnings of `reopen`."""
+def reopen(world: World) -> str:
+    """Ends the halt of a restored venue. Returns the warnings of `reopen`."""
+    rig = world.rig
+    world.admin.channel = "cli"  # The web instances are still down.
+    if len(rig.partitions) > 1:
+        return _reconcile(world)
+
+    def causes_of_recovery() -> str:
+        return str(rig.operate(rig.leader(), "status").get("rows", [{}])[0].get("recovery"))
+
+    wait_for("the halt after a restore", lambda: "operator" in causes_of_recovery())
+    return str(world.execute(market("reopen")).get("warnings"))
+
+
+def _reconcile(world: World) -> str:
+    """Follows "After a restore" in docs/outages.md."""
     rig = world.rig
     sessions = [session for member in world.members for session in (member.fix, member.sbe)]
     notices = [session.restore_notices + 1 for session in sessions]
-    world.admin.channel = "cli"  # The web instances are still down.
     epoch = world.model.reference.entities["venue", ""].get("link_epoch", 1)
     world.execute(change("venue", link_epoch=epoch + 1))
 

@@ -10,7 +10,7 @@ from functools import partial
 from actions.credentials import await_key
 from actions.customers import Customer, trade_as_customers
 from actions.members import replace_member
-from actions.records import found_again
+from actions.records import found_again, reopen
 from actions.registry import steps_for
 from actions.settings import end_day, make_room
 from actions.trading import cross, fill_log, trade, while_trading
@@ -161,6 +161,7 @@ def move_to_second_region(world: World, follower: Process) -> None:
     _change_addresses(rig)
     found_again(world)
     wait_for("three voters", lambda: [member["part"] for member in rig.members(rig.leader())] == ["voter"] * 3)
+    reopen(world)
     rig.heal()
     same("the log id", rig.operate(rig.leader(), "cluster")["cluster"]["logId"], before["logId"])
     verify(world, everything=True)

@@ -26,10 +26,13 @@ NEWER_OPTIONS = ("--secrets-key=", "--history-")
 def start_and_upgrade(world: World, earlier: Path) -> None:
     rig = world.rig
     current = {process: (process.command, process.file.read_text()) for process in [*rig.all_hosts, *rig.consumers]}
+    version = subprocess.check_output([earlier / "portcullis", "--version"], text=True).split()
     for process, ((program, *options), text) in current.items():
+        if {"0.1.0", "0.2.0"} & set(version):
+            process.file.write_text(text.replace("reopen_ms = 0\n", ""))
         if len(rig.partitions) == 1:  # A release with partitions knows all of these.
             options = [option for option in options if not str(option).startswith(NEWER_OPTIONS)]
-            process.file.write_text(NEWER_SETTINGS.sub("", text))
+            process.file.write_text(NEWER_SETTINGS.sub("", process.file.read_text()))
         process.command = [earlier / Path(program).name, *options]
     write_keys(rig.consumer_key, MEMBER_KEY)
 
@@ -54,7 +57,7 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
         with rig.select(number):
             _upgrade_hosts(world, upgrade)
     switch_consumers(world, READ_KEY)
-    if "0.3.0" in subprocess.check_output([earlier / "portcullis", "--version"], text=True).split():
+    if "0.3.0" in version:
         _await_kept_setting(world)
 
 

@@ -76,7 +76,7 @@ def reference_data(world: World) -> None:
         exported = {id_of(kind, fields): comparable(fields) for fields in tables.get(kind.replace("-", "_"), [])}
         expected = world.model.reference.of_kind(kind)
         if kind == "account":  # The export spells out the defaults of a host's file.
-            expected = {name: {"funded": bool(it["deposit"]), "shared": True} | it for name, it in expected.items()}
+            expected = {name: {"funded": True, "shared": True} | it for name, it in expected.items()}
             if world.partition > 1:  # The first deposits belong to partition 1.
                 expected = {name: it | {"deposit": {}} for name, it in expected.items()}
         same(f"export of {kind}", exported, expected)

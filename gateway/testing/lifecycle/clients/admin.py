@@ -97,17 +97,23 @@ class Admin:
         options = ["--dry-run"] if dry_run else ["--request-id", request_id] if request_id else []
         if command.of_venue:
             options += ["--partition", "all"]
+        elif self._must_name_first_partition(command):
+            options += ["--partition", "1"]
         return self.rig.operate(host, *options, *command.words)
 
     def _http(self, command: Command, request_id: str, dry_run: bool) -> Json:
         headers = {"Authorization": f"Bearer {self.token}"} | ({"Idempotency-Key": request_id} if request_id else {})
         route = command.route + ("?dry_run=true" if dry_run else "")
         partition = "all" if command.of_venue else command.partition
-        if partition != 1:
+        if partition != 1 or self._must_name_first_partition(command):
             route += f"{'&' if '?' in route else '?'}partition={partition}"
         status, response = self._exchange(self.rig.proxy.http, route, headers, command.body)
         require((status == 200) == response["ok"], f"{route}: status {status} for {response}")
         return response
+
+    def _must_name_first_partition(self, command: Command) -> bool:
+        """Otherwise these reads cover the whole venue."""
+        return command.label in ("show", "export") and command.partition == 1 and len(self.rig.partitions) > 1
 
     def _exchange(self, port: int, route: str, headers: dict[str, str], body: Json | None) -> tuple[int, Json]:
         method, path = route.split()

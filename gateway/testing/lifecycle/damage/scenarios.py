@@ -81,6 +81,7 @@ def interrupted_copy_is_found(server: Server, sample: Sample) -> None:
     require(not server.try_start(), f"the venue starts without order {last_seq}")
     if "start with --restored" in server.output():
         server.serve("--restored")
+        server.operate("reopen")
         check_service(server, sample, first_lost=first_lost)
     else:
         # A lone small segment looks shortened, and a snapshot may need the missing one.
@@ -102,6 +103,8 @@ def restore_repeats_no_order_id(server: Server, sample: Sample) -> None:
     for options in ([], ["--restored"]):
         sample.install(server)
         server.serve(*options)
+        if options:
+            server.operate("reopen")
         members = Members(server, sample.sbe_version)
         server.operate("cancel session IDLE")  # Frees a slot that is in use in the backup.
         for number in range(20):

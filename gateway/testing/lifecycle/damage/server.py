@@ -57,13 +57,14 @@ class Server(Venue):
         )
         keys = [f"{key} = {value}" for key, value in vars(storage).items() if key != "durability"]
         text = re.sub("segment_kib = .*", "\n".join([*keys, "stall_ms = 60000"]), text)
+        text = re.sub(r"(?m)^reopen_ms = .*\n", "", text).replace("[venue]\n", "[venue]\nreopen_ms = 0\n")
         instrument = {"symbol": SYMBOL, "base": "BTC", "quote": "USD", "tick": "1", "lot": "1"}
         text += toml_table("instrument", instrument | {"quantity_max": "1000", "price_max": "1000"})
         for name, firm in SESSIONS.items():
             session: Json = {"password_hash": PASSWORD_HASH, "message_log": name == "IDLE"}
             if name == "BUYER":
                 session = {"protocol": "sbe", "hmac_key": f"text:{SBE_KEY}"}
-            text += toml_table("account", {"name": name, "firm": firm})
+            text += toml_table("account", {"name": name, "firm": firm, "funded": False})
             text += toml_table("session", session | {"comp_id": name, "account": name, "firm": firm})
         self.host.file.write_text(text)
 

@@ -63,6 +63,8 @@ def follow_remedy(server: Server, sample: Sample, name: str) -> str:
     else:
         raise Failure(f"a refusal without a remedy: {refusal}")
     server.serve()
+    if remedy == "truncated":
+        server.operate("reopen")
     check_service(server, sample, name, first_lost)
     return f"refuses until the file is {remedy}"
 

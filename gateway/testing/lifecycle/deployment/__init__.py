@@ -165,7 +165,8 @@ class Rig:
 
     def links(self, partition: int) -> list[bool]:
         """Whether each link of this partition is up; empty during an election."""
-        return [row["up"] for row in self.operate(self.leader(partition), "show", "links").get("rows", [])]
+        only = ["--partition", "1"] if partition == 1 else []  # Partition 1 would show the whole venue.
+        return [row["up"] for row in self.operate(self.leader(partition), *only, "show", "links").get("rows", [])]
 
     def await_fitness(self, host: Host, unfit: str | None) -> None:
         """Waits until the leader reports this reason why the host must not lead, or none."""
