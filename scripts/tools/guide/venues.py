@@ -78,7 +78,7 @@ class Venue:
         return list(json.loads(self.operate("--json", *options, "show", table))["rows"])
 
     def is_connected(self, comp_id: str) -> bool:
-        return any(row["session"] == comp_id and row["connected"] for row in self.show("sessions"))
+        return any(row["session"] == comp_id and row["connected"] for row in self.show("sessions", "--partition=1"))
 
     def log_tails(self) -> str:
         return "\n".join(f"-- {host}.log\n{process.log_tail()}" for host, process in self.processes.items())
@@ -153,10 +153,10 @@ class Cluster(Venue):
             if not leader or sorted(re.findall(r"(\w) +voter .* current", members)) != sorted(voters):
                 return False
             self.leader = leader[1]
-            is_linked = any(row["up"] for row in self.show("links"))
+            is_linked = any(row["up"] for row in self.show("links", "--partition=1"))
             if "d" not in self.processes:
                 return not is_linked
-            phases = [row["phase"].lower() for row in self.show("instruments", "--partition=all")]
+            phases = [row["phase"].lower() for row in self.show("instruments")]
             return is_linked and phases == ["continuous", "continuous"]
         except Failure:
             return False  # A host rejects commands while it starts, and during an election.
