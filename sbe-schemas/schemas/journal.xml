@@ -1377,7 +1377,7 @@
   </sbe:message>
   <sbe:message name="IsolationDefine" id="173" description="Since rules 18: whether a further partition trades without partition 1">
     <field name="head" id="1" type="CommandHead"/>
-    <field name="haltsDirectSessions" id="2" type="Boolean" description="It begins a recovery even if a direct session is connected"/>
+    <field name="haltsDirectSessions" id="2" type="Boolean" description="It begins a recovery even if a direct session is connected. Since rules 22, null (255): only if a routed session has open orders"/>
   </sbe:message>
   <sbe:message name="LinkCensus" id="174" description="Since rules 18: visits each partition twice, to bound what was available of a balance in between">
     <field name="head" id="1" type="CommandHead"/>

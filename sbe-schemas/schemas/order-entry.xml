@@ -304,7 +304,7 @@
       <validValue name="CapacityReached" description="No room for its price">12</validValue>
       <validValue name="DeadMan" description="The client was silent for as long as it had said">13</validValue>
       <validValue name="OtherOrder" sinceVersion="3" description="Another order of its list has traded, was triggered or has ended">14</validValue>
-      <validValue name="NotCovered" sinceVersion="3" description="When it became active, in a list or without a price, limits or balance did not permit it">15</validValue>
+      <validValue name="NotCovered" sinceVersion="3" description="When it became active, in a list or without a price, limits or balance did not permit it; or a reversal has taken its funds">15</validValue>
       <validValue name="InstrumentChanged" sinceVersion="4" description="Its price or quantity does not exist any more: the instrument has another tick or lot">16</validValue>
       <validValue name="TooManySlices" sinceVersion="5" description="The iceberg exceeds a slice limit that the venue has introduced or lowered">17</validValue>
       <validValue name="TooManyFills" sinceVersion="6" description="It has reached the venue's limit of fills on arrival, or needs more for its minimum quantity">18</validValue>

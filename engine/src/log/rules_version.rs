@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 21;
+pub const RULES_VERSION: u16 = 22;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -339,4 +339,11 @@ conditions! {
     lets_auctions_withhold_rebates: 21,
     /// A waiting request asks again for a resource that it had enough of when the last ask ended.
     renews_spent_resources: 21,
+
+    /// A member's mass action, block and self-trade prevention for a user stay within its firm.
+    keeps_users_in_firms: 22,
+    /// A debt cancels the orders of its account that reserve the asset.
+    cancels_uncovered_orders: 22,
+    /// Without partition 1, a partition with routed orders halts, and times its own reopening.
+    protects_routed_orders: 22,
 }

@@ -1,10 +1,10 @@
 //! Decides when a further partition stops trading because partition 1 is absent.
 //!
-//! Routed members then cannot cancel. Direct ones can, so they keep the partition open unless
-//! `venue.halt_without_first_partition` is set. Called by `outages.rs`.
+//! Routed members then cannot cancel, and direct ones can. [`IsolationRule`] says whose orders count.
+//! Called by `outages.rs`.
 
 use crate::state::engine::Engine;
-use crate::state::recovery::Causes;
+use crate::state::recovery::{Causes, IsolationRule};
 use sbe_schemas::internal::NS_PER_MS;
 
 /// Interval at which the sessions are searched for a connected one.
@@ -37,7 +37,7 @@ impl Isolation {
             return false;
         }
         self.next_search = now + SEARCH_INTERVAL_NS;
-        let may_trade_alone = !engine.recovery.halts_direct_sessions
+        let may_trade_alone = !halts_direct_sessions(engine)
             && (engine.open_orders() == 0 || engine.has_connected_trader());
         if may_trade_alone {
             self.since = now;
@@ -47,7 +47,16 @@ impl Isolation {
 
     /// Whether that cause follows a vain wait for the link at once, so that nothing trades between.
     pub(super) fn follows_start(&self, engine: &Engine) -> bool {
-        let recovery = &engine.recovery;
-        recovery.halts_direct_sessions && !self.has_halted && !recovery.causes.has(Causes::ISOLATED)
+        !self.has_halted
+            && !engine.recovery.causes.has(Causes::ISOLATED)
+            && halts_direct_sessions(engine)
+    }
+}
+
+fn halts_direct_sessions(engine: &Engine) -> bool {
+    match engine.recovery.isolation {
+        IsolationRule::Unattended => false,
+        IsolationRule::RoutedOrders => engine.has_routed_orders(),
+        IsolationRule::Always => true,
     }
 }

@@ -12,6 +12,7 @@ use super::isolation::Isolation;
 use crate::log::Rules;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
+use crate::state::partitions::incarnation::oldest_rules_of_copies;
 use crate::state::recovery::{Causes, OUTAGE_MS_MIN};
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
@@ -26,7 +27,7 @@ const DRAIN_NS: u64 = 100 * NS_PER_MS;
 /// How a process with a real clock detects outages.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct OutagePolicy {
-    /// `serve --halted`.
+    /// `serve --halted`, or a log that was restored.
     pub starts_halted: bool,
     /// The timeline of the log, if it may have lost commands whose reports were sent.
     pub shortened_timeline: Option<u32>,
@@ -75,13 +76,20 @@ impl OutageWatch {
         *self = Self { policy: self.policy, ..Self::default() };
         let Some(policy) = &mut self.policy else { return Causes::NONE };
         let starts_halted = std::mem::take(&mut policy.starts_halted);
+        let has_orders = awaits_cancels(engine);
         match leader_contact {
             Some(contact) => {
                 let silence_ns = now.saturating_sub(contact + policy.slack_ns);
-                causes_after(engine, silence_ns, silence_ns > LINK_TIMEOUT_NS)
+                let is_outage = has_orders && silence_ns >= engine.recovery.outage_ns();
+                causes_after(
+                    engine,
+                    Silence { is_outage, has_unlinked: silence_ns > LINK_TIMEOUT_NS },
+                )
             }
             None => {
-                let causes = causes_after(engine, now.saturating_sub(engine.now()), true);
+                let silence_ns = now.saturating_sub(engine.now());
+                let is_outage = has_orders && silence_ns >= engine.recovery.outage_ns();
+                let causes = causes_after(engine, Silence { is_outage, has_unlinked: true });
                 if starts_halted { causes.with(Causes::OPERATOR) } else { causes }
             }
         }
@@ -124,9 +132,12 @@ impl OutageWatch {
     fn on_silence(&mut self, engine: &Engine, silence_ns: u64) -> Causes {
         let Some(policy) = self.policy else { return Causes::NONE };
         let silence_ns = silence_ns.saturating_sub(policy.slack_ns);
-        let was_unlinked = silence_ns > LINK_TIMEOUT_NS;
-        self.has_lost_links |= was_unlinked;
-        let causes = causes_after(engine, silence_ns, was_unlinked).without(self.begun);
+        let has_unlinked = silence_ns > LINK_TIMEOUT_NS;
+        self.has_lost_links |= has_unlinked;
+        // An order that has waited in a socket must not trade in another partition either.
+        let has_orders = engine.open_orders() != 0 || may_have_routed_orders(engine);
+        let is_outage = has_orders && silence_ns >= engine.recovery.outage_ns();
+        let causes = causes_after(engine, Silence { is_outage, has_unlinked }).without(self.begun);
         self.begun = self.begun.with(causes);
         if causes != Causes::NONE {
             self.unlinked_since = None;
@@ -137,7 +148,8 @@ impl OutageWatch {
     }
 
     pub(super) fn outage_ends(&self, engine: &Engine) -> Option<u64> {
-        Some(self.reachable_since? + engine.recovery.reopen_ns() + self.drain_ns)
+        let reopen_ns = if awaits_cancels(engine) { engine.recovery.reopen_ns() } else { 0 };
+        Some(self.reachable_since? + reopen_ns + self.drain_ns)
     }
 
     /// The next change of the causes. The engine must have applied all earlier ones.
@@ -168,6 +180,15 @@ impl OutageWatch {
             }
             return is_over.then(|| Causes::LINK.end());
         }
+        if recovery.causes.has(Causes::ISOLATED) && partitions.lacks_first() {
+            // The time for cancels begins when partition 1 is back.
+            self.reachable_since = None;
+            let owes_time = engine.rules.protects_routed_orders()
+                && recovery.reopen_ms != 0
+                && engine.open_orders() != 0;
+            let begins = owes_time && !recovery.causes.has(Causes::OUTAGE);
+            return begins.then(|| Causes::OUTAGE.begin());
+        }
         if recovery.causes.has(Causes::OUTAGE) {
             self.reachable_since.get_or_insert(now);
             let is_over = self.outage_ends(engine).is_some_and(|ends| now >= ends);
@@ -177,21 +198,36 @@ impl OutageWatch {
     }
 }
 
-/// `was_unlinked`: partition 1 may have queued cancels meanwhile.
-fn causes_after(engine: &Engine, silence_ns: u64, was_unlinked: bool) -> Causes {
-    let awaits_link = was_unlinked && engine.partitions.number != FIRST;
-    let is_outage = silence_ns >= engine.recovery.outage_ns() && may_have_open_orders(engine);
+/// A time in which this partition has committed nothing.
+#[derive(Clone, Copy)]
+struct Silence {
+    /// It was too long for the orders that are open.
+    is_outage: bool,
+    /// Partition 1 may have queued cancels meanwhile.
+    has_unlinked: bool,
+}
+
+fn causes_after(engine: &Engine, Silence { is_outage, has_unlinked }: Silence) -> Causes {
+    let awaits_link = has_unlinked && engine.partitions.number != FIRST;
     match (awaits_link, is_outage) {
-        (true, true) if engine.recovery.reopen_ms != 0 => Causes::LINK.with(Causes::OUTAGE),
-        (true, _) => Causes::LINK,
+        (true, true) => Causes::LINK.with(Causes::OUTAGE),
+        (true, false) => Causes::LINK,
         (false, true) => Causes::OUTAGE,
         (false, false) => Causes::NONE,
     }
 }
 
-/// Partition 1 does not know the orders of the others, and members cancel those through it.
-fn may_have_open_orders(engine: &Engine) -> bool {
-    let has_relayed = engine.partitions.links.iter().any(|link| link.received.count != 0);
+/// Whether members need time to cancel. Each partition gives them that for its own orders, except
+/// that one under earlier rules relies on partition 1.
+fn awaits_cancels(engine: &Engine) -> bool {
     engine.open_orders() != 0
-        || engine.partitions.number == FIRST && engine.recovery.reopen_ms != 0 && has_relayed
+        || may_have_routed_orders(engine)
+            && !oldest_rules_of_copies(engine).protects_routed_orders()
+}
+
+/// Partition 1 does not know the orders of the others, and members cancel those through it.
+fn may_have_routed_orders(engine: &Engine) -> bool {
+    engine.partitions.number == FIRST
+        && engine.recovery.reopen_ms != 0
+        && engine.partitions.links.iter().any(|link| link.received.count != 0)
 }

@@ -12,6 +12,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::by_instrument::OrdersByInstrument;
 use crate::state::orders::table::Owner;
+use crate::state::sessions::session::{Session, firm_of_user};
 use crate::state::tasks::Scope;
 use sbe_schemas::types::{Side, TimeInForce};
 
@@ -19,6 +20,7 @@ use sbe_schemas::types::{Side, TimeInForce};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum SessionGroup {
     User(u32),
+    UserOfFirm { firm: u32, user: u32 },
     Firm(u32),
     DropCopies(u32),
     Customers(u32),
@@ -37,7 +39,7 @@ pub(crate) struct Lookups {
     pub(crate) symbols: OrderedMap<[u8; 16], InstrumentIndex>,
     pub(crate) comp_ids: OrderedMap<[u8; 24], SessionIndex>,
     pub(crate) sessions: Groups<SessionGroup>,
-    /// For every scope but `Everyone`.
+    /// For every scope but `Everyone` and `Reserving`. User 0 has no `UserOfFirm`.
     pub(crate) owners: Groups<Scope>,
     pub(crate) orders: OrdersByInstrument,
     /// Slots of the orders that end with a phase.
@@ -69,8 +71,8 @@ impl Lookups {
     pub(crate) fn resize(&mut self, limits: &Limits) {
         self.symbols.reserve(limits.instruments_max);
         self.comp_ids.reserve(limits.sessions_max);
-        self.sessions.reserve(3 * limits.sessions_max);
-        self.owners.reserve(4 * owners_max(limits));
+        self.sessions.reserve(4 * limits.sessions_max);
+        self.owners.reserve(5 * owners_max(limits));
         self.orders.resize(limits);
         self.auction_orders.reserve(limits.orders_max);
         self.quoted_sides.grow(limits.sessions_max, limits.orders_max);
@@ -105,6 +107,9 @@ impl Engine {
         let lookups = &mut self.lookups;
         lookups.comp_ids.insert(s.comp_id, at);
         lookups.sessions.set(SessionGroup::User(s.user), at.0, is_member);
+        let firm = firm_of_user(s.firm);
+        let user = s.user;
+        lookups.sessions.set(SessionGroup::UserOfFirm { firm, user }, at.0, is_member);
         lookups.sessions.set(SessionGroup::Firm(s.firm), at.0, is_member);
         if s.is_drop_copy {
             lookups.sessions.set(SessionGroup::DropCopies(s.firm), at.0, is_member);
@@ -114,7 +119,10 @@ impl Engine {
         }
         let mut from = 0;
         while let Some(owner) = lookups.owners.member_from(Scope::Session(at), from) {
-            lookups.owners.set(Scope::User(s.user), owner, is_member);
+            lookups.owners.set(Scope::User(user), owner, is_member);
+            if user != 0 {
+                lookups.owners.set(Scope::UserOfFirm { firm, user }, owner, is_member);
+            }
             from = owner + 1;
         }
     }
@@ -126,6 +134,14 @@ impl Engine {
         let firm = Scope::Firm(self.risk.accounts().get(account).firm);
         for scope in [Scope::Session(session), user, Scope::Account(account), firm] {
             self.lookups.owners.set(scope, owner, true);
+        }
+        let Session { firm, user, .. } = self.sessions[session];
+        if user != 0 {
+            self.lookups.owners.set(
+                Scope::UserOfFirm { firm: firm_of_user(firm), user },
+                owner,
+                true,
+            );
         }
     }
 

@@ -4,6 +4,7 @@
 //! Since rules 17. `partition/outages.rs` decides when a recovery begins and ends, and
 //! `rules/market/recovery.rs` applies that.
 
+use crate::log::Rules;
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
@@ -11,11 +12,14 @@ use crate::state::market::instrument::is_call;
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Phase, PhaseCode};
+use sbe_schemas::types::{Boolean, BooleanCode, Phase, PhaseCode};
 use std::collections::BTreeMap;
 
 /// Default of `venue.outage_ms`.
 pub const OUTAGE_MS_DEFAULT: u32 = 5000;
+
+/// Default of `venue.reopen_ms`. An engine has 0 until its log says otherwise.
+pub const REOPEN_MS_DEFAULT: u32 = 30_000;
 
 /// Smallest `venue.outage_ms`. An idle thread sleeps for a tenth of it.
 pub const OUTAGE_MS_MIN: u32 = 100;
@@ -95,6 +99,49 @@ impl Causes {
     }
 }
 
+/// When a further partition halts without partition 1: `venue.halt_without_first_partition`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum IsolationRule {
+    /// `false`: if it has open orders, and no direct session is connected.
+    Unattended,
+    /// The key is absent: also if a routed session has open orders. Since rules 22.
+    RoutedOrders,
+    /// `true`.
+    Always,
+}
+
+/// The null value of a `Boolean`.
+const ABSENT: BooleanCode = BooleanCode(u8::MAX);
+
+impl IsolationRule {
+    /// The rule for a value of the key.
+    pub const fn of_key(halts: Option<bool>) -> Self {
+        match halts {
+            Some(false) => Self::Unattended,
+            None => Self::RoutedOrders,
+            Some(true) => Self::Always,
+        }
+    }
+
+    /// The command that sets it.
+    pub fn define(self) -> j::IsolationDefine {
+        let halts_direct_sessions = match self {
+            Self::Unattended => Boolean::False.into(),
+            Self::RoutedOrders => ABSENT,
+            Self::Always => Boolean::True.into(),
+        };
+        j::IsolationDefine { halts_direct_sessions, ..Message::ZERO }
+    }
+
+    pub(crate) fn of_command(define: &j::IsolationDefine, rules: Rules) -> Self {
+        match define.halts_direct_sessions.known() {
+            Some(Boolean::True) => Self::Always,
+            None if rules.protects_routed_orders() => Self::RoutedOrders,
+            _ => Self::Unattended,
+        }
+    }
+}
+
 /// The last start on a log that may have lost commands.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
@@ -119,8 +166,7 @@ pub(crate) struct Recovery {
     pub(crate) causes: Causes,
     pub(crate) outage_ms: u32,
     pub(crate) reopen_ms: u32,
-    /// `venue.halt_without_first_partition`.
-    pub(crate) halts_direct_sessions: bool,
+    pub(crate) isolation: IsolationRule,
     /// No timer fires, although the time advances.
     pub(crate) holds_timers: bool,
     pub(crate) calls: BTreeMap<InstrumentIndex, ReopeningCall>,
@@ -132,7 +178,7 @@ impl Default for Recovery {
             causes: Causes::NONE,
             outage_ms: OUTAGE_MS_DEFAULT,
             reopen_ms: 0,
-            halts_direct_sessions: false,
+            isolation: IsolationRule::Unattended,
             holds_timers: false,
             calls: BTreeMap::new(),
         }
@@ -166,8 +212,7 @@ impl Recovery {
     }
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
-        let Self { causes, outage_ms, reopen_ms, halts_direct_sessions: _, holds_timers, calls } =
-            self;
+        let Self { causes, outage_ms, reopen_ms, isolation: _, holds_timers, calls } = self;
         w.u8(causes.0);
         w.u32(*outage_ms);
         w.u32(*reopen_ms);
@@ -186,7 +231,7 @@ impl Recovery {
             causes: Causes(r.u8()?),
             outage_ms: r.u32()?,
             reopen_ms: r.u32()?,
-            halts_direct_sessions: false,
+            isolation: IsolationRule::Unattended,
             holds_timers: r.flag()?,
             calls: BTreeMap::new(),
         };
@@ -206,6 +251,16 @@ impl Recovery {
 #[inline]
 pub fn causes_of(engine: &Engine) -> Causes {
     engine.recovery.causes
+}
+
+/// The value of `venue.reopen_ms` that is in effect.
+pub fn reopen_ms_of(engine: &Engine) -> u32 {
+    engine.recovery.reopen_ms
+}
+
+/// The rule for an absence of partition 1 that is in effect.
+pub fn isolation_rule_of(engine: &Engine) -> IsolationRule {
+    engine.recovery.isolation
 }
 
 /// Whether an instrument (number minus 1) is in a reopening call, or will be.

@@ -6,7 +6,6 @@ use crate::snapshot::{
     Counts, Header, Parts, Reader, SNAPSHOT_MAGIC, SNAPSHOT_VERSION, Section, Sizes, SnapshotError,
     Writer,
 };
-use crate::state::book::Identity;
 use crate::state::engine::{Engine, Venue};
 use crate::state::indices::SessionIndex;
 use crate::state::market::instrument::Instrument;
@@ -301,9 +300,7 @@ impl Engine {
         })?;
         parts.section(Section::Owners, |r| self.owners.load(r, counts))?;
         for owner in self.owners.all() {
-            let user = self.sessions[owner.session].user;
-            let firm = self.risk.accounts().get(owner.account).firm;
-            self.books.add_owner(Identity { account: owner.account, user, firm });
+            self.books.add_owner(self.identity_of(owner.session, owner.account));
         }
         parts.section(Section::Slots, |r| self.books.load_slots(r, counts))?;
         // The limit may have been higher before.

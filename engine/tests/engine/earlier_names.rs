@@ -1,4 +1,4 @@
-//! Deprecated methods that have code of their own. `scripts/api` checks the former paths.
+//! Deprecated methods that have code of their own.
 #![allow(deprecated, reason = "they are the subject")]
 
 #[test]

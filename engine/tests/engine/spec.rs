@@ -124,6 +124,8 @@ rules! {
     the_first_thing_said_against_a_replace_is_the_answer
     what_is_due_at_one_instant_happens_in_order
     who_is_one_and_the_same
+    a_user_belongs_to_its_firm
+    a_debt_cancels_the_orders_that_it_uncovers
     a_recovery_takes_only_cancels
     an_auction_trades_within_its_range
     a_market_order_has_a_collar_in_a_call

@@ -1671,7 +1671,8 @@ sbe_messages! {
     pub struct IsolationDefine = 173, 41 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
-        /// It begins a recovery even if a direct session is connected.
+        /// It begins a recovery even if a direct session is connected. Since rules 22, null (255):
+        /// only if a routed session has open orders.
         halts_direct_sessions: BooleanCode => haltsDirectSessions,
     }
 

@@ -192,7 +192,7 @@ sbe_enums! {
         /// Another order of its list has traded, was triggered or has ended. Since version 3.
         OtherOrder = 14,
         /// When it became active, in a list or without a price, limits or balance did not permit
-        /// it. Since version 3.
+        /// it; or a reversal has taken its funds. Since version 3.
         NotCovered = 15,
         /// Its price or quantity does not exist any more: the instrument has another tick or lot.
         /// Since version 4.

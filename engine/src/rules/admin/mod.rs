@@ -127,7 +127,10 @@ impl Engine {
                     controls.needs_approval == Boolean::True.into();
                 AdminResult::Done
             }
-            j::LedgerReverse::TEMPLATE_ID => done(self.on_ledger_reverse(command.get())),
+            j::LedgerReverse::TEMPLATE_ID => {
+                let cancelled = self.on_ledger_reverse(command.get(), sink);
+                done(cancelled.map(|count| self.count_affected(count)))
+            }
             j::ApprovalSet::TEMPLATE_ID => done(self.on_approval_set(command.get())),
             _ if !self.rules.tracks_approvals() => return None,
             j::DailyLimitSet::TEMPLATE_ID => done(self.on_daily_limit(command.get())),
@@ -233,10 +236,10 @@ impl Engine {
         commit.result.known().unwrap_or(AdminResult::OutOfRange)
     }
 
-    /// Counts an order that the current request cancels.
-    pub(crate) fn count_affected(&mut self) {
+    /// Counts orders that the current request cancels.
+    pub(crate) fn count_affected(&mut self, orders: u32) {
         if let Some(request) = self.current_admin_request() {
-            request.affected += 1;
+            request.affected += orders;
         }
     }
 

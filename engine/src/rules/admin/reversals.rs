@@ -1,10 +1,12 @@
 //! Reverses a ledger entry, once: a returned payment, a chargeback or a mistake.
 //!
 //! The command repeats the entry, since of an old one the engine has only a hash. It is booked even
-//! if the debited account is suspended or no longer has the amount.
+//! if the debited account is suspended or no longer has the amount. A debt cancels the orders that it
+//! uncovers: `orders/uncovered.rs`.
 
 use super::approvals::Need;
 use super::gate::Flow;
+use crate::log::output::Output;
 use crate::state::admin::approvals::Approvable;
 use crate::state::admin::ledger::Posting;
 use crate::state::admin::references::reversal;
@@ -16,21 +18,26 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, LedgerKind};
 
 impl Engine {
+    /// Returns the number of orders that it cancels in this partition.
     pub(super) fn on_ledger_reverse(
         &mut self,
         command: &j::LedgerReverse,
-    ) -> Result<(), AdminResult> {
+        sink: &mut Output<'_>,
+    ) -> Result<u32, AdminResult> {
         let posting = check_reversal(self, command)?;
         let need = Need::Limits { asset: posting.asset, amount: posting.amount };
         let permit = self.request_permit(Approvable::Reverse(*command), need)?;
         // The money returns as available, also if it left through a hold.
         self.move_money(&Posting { amount: -posting.amount, hold: Box::default(), ..posting });
         self.admin.note_reversal(text(&command.reference), &posting, self.seq);
-        if let Some(account) = posting.to {
-            self.share_debt(BalanceKey { account, asset: posting.asset });
-        }
         self.consume_permit(permit);
-        Ok(())
+        let Some(account) = posting.to else { return Ok(0) };
+        let key = BalanceKey { account, asset: posting.asset };
+        if key.available(self) >= 0 {
+            return Ok(0);
+        }
+        self.share_debt(key);
+        Ok(self.cancel_uncovered_orders(key, sink))
     }
 }
 

@@ -9,7 +9,7 @@ use crate::state::admin::trading::PhaseFacts;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::market::instrument::is_call;
-use crate::state::recovery::{Causes, ReopeningCall};
+use crate::state::recovery::{Causes, IsolationRule, ReopeningCall};
 use crate::state::tasks::UncrossPrices;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, Phase, PhaseReason};
@@ -22,7 +22,7 @@ impl Engine {
     }
 
     pub(crate) fn on_isolation_define(&mut self, define: &j::IsolationDefine) -> AdminResult {
-        self.recovery.halts_direct_sessions = define.halts_direct_sessions == Boolean::True.into();
+        self.recovery.isolation = IsolationRule::of_command(define, self.rules);
         AdminResult::Done
     }
 

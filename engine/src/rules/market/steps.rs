@@ -48,7 +48,7 @@ impl Engine {
             change.next =
                 if has_exits || self.books.has_quoted_stops(instrument.0) { 0 } else { slot.0 };
             self.tasks_mut().restepping = Some(change);
-            self.count_affected();
+            self.count_affected(1);
             let cause = CancelCause::InstrumentChanged;
             return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }

@@ -1,9 +1,11 @@
 //! Makes the debt of a funded account count in every partition. Since rules 17.
 //!
 //! A debt moves to partition 1, which announces it. Until it is paid, the others reject withdrawals
-//! of the account, and send on what becomes available of the asset. Next: `funds.rs`.
+//! of the account, and send on what becomes available of the asset. Each partition that cannot pay cancels
+//! the orders that reserve the asset. Next: `funds.rs`.
 
 use super::funds::{mantissa, wide};
+use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::funds::{BalanceKey, sharing_peers};
@@ -54,11 +56,14 @@ impl Engine {
         }
     }
 
-    pub(super) fn on_link_debt(&mut self, debt: &j::LinkDebt) {
+    pub(super) fn on_link_debt(&mut self, debt: &j::LinkDebt, sink: &mut Output<'_>) {
         let Some(Resource::Funds(key)) = Resource::find(self, &debt.balance) else { return };
         let owed = mantissa(debt.amount);
         self.set_debt(key, (owed > 0).then_some(owed));
         self.settle_debt(key);
+        if self.partitions.funds.debts.get(&key).is_some_and(|unpaid| *unpaid > 0) {
+            self.cancel_uncovered_orders(key, sink);
+        }
     }
 
     /// Follows each change of a watched balance.

@@ -114,7 +114,12 @@ impl Engine {
         }
     }
 
-    pub(super) fn on_link_funds(&mut self, sender: u8, funds: &j::LinkFunds) {
+    pub(super) fn on_link_funds(
+        &mut self,
+        sender: u8,
+        funds: &j::LinkFunds,
+        sink: &mut Output<'_>,
+    ) {
         let is_return = funds.is_return == Boolean::True.into();
         let Some(resource) = self.credited_resource(&funds.balance, is_return) else {
             if !is_return {
@@ -139,6 +144,10 @@ impl Engine {
             }
             if amount < 0 {
                 self.announce_debt(key);
+            }
+            // Until all moves are restated, a balance says nothing.
+            if amount < 0 && !self.is_reconciling() && key.available(self) < 0 {
+                self.cancel_uncovered_orders(key, sink);
             }
         }
     }

@@ -225,7 +225,7 @@ impl Engine {
         }
         match command.template {
             j::LinkCredit::TEMPLATE_ID => self.on_link_credit(sender, command.get()),
-            j::LinkFunds::TEMPLATE_ID => self.on_link_funds(sender, command.get()),
+            j::LinkFunds::TEMPLATE_ID => self.on_link_funds(sender, command.get(), sink),
             j::ReferenceClaim::TEMPLATE_ID => _ = self.on_reference_claim(command.get()),
             j::LinkAsk::TEMPLATE_ID => {
                 self.partitions.debits.vacant_seq = Some(self.seq);
@@ -238,7 +238,7 @@ impl Engine {
                 self.on_link_census(command.get());
             }
             j::LinkVolume::TEMPLATE_ID => self.on_link_volume(sender, command.get()),
-            j::LinkDebt::TEMPLATE_ID => self.on_link_debt(command.get()),
+            j::LinkDebt::TEMPLATE_ID => self.on_link_debt(command.get(), sink),
             j::LinkPosition::TEMPLATE_ID => self.on_link_position(command.get()),
             j::LinkHandover::TEMPLATE_ID => self.on_link_handover(command.get(), sink),
             j::LinkHalt::TEMPLATE_ID => self.on_link_halt(sender, command.get(), sink),

@@ -16,6 +16,7 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::cl_ord_ids::Entry;
 use crate::state::orders::lists::ListRole;
 use crate::state::orders::table::{Order, Owner};
+use crate::state::sessions::session::firm_of_user;
 use crate::state::tasks::{Held, MassResponse, Scope};
 use crate::state::units::Ticks;
 use sbe_schemas::types::{CancelCause, OrdStatus, SelfTrade, SelfTradeScope, Side};
@@ -178,12 +179,8 @@ impl Engine {
         account: u32,
         mode: SelfTrade,
     ) -> Option<(Identity, SelfTradeScope)> {
-        let session_state = &self.sessions[session];
-        let firm = self.risk.accounts().get(account).firm;
-        (mode != SelfTrade::Allow).then_some((
-            Identity { account, user: session_state.user, firm },
-            session_state.self_trade_scope,
-        ))
+        let scope = self.sessions[session].self_trade_scope;
+        (mode != SelfTrade::Allow).then(|| (self.identity_of(session, account), scope))
     }
 
     pub(super) fn pending_cancel_in(&mut self, path: Path) -> Option<PendingCancel> {
@@ -281,7 +278,7 @@ impl Engine {
     fn job_spares(&self, job: &Job, order: &Order) -> bool {
         let firm = self.cancelling_hub_firm(&job.work, &job.origin.requester);
         !self.is_seen_by(firm, Entry::Open(order.slot()))
-            || matches!(job.work, Work::Mass(mass) if self.is_spared(order, mass.cause))
+            || matches!(job.work, Work::Mass(mass) if self.is_spared(order, &mass))
     }
 
     /// Whether this is an order of the day, in a slot that an unfinished end of day will still check.
@@ -294,7 +291,12 @@ impl Engine {
         match scope {
             Scope::Session(selected) => selected == session,
             Scope::User(user) => user == self.sessions[session].user,
+            Scope::UserOfFirm { firm, user } => {
+                let own = &self.sessions[session];
+                firm == firm_of_user(own.firm) && user == own.user
+            }
             Scope::Account(selected) => selected == account,
+            Scope::Reserving(key) => key.account == account,
             Scope::Firm(firm) => firm == self.risk.accounts().get(account).firm,
             Scope::Everyone => true,
         }

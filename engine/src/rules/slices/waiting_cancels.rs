@@ -29,6 +29,10 @@ impl Engine {
     #[cold]
     pub(super) fn cancel_waiting_orders(&mut self, work: &Work) {
         let Some(filter) = work.cancels() else { return };
+        // A waiting order has reserved nothing, and is checked when it enters.
+        if matches!(filter.scope, Scope::Reserving(_)) {
+            return;
+        }
         let hub_firm = self.cancelling_hub_firm(work, self.context.requester());
         let mut waits = std::mem::take(&mut self.partitions.waiting.waits);
         let candidates = match filter.scope {

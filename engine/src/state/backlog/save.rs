@@ -10,6 +10,7 @@ use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::table::Order;
+use crate::state::partitions::funds::BalanceKey;
 use crate::state::request_context::Requester;
 use crate::state::request_kind::Numbering;
 use crate::state::saved_messages::{load_message, save_message};
@@ -192,6 +193,8 @@ impl Engine {
             2 => Scope::User(r.u32()?),
             3 => Scope::Account(r.u32()?),
             4 => Scope::Firm(r.u32()?),
+            5 => Scope::UserOfFirm { firm: r.u32()?, user: r.u32()? },
+            6 => Scope::Reserving(BalanceKey { account: r.u32()?, asset: r.u32()? }),
             _ => return Err(r.wrong("an unknown code")),
         };
         let instrument = InstrumentIndex::from_number(r.u32()?);
@@ -286,6 +289,8 @@ fn save_mass(w: &mut Writer<'_>, mass: &Mass) {
         Scope::User(user) => words(w, &[2, user]),
         Scope::Account(account) => words(w, &[3, account]),
         Scope::Firm(firm) => words(w, &[4, firm]),
+        Scope::UserOfFirm { firm, user } => words(w, &[5, firm, user]),
+        Scope::Reserving(BalanceKey { account, asset }) => words(w, &[6, account, asset]),
     }
     words(w, &[instrument.map_or(0, InstrumentIndex::number), owner, affected]);
     w.bytes(&[side.map_or(0, Side::code), cause.code()]);

@@ -273,6 +273,12 @@ impl Engine {
         connected.any(|session| !session.is_drop_copy || acts_for_others(session))
     }
 
+    /// Whether a session that can cancel only through partition 1 has an order here.
+    pub(crate) fn has_routed_orders(&self) -> bool {
+        let mut sessions = (0..self.sessions.len() as u32).map(SessionIndex);
+        sessions.any(|at| self.sessions[at].is_remote && self.orders_of(at).next().is_some())
+    }
+
     /// Whether this is partition 1, and the session is routed.
     #[inline]
     pub(crate) fn is_routed_here(&self, session: SessionIndex) -> bool {

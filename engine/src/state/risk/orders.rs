@@ -18,6 +18,11 @@ struct Reduction {
 }
 
 impl Risk {
+    /// The asset that an order pays with; `None`: the instrument has no assets.
+    pub(crate) fn asset_spent(&self, instrument: u32, side: Side) -> Option<u32> {
+        self.instruments[instrument as usize].pair.map(|pair| pair.spent(side))
+    }
+
     /// Adds an order that was checked and accepted.
     pub fn take(&mut self, exposure: &Exposure) {
         self.change(&exposure.with_qty(Lots::ZERO), exposure);

@@ -341,7 +341,7 @@ impl Oracle {
     pub(super) fn is_own(&self, arriving: &Order, resting: &Order) -> bool {
         match self.sessions[arriving.session].scope {
             SelfTradeScope::Account => arriving.account == resting.account,
-            SelfTradeScope::User => arriving.user == resting.user,
+            SelfTradeScope::User => arriving.user == resting.user && arriving.firm == resting.firm,
             SelfTradeScope::Firm => arriving.firm == resting.firm,
         }
     }

@@ -275,7 +275,7 @@ impl Generator {
         let mut c = j::MassAction { action: MassActionType::Unblock.into(), ..j::MassAction::ZERO };
         let (scope, target) = match block.whom {
             Whom::Session(at) => (MassActionScope::Session, at as u32 + 1),
-            Whom::User(user) => (MassActionScope::User, user),
+            Whom::User(user) | Whom::UserOfFirm { user, .. } => (MassActionScope::User, user),
             Whom::Firm(firm) => (MassActionScope::Firm, firm),
             Whom::Account(at) => {
                 (c.account, c.firm) = (text(ACCOUNTS[at].0), ACCOUNTS[at].1.into());
@@ -289,6 +289,7 @@ impl Generator {
             let may = match block.whom {
                 Whom::Session(session) => session == *at,
                 Whom::User(number) => number == user,
+                Whom::UserOfFirm { .. } => block.whom == Whom::UserOfFirm { user, firm },
                 Whom::Firm(number) => number == firm,
                 Whom::Account(account) => ACCOUNTS[account].1 == firm,
                 Whom::Everyone => false,

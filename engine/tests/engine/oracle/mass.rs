@@ -11,7 +11,12 @@ use sbe_schemas::types::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Whom {
     Session(usize),
+    /// In every firm.
     User(u32),
+    UserOfFirm {
+        user: u32,
+        firm: u32,
+    },
     Account(usize),
     Firm(u32),
     Everyone,
@@ -57,7 +62,9 @@ impl Oracle {
         let unknown = MassRejReason::UnknownTarget;
         match c.scope.known() {
             Some(MassActionScope::Session) if own(session as u32 + 1) => Ok(Whom::Session(session)),
-            Some(MassActionScope::User) if own(s.user) => Ok(Whom::User(s.user)),
+            Some(MassActionScope::User) if own(s.user) => {
+                Ok(Whom::UserOfFirm { user: s.user, firm: s.firm })
+            }
             Some(MassActionScope::Firm) if own(s.firm) => Ok(Whom::Firm(s.firm)),
             Some(MassActionScope::Account) => {
                 let mine = c.firm.get() == 0 || c.firm.get() == s.firm;
@@ -118,7 +125,11 @@ impl Oracle {
             // Only the operator can remove the operator's blocks. The operator can also remove
             // those of members.
             MassActionType::Unblock => {
-                self.blocks.retain(|b| b.whom != whom || (b.by_operator && !by_operator));
+                let is_named = |other: Whom| match other {
+                    Whom::UserOfFirm { user, .. } if whom == Whom::User(user) => true,
+                    _ => other == whom,
+                };
+                self.blocks.retain(|b| !is_named(b.whom) || (b.by_operator && !by_operator));
             }
             _ => {}
         }
@@ -182,6 +193,9 @@ impl Oracle {
         match whom {
             Whom::Session(at) => at == session,
             Whom::User(user) => self.sessions[session].user == user,
+            Whom::UserOfFirm { user, firm } => {
+                self.sessions[session].user == user && self.sessions[session].firm == firm
+            }
             Whom::Account(at) => at == account,
             Whom::Firm(firm) => self.accounts[account].firm == firm,
             Whom::Everyone => true,
@@ -194,7 +208,7 @@ impl Oracle {
         let is = |whom: Whom| self.blocks.iter().any(|b| b.whom == whom);
         [
             is(Whom::Session(session)) || is(Whom::Everyone),
-            is(Whom::User(user)),
+            is(Whom::User(user)) || is(Whom::UserOfFirm { user, firm }),
             is(Whom::Account(account)),
             is(Whom::Firm(firm)),
         ]

@@ -28,9 +28,9 @@ pub(crate) const STEPS: [(i64, i64); 3] =
 /// Name, firm and whether it is funded.
 pub(crate) const ACCOUNTS: [(&str, u32, bool); 4] =
     [("MAIN", 1, true), ("HOUSE", 1, false), ("MAIN", 2, false), ("FUND", 2, true)];
-/// Account, user and firm of each session.
+/// Account, user and firm of each session. Both firms have a user 11.
 pub(crate) const SESSIONS: [(&str, u32, u32); 4] =
-    [("MAIN", 11, 1), ("HOUSE", 11, 1), ("MAIN", 31, 2), ("FUND", 41, 2)];
+    [("MAIN", 11, 1), ("HOUSE", 11, 1), ("MAIN", 11, 2), ("FUND", 41, 2)];
 pub(crate) const ASSETS: [&str; 2] = ["BASE", "QUOTE"];
 
 /// Commands for every definition, and four logons.

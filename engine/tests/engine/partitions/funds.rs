@@ -70,7 +70,7 @@ pub(super) fn entry(reference: &str, asset: &str, amount: i128) -> j::LedgerPost
     }
 }
 
-fn reversal(deposit: &j::LedgerPost) -> j::LedgerReverse {
+pub(crate) fn reversal(deposit: &j::LedgerPost) -> j::LedgerReverse {
     let j::LedgerPost { reference, asset, to_account, to_firm, kind, .. } = *deposit;
     j::LedgerReverse {
         reference,

@@ -1,10 +1,10 @@
 //! Members cannot cancel because a disk hangs, or because partition 1 is absent.
 
 use super::rig::{DIRECT, Rig, TIMEOUT, buy};
-use super::venue::{boolean, routed_venue};
+use super::venue::routed_venue;
 use crate::common::commands::{cancel, order};
 use engine::log::simulated::Faults;
-use engine::state::recovery::{Causes, causes_of};
+use engine::state::recovery::{Causes, IsolationRule, causes_of};
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{CommandFlags, CommandHead, Side};
@@ -55,7 +55,8 @@ fn no_order_that_came_while_a_disk_hung_trades_afterwards() {
             }
             rig.venue.hosts[hanging].partition.log_mut().hangs = false;
             rig.venue.settle();
-            assert!(causes_of(rig.venue.engine(hanging)).has(Causes::OUTAGE));
+            // The bid is in the last partition.
+            assert!(causes_of(rig.venue.engine(usize::from(partitions) - 1)).has(Causes::OUTAGE));
             rig.venue.run(REOPEN_MS + 200);
             assert!(!has_traded(&rig), "{partitions} partitions, {hanging}, {delay_ms} ms");
             sell(&mut rig, "after");
@@ -77,7 +78,7 @@ fn a_slow_write_halts_nothing() {
 }
 
 #[test]
-fn a_partition_without_direct_sessions_takes_only_cancels_until_the_first_reopens() {
+fn a_partition_without_direct_sessions_takes_only_cancels_until_members_have_had_their_time() {
     let mut rig = with_bid(2);
     rig.venue.stop_for(0, 8 * NS_PER_S);
     rig.venue.run(4900);
@@ -86,7 +87,7 @@ fn a_partition_without_direct_sessions_takes_only_cancels_until_the_first_reopen
     rig.sell_there("too late");
     rig.venue.crash(1, 0);
     rig.venue.settle();
-    assert_eq!(causes(&rig), [Causes::OUTAGE, Causes::ISOLATED]);
+    assert_eq!(causes(&rig), [Causes::NONE, Causes::OUTAGE]);
     sell(&mut rig, "quick");
     rig.expect(3, &["reason=Halted"]);
     rig.send(1, |head| j::CancelOrder {
@@ -100,13 +101,10 @@ fn a_partition_without_direct_sessions_takes_only_cancels_until_the_first_reopen
 }
 
 #[test]
-fn a_direct_session_trades_on_unless_the_venue_halts_it() {
-    for halts in [false, true] {
+fn a_direct_session_trades_against_routed_orders_only_if_the_venue_says_so() {
+    for (key, halts) in [(Some(false), false), (None, true), (Some(true), true)] {
         let mut rig = with_bid(2);
-        rig.venue.send(
-            1,
-            &j::IsolationDefine { halts_direct_sessions: boolean(halts), ..Message::ZERO },
-        );
+        rig.venue.send(1, &IsolationRule::of_key(key).define());
         let head = rig.venue.next(1, DIRECT).unwrap();
         rig.venue.send(1, &buy(head, "logs on", 2));
         rig.venue.stop_for(0, 8 * NS_PER_S);
@@ -114,12 +112,12 @@ fn a_direct_session_trades_on_unless_the_venue_halts_it() {
         rig.sell_there("alone");
         assert_eq!(has_traded(&rig), !halts);
 
-        // Routed orders wait for partition 1, and a resend still gets the state of its order.
+        // Members get time to cancel, and a resend still gets the state of its order.
         rig.venue.settle();
-        sell(&mut rig, "quick");
-        rig.expect(3, &[if halts { "reason=Halted" } else { "reason=103" }]);
+        rig.buy(3, "quick", 2);
+        rig.expect(3, if halts { &["reason=Halted"] } else { &["ExecutionReportNew"] });
         rig.send(1, |head| buy(CommandHead { flags: CommandFlags::POSS_RESEND, ..head }, "bid", 2));
-        rig.expect(1, &["ExecutionReportStatus"]);
+        rig.expect(1, if halts { &["ExecutionReportStatus"] } else { &["Trade", "Status"] });
         rig.venue.run(REOPEN_MS);
         assert_eq!(causes(&rig), [Causes::NONE; 2]);
     }
@@ -131,10 +129,42 @@ fn the_operator_can_reopen_a_partition_for_the_rest_of_one_absence() {
     for _ in 0..2 {
         rig.venue.is_cut[1] = true;
         rig.venue.run(TIMEOUT + 5200);
-        assert_eq!(causes(&rig)[1], Causes::ISOLATED);
-        rig.venue.send(1, &Causes::ISOLATED.end());
+        let halt = Causes::ISOLATED.with(Causes::OUTAGE);
+        assert_eq!(causes(&rig)[1], halt);
+        rig.venue.send(1, &halt.end());
         rig.venue.run(6000);
         assert_eq!(causes(&rig)[1], Causes::NONE);
         rig.venue.settle();
     }
+}
+
+#[test]
+fn direct_sessions_trade_on_among_themselves_and_the_first_reopens_at_once() {
+    let mut rig = with_bid(2);
+    rig.venue.send(1, &IsolationRule::RoutedOrders.define());
+    rig.send(1, |head| j::CancelOrder {
+        instrument: 2.into(),
+        ..cancel(head, "c", "bid", Side::Buy)
+    });
+    rig.expect(1, &["ExecutionReportCanceled"]);
+    let head = rig.venue.next(1, DIRECT).unwrap();
+    rig.venue.send(1, &buy(head, "direct", 2));
+    rig.venue.stop_for(0, 8 * NS_PER_S);
+    rig.venue.run(7000);
+    assert_eq!(causes(&rig)[1], Causes::NONE);
+    rig.venue.settle();
+    assert_eq!(causes(&rig), [Causes::NONE; 2]);
+}
+
+#[test]
+fn the_time_for_cancels_ends_with_the_last_open_order() {
+    let mut rig = with_bid(1);
+    rig.venue.stop_for(0, 8 * NS_PER_S);
+    rig.venue.settle();
+    assert_eq!(causes_of(rig.venue.engine(0)), Causes::OUTAGE);
+    rig.send(1, |head| j::CancelOrder {
+        instrument: 2.into(),
+        ..cancel(head, "c", "bid", Side::Buy)
+    });
+    assert_eq!(causes_of(rig.venue.engine(0)), Causes::NONE);
 }

@@ -2,7 +2,7 @@
 
 mod back_pressure;
 mod fencing;
-mod funds;
+pub(crate) mod funds;
 mod handovers;
 mod ids;
 mod isolation;

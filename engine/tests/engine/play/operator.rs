@@ -18,6 +18,7 @@
 //! operator: limits fills=2 trailing=4 reserve=50 steps=1  the limits of §11
 //! operator: permit session=1 | firm=7 [instruments=ACME,BTC | instruments=] [not=market,ioc,aon,iceberg]
 //! operator: deposit 100 USD to 7/MAIN | withdraw 100 USD from 7/MAIN
+//! operator: book 100 USD to 7/MAIN as REFERENCE | reverse 100 USD to 7/MAIN as REFERENCE
 //! operator: cancel | block | kill | unblock session=1 | user=9 | account=7/MAIN | firm=7 | everyone
 //!     [of ACME] [buys | sells]
 //! ```
@@ -25,13 +26,14 @@
 use super::Play;
 use super::terms::{ns, phase_of, time_of_day_ns};
 use crate::common::event_text::mantissa;
-use engine::Event;
+use engine::log::admin_request::{Change, encode};
 use engine::state::recovery::Causes;
+use engine::{Commands, Event};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    Allocation, BandAction, Boolean, CommandHead, Decimal8, MassActionScope, MassActionType,
-    OrderTerms, Phase, Side,
+    Allocation, BandAction, Boolean, CommandHead, Decimal8, LedgerKind, MassActionScope,
+    MassActionType, OrderTerms, Phase, Side,
 };
 
 impl Play {
@@ -121,6 +123,7 @@ impl Play {
             "fees" => self.rig.send(&fees(&arguments[1..])),
             "permit" => self.permit(&arguments[1..]),
             "deposit" | "withdraw" => self.transfer(&arguments),
+            "book" | "reverse" => self.book_deposit(&arguments),
             "bust" => self.rig.send(&j::TradeBust {
                 head: CommandHead::ZERO,
                 trade_id: arguments[1].parse::<u64>().unwrap().into(),
@@ -252,6 +255,31 @@ impl Play {
             amount: Decimal8::new(sign * mantissa(arguments[1])),
             ..j::Transfer::ZERO
         })
+    }
+
+    /// Books or reverses a deposit with a reference, which needs an admin request.
+    fn book_deposit(&mut self, arguments: &[&str]) -> Vec<Event> {
+        let (firm, to_account) = self.account(arguments[4]);
+        let deposit = j::LedgerPost {
+            reference: fill_text(arguments[6].as_bytes()).unwrap(),
+            asset: fill_text(arguments[2].as_bytes()).unwrap(),
+            amount: decimal(arguments[1]),
+            kind: LedgerKind::Deposit.into(),
+            to_firm: firm.into(),
+            to_account,
+            ..Message::ZERO
+        };
+        let mut step = Change::default();
+        if arguments[0] == "book" {
+            step.push(&deposit);
+        } else {
+            step.push(&crate::partitions::funds::reversal(&deposit));
+        }
+        let request_id = fill_text(arguments.concat().as_bytes()).unwrap();
+        let request = j::AdminRequest { request_id, ..Message::ZERO };
+        let run = encode(CommandHead::for_admin_ticket(1), Some(&request), &[step]).concat();
+        let events = Commands::new(&run).flat_map(|slot| self.rig.send_slot(slot));
+        events.filter(|event| event.get::<j::AdminFinished>().is_none()).collect()
     }
 
     /// `7/MAIN` is an account of firm 7; `MAIN` one of the firm whose client uses it.

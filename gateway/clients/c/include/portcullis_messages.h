@@ -210,7 +210,8 @@ enum pc_msg_cancel_cause {
   PC_MSG_CANCEL_CAUSE_DEAD_MAN = 13,
   // Another order of its list has traded, was triggered or has ended
   PC_MSG_CANCEL_CAUSE_OTHER_ORDER = 14,
-  // When it became active, in a list or without a price, limits or balance did not permit it
+  // When it became active, in a list or without a price, limits or balance did not permit it; or a
+  // reversal has taken its funds
   PC_MSG_CANCEL_CAUSE_NOT_COVERED = 15,
   // Its price or quantity does not exist any more: the instrument has another tick or lot
   PC_MSG_CANCEL_CAUSE_INSTRUMENT_CHANGED = 16,

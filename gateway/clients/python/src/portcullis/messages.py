@@ -113,7 +113,8 @@ class CancelCause(_codec.OpenEnum):
     DEAD_MAN = 13
     # Another order of its list has traded, was triggered or has ended
     OTHER_ORDER = 14
-    # When it became active, in a list or without a price, limits or balance did not permit it
+    # When it became active, in a list or without a price, limits or balance did not permit it; or a
+    # reversal has taken its funds
     NOT_COVERED = 15
     # Its price or quantity does not exist any more: the instrument has another tick or lot
     INSTRUMENT_CHANGED = 16
