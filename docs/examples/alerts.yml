@@ -143,7 +143,7 @@ groups:
             A partition is in recovery, and accepts only cancels.
             {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
             {{- with $labels.cause }} Cause: {{ . }}.{{ end }}
-          remedy: "If the cause is `operator`, run `portcullis operate reopen`. `outage` ends by itself after `venue.reopen_ms`. For the others, start and link all partitions."
+          remedy: "If the cause is `operator`, repeat what a restore has lost, and run `portcullis operate reopen`. `outage` ends by itself after `venue.reopen_ms`. For the others, start and link all partitions."
       - alert: AuctionExtended
         expr: >-
           count by (job, partition) (portcullis_problem{kind="AuctionExtended"})
@@ -156,7 +156,7 @@ groups:
             $labels.job $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
-          remedy: "Check the price with `portcullis operate --partition all show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`."
+          remedy: "Check the price with `portcullis operate show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`."
       - alert: ApprovalOverdue
         expr: >-
           count by (job, partition) (portcullis_problem{kind="ApprovalOverdue"})
@@ -794,20 +794,6 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Check the space and the speed of its disk."
-      - alert: OperatorKeyIsPublic
-        expr: >-
-          count without (kind, severity, subject) (portcullis_problem{kind="OperatorKeyIsPublic"})
-        labels: { severity: warning }
-        annotations:
-          summary: >-
-            Other hosts can reach the web gateway, and a key with operator rights is a sample.
-            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
-            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
-            {{- with printf "count by (subject) (portcullis_problem{kind='OperatorKeyIsPublic',subject!='',job=%q,instance=%q,partition=%q})"
-            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
-            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
-            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
-          remedy: "Remove the key from the `--accounts` file, or give it a secret of its own and no `demo`. No restart is needed."
       - alert: ApiKeyIsUnusable
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="ApiKeyIsUnusable"})

@@ -405,7 +405,6 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="WebNearlyFull",kind="WebNearlyFull",severity="warning",subject="limit 1"}', values: 1x6 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="WebEvictsConnections",kind="WebEvictsConnections",severity="warning",subject="limit 1"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="RequestLogLosesLines",kind="RequestLogLosesLines",severity="warning",subject="x"}', values: 1x1 stale }
-      - { series: 'portcullis_problem{job="j",instance="a",partition="OperatorKeyIsPublic",kind="OperatorKeyIsPublic",severity="warning",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ApiKeyIsUnusable",kind="ApiKeyIsUnusable",severity="warning",subject="x"}', values: 1x6 stale }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing",partition="CertificateExpires"}', eval_time: 1m,
@@ -612,9 +611,6 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="RequestLogLosesLines"}', eval_time: 1m,
           exp_samples: [{ labels: 'ALERTS{alertname="RequestLogLosesLines",job="j",instance="a",partition="RequestLogLosesLines",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="RequestLogLosesLines"}', eval_time: 2m }
-      - { expr: 'ALERTS{alertstate="firing",partition="OperatorKeyIsPublic"}', eval_time: 1m,
-          exp_samples: [{ labels: 'ALERTS{alertname="OperatorKeyIsPublic",job="j",instance="a",partition="OperatorKeyIsPublic",severity="warning",alertstate="firing"}', value: 1 }] }
-      - { expr: 'ALERTS{alertstate="firing",partition="OperatorKeyIsPublic"}', eval_time: 2m }
       - { expr: 'ALERTS{alertstate="firing",partition="ApiKeyIsUnusable"}', eval_time: 299s }
       - { expr: 'ALERTS{alertstate="firing",partition="ApiKeyIsUnusable"}', eval_time: 6m,
           exp_samples: [{ labels: 'ALERTS{alertname="ApiKeyIsUnusable",job="j",instance="a",partition="ApiKeyIsUnusable",severity="warning",alertstate="firing"}', value: 1 }] }

@@ -80,7 +80,6 @@ fn print_valid(
     let is_first_start = !config.host.data.join("journal").exists();
     let mut warnings = config.warnings(utc_now_ns(), is_first_start);
     warnings.extend(config.passed_expiries(utc_now_ns()));
-    warnings.extend(config.isolation_warning());
     warnings.extend(config.certificates().ok().flatten().and_then(|loaded| loaded.warning()));
     // Only a warning: the file may be meant for another host.
     let mut warn = |ConfigError { key, problem, fix, .. }| {

@@ -3,6 +3,7 @@
 //! In each of them CLIENT3 has sent two messages, and has a bid for 5 ACME at 1 in the book.
 
 mod administered;
+mod defaults;
 
 use engine::log::RULES_VERSION;
 use serde_json::Value;

@@ -30,18 +30,31 @@ pub struct VenueSubscriber {
     /// Packets that name no channel of a partition.
     unreadable: u64,
     compares_orders: bool,
+    watches_silence: bool,
 }
 
 impl VenueSubscriber {
     /// The limits apply to each partition.
     pub fn new(limits: SubscriberLimits) -> Self {
-        Self { limits, partitions: BTreeMap::new(), unreadable: 0, compares_orders: false }
+        Self {
+            limits,
+            partitions: BTreeMap::new(),
+            unreadable: 0,
+            compares_orders: false,
+            watches_silence: false,
+        }
     }
 
     /// See [`Subscriber::compare_snapshot_orders`].
     pub fn compare_snapshot_orders(&mut self) {
         self.compares_orders = true;
         self.partitions.values_mut().for_each(Subscriber::compare_snapshot_orders);
+    }
+
+    /// See [`Subscriber::watch_for_silence`]. Each partition has the default limit.
+    pub fn watch_for_silence(&mut self) {
+        self.watches_silence = true;
+        self.partitions.values_mut().for_each(|subscriber| subscriber.watch_for_silence(None));
     }
 
     /// Passes a packet to the subscriber of its channel. `listen` also gets that partition's number.
@@ -82,6 +95,9 @@ impl VenueSubscriber {
             let mut subscriber = Subscriber::new(self.limits);
             if self.compares_orders {
                 subscriber.compare_snapshot_orders();
+            }
+            if self.watches_silence {
+                subscriber.watch_for_silence(None);
             }
             subscriber
         })

@@ -57,8 +57,7 @@ impl Hosts {
     pub(crate) fn start(&mut self, configs: &[Config]) -> anyhow::Result<()> {
         for (host, config) in configs.iter().enumerate() {
             std::fs::write(self.data(host).with_extension("toml"), config.text())?;
-            self.processes
-                .push(self.serve(host, host == 0 && configs.len() > 1 && !self.are_partitions)?);
+            self.processes.push(self.serve(host, host == 0)?);
         }
         Ok(())
     }

@@ -68,7 +68,6 @@ DELAYS_S: dict[str, int | None] = {
     "WebNearlyFull": 300,
     "WebEvictsConnections": 0,
     "RequestLogLosesLines": 0,
-    "OperatorKeyIsPublic": 0,
     "ApiKeyIsUnusable": 300,
     # End of the generated part.
 }

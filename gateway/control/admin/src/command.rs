@@ -20,7 +20,7 @@ pub enum Command {
     Create(Kind, Fields),
     /// Changes the given fields, `status` included. A null restores the default.
     Set(Key, Fields),
-    /// Creates or replaces every entity in these tables, which are laid out as in a TOML file.
+    /// Creates or changes every entity in these tables, which are laid out as in a TOML file.
     Apply(Fields),
     /// Creates the entities in these tables or changes the given fields, and raises the limits to fit.
     Import(Fields),
@@ -62,7 +62,7 @@ pub enum Command {
     Reopen(Reopen),
 }
 
-/// Ends the recovery after `serve --halted`, or shortens that after an outage.
+/// Ends the recovery after a restore or `serve --halted`, or shortens that after an outage.
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Reopen {}

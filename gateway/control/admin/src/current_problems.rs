@@ -176,7 +176,11 @@ impl TradingHealth {
     /// `now` is the log's time.
     pub fn problems(&self, now: u64) -> Vec<Problem> {
         let mut found = Vec::new();
-        for cause in self.recovery.names() {
+        // The time for cancels that follows an isolation is no second problem.
+        let is_isolated = self.recovery.has(Causes::ISOLATED);
+        let causes =
+            if is_isolated { self.recovery.without(Causes::OUTAGE) } else { self.recovery };
+        for cause in causes.names() {
             let mut text = format!("recovery ({cause}): only cancels are accepted");
             if let (Causes::OUTAGE, Some(ends)) = (self.recovery, self.outage_ends) {
                 let seconds = ends.saturating_sub(now).div_ceil(NS_PER_S);

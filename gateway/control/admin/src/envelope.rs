@@ -5,8 +5,9 @@
 
 use crate::command::Command;
 use crate::entity::fields_of;
+use crate::inspect::{Search, Subject};
 use crate::request::{Caller, Paging, Query};
-use crate::state_table::StateTable;
+use crate::state_table::{StateTable, TableName};
 use serde::{Deserialize, Serialize, Serializer};
 
 /// A request to a venue. It has no `Debug`, because it can contain secrets.
@@ -105,6 +106,25 @@ impl Request {
 }
 
 impl Operation {
+    /// Whether it is a read of which each partition has only a part. Unless the caller names a
+    /// partition, it covers all. Links and audit trails are those of one partition.
+    pub fn covers_venue_by_default(&self) -> bool {
+        let is_shared = |table: &str| table.split_whitespace().next() != Some("links");
+        match self {
+            Self::Show(table, _) => table.name != TableName::Links,
+            Self::Export(page) => page.has_balances,
+            Self::Query(
+                Query::Show(table, _)
+                | Query::Search(Search { subject: Subject::State(table), .. }),
+            ) => is_shared(table),
+            Self::Query(query) => {
+                matches!(query, Query::Export | Query::Ledger(_) | Query::Request(_))
+            }
+            Self::Words(line) => line.trim_start().strip_prefix("show ").is_some_and(is_shared),
+            Self::Command(_) | Self::Venue(_) => false,
+        }
+    }
+
     fn is_command(&self) -> bool {
         match self {
             Self::Command(_) => true,

@@ -15,8 +15,6 @@ pub enum Property {
     Decimal,
     /// A host under earlier rules rejects it.
     Since(u32),
-    /// `apply` keeps its value if a table omits it.
-    Kept,
     /// The role `market-operations` may set it.
     Operational,
     /// It decides what needs an approval, so only an administrator may set it.
@@ -116,7 +114,6 @@ pub fn field_newer_than(rules: u32, kind: Kind, entity: &Fields) -> Option<&'sta
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::entity::CREDENTIALS;
 
     #[test]
     fn the_properties_agree_with_the_schema() {
@@ -126,8 +123,6 @@ mod tests {
                 if description.contains("a decimal") || description.contains("decimals") {
                     assert!(Decimal.is_of(kind, &name), "{name}");
                 }
-                let is_lasting = name == "status" || CREDENTIALS.contains(&&*name);
-                assert!(!is_lasting || Kept.is_of(kind, &name), "{name}");
             }
         }
     }

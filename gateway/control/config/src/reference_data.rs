@@ -15,6 +15,7 @@ use engine::partition::reference_data::{AS_KNOWN, AS_KNOWN_OR_UNFUNDED, BY_CALEN
 use engine::state::admin::calendar::{FIRST_GROUP, SCHEDULE_LINES_MAX};
 use engine::state::market::instrument::NARROW_TICKS_MAX;
 use engine::state::market::timetable::LINES_MAX;
+use engine::state::recovery::{OUTAGE_MS_DEFAULT, REOPEN_MS_DEFAULT};
 use engine::state::risk::assets::NAME_BYTES_MAX;
 use sbe_schemas::Amount;
 use sbe_schemas::header::{Message, fill_text};
@@ -443,6 +444,15 @@ impl Config {
             },
             ..j::AccountDefine::ZERO
         })
+    }
+
+    /// The command for `outage_ms` and `reopen_ms`.
+    pub fn define_recovery(&self) -> j::RecoveryDefine {
+        j::RecoveryDefine {
+            outage_ms: self.venue.outage_ms.unwrap_or(OUTAGE_MS_DEFAULT).into(),
+            reopen_ms: self.venue.reopen_ms.unwrap_or(REOPEN_MS_DEFAULT).into(),
+            ..Message::ZERO
+        }
     }
 
     /// An account can only join a plan that exists. It keeps the name if the plan ends.

@@ -364,12 +364,21 @@ fn a_number_that_must_be_a_string_is_shown_in_quotes() {
 }
 
 #[test]
-fn unfunded_accounts_and_missing_rates_are_warned_of() {
-    let warnings =
-        |more: &str| Config::parse(&format!("{DEMO}{more}"), "x.toml").unwrap().warnings(0, false);
-    assert_eq!(warnings(""), [""; 0]);
-    assert!(warnings("[[account]]\nfirm = 1\nname = 'FREE'")[0].contains("account 1/FREE"));
-    let tiers = "[[instrument]]\nsymbol = 'X'\nbase = 'BTC'\nquote = 'IDR'\ntick = '1'\nlot = '1'\nquantity_max = '1'\nprice_max = '9'\n\
-                 [[fee_tier]]\nvolume_min = '90000000000'\nmaker_ppm = 0\ntaker_ppm = 0\n[[asset]]\nname = 'USD'\nrate = '1'";
-    assert!(warnings(tiers)[0].contains("without a rate: IDR"));
+fn the_gateway_knows_every_secret_of_the_demo() {
+    use argon2::{Argon2, PasswordVerifier, password_hash::phc::PasswordHash};
+    let mut secrets = Vec::new();
+    for session in Config::demo().session {
+        let secret = session.comp_id.to_lowercase();
+        if let Some(hash) = &session.password_hash {
+            let hash = PasswordHash::new(hash).unwrap();
+            Argon2::default().verify_password(secret.as_bytes(), &hash).unwrap();
+        } else {
+            assert_eq!(session.hmac_key, Some(format!("text:{secret}")));
+        }
+        secrets.push(secret);
+    }
+    secrets.sort();
+    let mut known = acceptors::auth::demo::DEMO_SECRETS;
+    known.sort_unstable();
+    assert_eq!(secrets, known);
 }

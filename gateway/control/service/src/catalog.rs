@@ -172,7 +172,7 @@ impl Catalog {
         self.rules = self.rules.max(rules);
         // A further partition takes only the first settings from its file.
         let is_copy = self.fixed.config.is_further_partition() && self.store.file_digest.is_some();
-        let runs =
+        let mut runs =
             if is_alone && !is_copy { self.merge_alone(engine, rules, now)? } else { Vec::new() };
         // No client gets in before these runs have been applied, so their result is published now.
         let uses_file = !runs.is_empty() || self.store.file_digest.is_none();
@@ -184,6 +184,13 @@ impl Catalog {
         let venue = merged.get(&Key::new(Kind::Venue, "")).unwrap_or_default();
         let auctions_wait_for_operator =
             venue.get(crate::auctions::WAIT_FOR_OPERATOR).and_then(serde_json::Value::as_bool);
+
+        // They precede the file, and the end of a recovery that this term begins with.
+        if is_alone && let Some(step) = self.step_to_defaults(engine) {
+            let Header { request, description, .. } = self.fixed.defaults_header();
+            runs.splice(..0, encode(head(MERGE_TICKET), Some(&request), &[description, step]));
+        }
+        self.warn_of_sessions_without_account();
 
         partition.set_calendar(calendar, &lines);
         partition.begin_term(now, runs);

@@ -110,6 +110,7 @@ impl Core {
             let error = format!("this command needs the role {}", json!(command.role()));
             return self.forbid(parsed, author, error).await;
         }
+        self.check_payout(command, &author).await?;
         let fixed = Arc::clone(&self.fixed);
         let original = Arc::clone(parsed);
         let prepare = move || -> Handled<_> {

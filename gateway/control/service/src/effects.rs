@@ -56,6 +56,7 @@ impl Core {
         if !response.ok || response.repeated {
             return Ok(response);
         }
+        let uncovered = self.orders_uncovered_by(command).await?;
         let command = command.clone();
         let effects =
             self.on_engine(move |catalog, engine| effects(&command, &catalog.store.names, engine));
@@ -67,12 +68,16 @@ impl Core {
             }
             lines.push(sentences.join(". "));
         }
+        if uncovered != 0 {
+            lines
+                .push(format!("cancels {uncovered} open orders that the balance no longer covers"));
+        }
         if lines.is_empty() {
             return Ok(response);
         }
         let mut data = response.data.clone().unwrap_or_default();
         data["effects"] = json!(lines);
-        Ok(Response { data: Some(data), ..response })
+        Ok(Response { data: Some(data), affected: response.affected + uncovered, ..response })
     }
 
     async fn describe_balance_after(&self, change: &BalanceChange) -> Handled<String> {

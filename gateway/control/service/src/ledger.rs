@@ -75,8 +75,22 @@ pub(super) fn plan_reversal(
         let fix = format!("transfer them back with from_partition={partition} and a new reference");
         return Err((AdminResult::Invalid, format!("the funds have left this partition; {fix}")));
     }
-    let post = ledger_post(entry, names).map_err(|error| (result_of(&error), error.to_string()))?;
-    let reverse = j::LedgerReverse {
+    let reverse =
+        reversal_of(entry, names).map_err(|error| (result_of(&error), error.to_string()))?;
+    let mut planned = Planned::default();
+    let preview = preview(engine, Some(author), planned.step.push(&reverse));
+    let preview = preview.expect("a reversal has a dry run");
+    planned.warnings = match preview.logged_result().expect("it is the engine's") {
+        AdminResult::Done => preview.warnings,
+        AdminResult::AlreadyBooked => vec!["it is reversed already".into()],
+        result => return Err(reversal_rejection(result)),
+    };
+    Ok(planned)
+}
+
+pub(crate) fn reversal_of(entry: &LedgerEntry, names: &Names) -> anyhow::Result<j::LedgerReverse> {
+    let post = ledger_post(entry, names)?;
+    Ok(j::LedgerReverse {
         head: post.head,
         reference: post.reference,
         hold: post.hold,
@@ -87,16 +101,7 @@ pub(super) fn plan_reversal(
         from_firm: post.from_firm,
         to_firm: post.to_firm,
         kind: post.kind,
-    };
-    let mut planned = Planned::default();
-    let preview = preview(engine, Some(author), planned.step.push(&reverse));
-    let preview = preview.expect("a reversal has a dry run");
-    planned.warnings = match preview.logged_result().expect("it is the engine's") {
-        AdminResult::Done => preview.warnings,
-        AdminResult::AlreadyBooked => vec!["it is reversed already".into()],
-        result => return Err(reversal_rejection(result)),
-    };
-    Ok(planned)
+    })
 }
 
 fn reversal_rejection(result: AdminResult) -> Rejection {

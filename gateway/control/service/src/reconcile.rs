@@ -16,8 +16,8 @@ use app::operator::COMMAND_TIMEOUT;
 use config::planning::draft::Draft;
 use config::planning::file::HostFile;
 use config::planning::store::{Document, fields};
-use engine::Engine;
 use engine::log::admin_request;
+use engine::{Engine, Rules};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
@@ -42,6 +42,15 @@ struct Followed {
     has_inherited_setting: bool,
 }
 
+/// The last call of [`Core::apply_defaults`] by this leader.
+#[derive(Default)]
+struct DefaultsCheck {
+    /// The version of the catalog, and the rules.
+    state: Option<(u64, Rules)>,
+    /// Set if it has left something.
+    retry_due: Option<u64>,
+}
+
 impl Core {
     /// Follows the log, and merges the file or ends approvals when that is due.
     pub(crate) async fn reconcile(&self) {
@@ -52,6 +61,7 @@ impl Core {
         let mut keys_due = 0;
         let mut expiry_due = 0;
         let mut setting_due = 0;
+        let mut defaults = DefaultsCheck::default();
         let at_startup = self.view().file;
         let path = &self.fixed.config.file;
         let mut warning_due = Some(self.io.after(DRIFT_GRACE));
@@ -92,6 +102,7 @@ impl Core {
             {
                 setting_due = self.io.after(RETRY_INTERVAL);
             }
+            self.apply_defaults_if_due(&mut defaults).await;
             if self.view().lacks_keys && self.io.now() >= keys_due {
                 let _ = self.read_again(Kind::Session).await; // `drift` reports the missing key.
                 keys_due = self.io.after(RETRY_INTERVAL);
@@ -117,6 +128,19 @@ impl Core {
                     "drift: {path} differs from the file in the log, or lacks a key. See `portcullis operate drift`"
                 );
             }
+        }
+    }
+
+    async fn apply_defaults_if_due(&self, last: &mut DefaultsCheck) {
+        if !self.leads() {
+            *last = DefaultsCheck::default();
+            return;
+        }
+        let state = Some((self.view().version, self.rules()));
+        if state != last.state || last.retry_due.is_some_and(|due| self.io.now() >= due) {
+            let is_complete = self.apply_defaults().await.is_ok_and(|is_complete| is_complete);
+            let retry_due = (!is_complete).then(|| self.io.after(RETRY_INTERVAL));
+            *last = DefaultsCheck { state, retry_due };
         }
     }
 

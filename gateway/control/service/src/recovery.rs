@@ -1,15 +1,62 @@
-//! The command `reopen`, and the warning that a recovery delays a requested phase.
+//! The command `reopen`, the payouts that wait for it, and the warning that a recovery delays a
+//! requested phase.
 
+use crate::authors::KEY_PREFIX;
 use crate::planned::{Planned, Rejection};
+use crate::{Core, Handled};
+use admin::Response;
+use admin::command::Command;
+use admin::request::LedgerEntry;
 use config::planning::store::name_of;
 use engine::Engine;
+use engine::state::admin::approvals::Approvable;
 use engine::state::partitions::partition_of;
 use engine::state::partitions::reconciliation::{has_reconciled, unreconciled_peers};
 use engine::state::recovery::{Causes, causes_of, has_reopening_call};
+use sbe_schemas::Amount;
 use sbe_schemas::types::AdminResult;
 
 /// The causes that wait for a time or for the operator. The others protect the link.
 const ENDED_BY_REOPEN: Causes = Causes::OPERATOR.with(Causes::OUTAGE).with(Causes::ISOLATED);
+
+impl Core {
+    /// A restored log may have lost a payout, which a payment system would now send again. Only the
+    /// operator on the host, who books the lost ones, can pay out before `reopen`.
+    pub(crate) async fn check_payout(&self, command: &Command, author: &str) -> Handled<()> {
+        let approval = match command {
+            _ if !author.starts_with(KEY_PREFIX) => return Ok(()),
+            Command::Approve(it) => Some(it.approval),
+            Command::Withdraw(_) => None,
+            Command::Ledger(entry) if pays_out(entry) => None,
+            _ => return Ok(()),
+        };
+        let must_wait = self.on_hot_engine(move |engine| {
+            let is_payout = |id| {
+                engine.admin().pending_approvals().get(&id).is_some_and(|it| is_payout(&it.command))
+            };
+            causes_of(engine).has(Causes::OPERATOR) && approval.is_none_or(is_payout)
+        });
+        if must_wait.await? {
+            let error = "the venue pays nothing out until its operator has run `reopen`";
+            return Err(Response::unavailable(error).into());
+        }
+        Ok(())
+    }
+}
+
+/// A hold counts, since its payment can always be settled. That settlement has happened outside.
+const fn pays_out(entry: &LedgerEntry) -> bool {
+    entry.to.is_none() && entry.hold.is_none()
+}
+
+fn is_payout(command: &Approvable) -> bool {
+    match command {
+        // The settlement of a hold needs no approval.
+        Approvable::Post(post) => post.to_firm.get() == 0,
+        Approvable::Transfer(transfer) => transfer.exact_amount() < Amount::ZERO,
+        _ => false,
+    }
+}
 
 /// Why partition 1 takes no `reopen`, and no partition a command that moves money.
 pub(crate) fn describe_reconciliation(engine: &Engine) -> Option<String> {

@@ -60,33 +60,6 @@ impl Body {
         }
     }
 
-    /// For the result of a command.
-    pub(crate) fn add_warnings(&mut self, warnings: Vec<String>) {
-        match self {
-            Self::Response(response) | Self::Added(response, _) => {
-                response.warnings.extend(warnings)
-            }
-            Self::Relayed(Relayed(json)) => {
-                let earlier = json["warnings"].as_array().cloned().unwrap_or_default();
-                json["warnings"] =
-                    earlier.into_iter().chain(warnings.into_iter().map(Value::from)).collect();
-            }
-            Self::Partitioned(body, _) => body.add_warnings(warnings),
-            Self::Partial(_, gaps) => gaps.warnings.extend(warnings),
-            _ => unreachable!("it is no result of a command"),
-        }
-    }
-
-    /// Those of a command that this partition has executed.
-    pub(crate) fn take_warnings(&mut self) -> Vec<String> {
-        match self {
-            Self::Partitioned(body, _) => body.take_warnings(),
-            own => {
-                own.response_mut().map(|it| std::mem::take(&mut it.warnings)).unwrap_or_default()
-            }
-        }
-    }
-
     /// Each partition that lacks the command is a warning too, for clients that know no outcomes.
     pub(crate) fn with_outcomes(mut self, outcomes: Vec<PartitionOutcome>) -> Self {
         let warning = |it: &PartitionOutcome| {

@@ -4,11 +4,9 @@
 
 use crate::catalog::Catalog;
 use crate::{Core, Handled};
-use config::planning::funding::{Obstacle, unchecked_ids};
 use config::planning::store::Store;
 use config::review::{Finding, Setup, Topic, review};
 use engine::Engine;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Log time between two reviews of unchanged reference data. Only the phases can differ.
@@ -18,9 +16,6 @@ const INTERVAL_NS: u64 = 5_000_000_000;
 #[derive(Clone, Default)]
 pub(crate) struct Review {
     pub(crate) findings: Arc<[Finding]>,
-    /// The accounts whose orders need no balance, although no table says so. Those that no deposit
-    /// can fund have the warning for one.
-    pub(crate) unchecked_accounts: Arc<BTreeMap<String, Option<String>>>,
     /// Of the catalog; `None`: the next job reviews it in any case.
     version: Option<u64>,
     log_time: u64,
@@ -77,14 +72,8 @@ impl Catalog {
             is_first_start: self.store.file_digest.is_none(),
         });
         self.fixed.host.show_review(&findings);
-        let with_warning = |id: String| {
-            let obstacle = Obstacle::of(&id, engine).filter(|obstacle| obstacle.is_lasting());
-            let warning = obstacle.map(|obstacle| obstacle.warning(&id, store));
-            (id, warning)
-        };
         Review {
             findings: findings.into(),
-            unchecked_accounts: Arc::new(unchecked_ids(store, engine).map(with_warning).collect()),
             log_time: engine.now(),
             seq: engine.seq(),
             ..Review::default()

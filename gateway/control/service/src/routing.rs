@@ -57,7 +57,7 @@ impl Core {
 
     /// Executes a request here or on the leader.
     async fn serve_client(&self, parsed: &Arc<Parsed>) -> Reply {
-        let parsed = &self.without_relay_to_self(parsed);
+        let parsed = &self.with_partitions_resolved(parsed);
         let body = self.route(parsed).await.unwrap_or_else(Body::from);
         let request = &parsed.request;
         let request_id = (parsed.is_command && self.has_requests()).then(|| request.id.clone());
@@ -215,10 +215,7 @@ impl Core {
             let request = Request { operation: relay.operation.clone(), ..parsed.request.clone() };
             return self.relay(relay.partition, request, author).await;
         }
-        let mut body = self.execute_for(routed, author, role).await?;
-        if let Some(command) = parsed.command() {
-            self.fund_after(command, parsed.request.dry_run, &mut body).await;
-        }
+        let body = self.execute_for(routed, author, role).await?;
         Ok(self.with_scope(parsed, body))
     }
 

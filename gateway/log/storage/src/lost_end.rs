@@ -5,19 +5,35 @@
 //! | `unsynced.boot` | while a single host or a copy has commands that its device does not have |
 //! | `is.copy` | from when `follow` writes the log until it is served |
 //! | `ids.skip` | from a loss until the device has the command that skips the lost ids |
+//! | `log.inode` | from the first start on. It has its own inode and birth time, which a copy has not |
 //!
 //! A member of a cluster has its boot in `cluster.vote` instead, and gets lost commands from the others.
 
 use crate::journal::Durability;
 use crate::truncation::files;
-use std::io;
+use std::fs::{self, File, Metadata};
+use std::io::{self, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use sys::Disk;
+use std::time::UNIX_EPOCH;
+use sys::{Disk, RealDisk};
 
 pub(crate) const SKIP_FILE: &str = "ids.skip";
 pub(crate) const COPY_FILE: &str = "is.copy";
 /// Names the boot whose page cache has the log.
 const BOOT_FILE: &str = "unsynced.boot";
+const INODE_FILE: &str = "log.inode";
+/// The text of [`SKIP_FILE`] if the venue reopens by itself. A command of the operator leaves it empty.
+const UNATTENDED: &str = "unattended\n";
+
+/// How a venue reopens after it may have lost commands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reopening {
+    /// As after any restart.
+    Unattended,
+    /// With `operate reopen`, once the operator has reconciled the log.
+    ByOperator,
+}
 
 /// The files of one data directory. Each method fails only with an error of the file system.
 pub struct LossMarks<D> {
@@ -65,14 +81,26 @@ impl<D: Disk> LossMarks<D> {
         self.remove(COPY_FILE)
     }
 
-    /// Makes each start skip ids, until [`Self::confirm_skip`].
-    pub fn require_skip(&self) -> io::Result<()> {
-        self.write(SKIP_FILE, "")
+    /// Makes each start skip ids and reopen in this way, until [`Self::confirm_skip`]. A wait for the
+    /// operator that is still required stays.
+    pub fn require_skip(&self, reopening: Reopening) -> io::Result<()> {
+        match (reopening, self.required_skip()?) {
+            (Reopening::ByOperator, _) => self.write(SKIP_FILE, ""),
+            (Reopening::Unattended, None) => self.write(SKIP_FILE, UNATTENDED),
+            (Reopening::Unattended, Some(_)) => Ok(()),
+        }
     }
 
-    /// Whether this start must skip ids.
-    pub fn is_skip_required(&self) -> io::Result<bool> {
-        self.exists(SKIP_FILE)
+    /// `None`: this start need not skip ids.
+    pub fn required_skip(&self) -> io::Result<Option<Reopening>> {
+        let reopening = |text: Vec<u8>| {
+            if text == UNATTENDED.as_bytes() {
+                Reopening::Unattended
+            } else {
+                Reopening::ByOperator
+            }
+        };
+        Ok(files::read(&self.disk, &self.directory.join(SKIP_FILE))?.map(reopening))
     }
 
     /// The device has the command that skips the ids.
@@ -102,10 +130,55 @@ impl<D: Disk> LossMarks<D> {
     }
 }
 
+impl LossMarks<RealDisk> {
+    /// Whether the files were copied since the last start, or put back from an earlier one. A move
+    /// to another file system looks the same, and a disk image cannot be told from the original.
+    pub fn has_other_files(&self) -> io::Result<bool> {
+        let path = self.directory.join(INODE_FILE);
+        match files::read(&self.disk, &path)? {
+            // A power loss can leave it empty.
+            Some(text) if !text.is_empty() => {
+                Ok(text != identity_of(&fs::metadata(path)?).as_bytes())
+            }
+            _ => Ok(false),
+        }
+    }
+
+    /// Makes these files the original. Each start has a new inode, so that a backup also differs if
+    /// it is copied over them. The file only describes itself, and so needs no sync.
+    pub fn adopt_files(&self) -> io::Result<()> {
+        let path = self.directory.join(INODE_FILE);
+        let temporary = path.with_extension("new");
+        let mut file = File::create(&temporary)?;
+        file.write_all(identity_of(&file.metadata()?).as_bytes())?;
+        fs::rename(temporary, path)
+    }
+}
+
+/// Without a device number, which can change at a boot. Not every file system has birth times.
+fn identity_of(file: &Metadata) -> String {
+    let birth = file.created().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+    format!("{} {}\n", file.ino(), birth.unwrap_or_default().as_nanos())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use sys::fs::sim_disk::SimDisk;
+
+    #[test]
+    fn a_power_loss_does_not_end_the_wait_for_the_operator() {
+        use Reopening::{ByOperator, Unattended};
+        for (losses, expected) in [
+            ([Unattended, Unattended], Unattended),
+            ([ByOperator, Unattended], ByOperator),
+            ([Unattended, ByOperator], ByOperator),
+        ] {
+            let marks = LossMarks::on(SimDisk::new(1), Path::new("data"));
+            losses.into_iter().for_each(|loss| marks.require_skip(loss).unwrap());
+            assert_eq!(marks.required_skip().unwrap(), Some(expected));
+        }
+    }
 
     #[test]
     fn only_a_boot_that_can_lose_acknowledged_commands_is_unclean() {

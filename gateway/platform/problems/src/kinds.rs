@@ -110,18 +110,19 @@ kinds! {
             `portcullis operate cluster`.";
     RecoveryLasts: Page, AnyHost after 120, ["cause"],
         meaning "A partition is in recovery, and accepts only cancels.",
-        remedy "If the cause is `operator`, run `portcullis operate reopen`. `outage` ends by \
-            itself after `venue.reopen_ms`. For the others, start and link all partitions.";
+        remedy "If the cause is `operator`, repeat what a restore has lost, and run `portcullis \
+            operate reopen`. `outage` ends by itself after `venue.reopen_ms`. For the others, \
+            start and link all partitions.";
     AuctionExtended: Page, AnyHost after 0, [],
         meaning "An auction's price is outside its range, and the auction waits for the operator.",
-        remedy "Check the price with `portcullis operate --partition all show instruments`, and \
+        remedy "Check the price with `portcullis operate show instruments`, and \
             release it with `portcullis operate uncross SYMBOL PRICE`.";
     ApprovalOverdue: Warning, AnyHost after 0, [],
         meaning "A command has waited for a second key for more than a day.",
         remedy "Approve or reject it before it expires: `portcullis operate show approvals`.";
     CommandsMayBeLost: Advice, Never after 0, [],
-        meaning "Within the last day, the venue has resumed after a power loss, a restore or a \
-            truncation.",
+        meaning "Within the last day, the venue has resumed after a power loss, a restore, a \
+            truncation or a copy of its files.",
         remedy "Have members reconcile their orders and trades, and repeat lost admin commands.";
     CapacityNearlyFull: Warning, AnyHost after 60, ["capacity"],
         meaning "More than 80 % of a capacity is used.",
@@ -319,10 +320,6 @@ kinds! {
     RequestLogLosesLines: Warning, EachProcess after 0, [],
         meaning "The request log has lost lines in the last five minutes.",
         remedy "Check the space and the speed of its disk.";
-    OperatorKeyIsPublic: Warning, EachProcess after 0, [],
-        meaning "Other hosts can reach the web gateway, and a key with operator rights is a sample.",
-        remedy "Remove the key from the `--accounts` file, or give it a secret of its own and no \
-            `demo`. No restart is needed.";
     ApiKeyIsUnusable: Warning, EachProcess after 300, [],
         meaning "An API key cannot be decrypted, or its session does not exist.",
         remedy "Check `--secrets-key` and send SIGHUP, or correct the key.";

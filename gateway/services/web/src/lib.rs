@@ -350,6 +350,9 @@ pub fn serve(
     if !address.ip().to_canonical().is_loopback() || !clients.trusted_proxies.is_empty() {
         accounts::samples::set_public();
     }
+    if let Some((keys, _)) = &keys {
+        keys.samples.report();
+    }
     let apps = App::for_partitions(&sources, keys, past.as_ref(), clients)?;
     let app = Arc::clone(&apps[0].0);
     let runtime = tokio::runtime::Runtime::new()?;

@@ -163,6 +163,8 @@ impl VenueFile {
             "log_stream",
             LogStream { listen, key: HOSTS_KEY, read_keys: [READ_KEY] },
         )?;
+        // The simulated market always leaves orders, and a second start must trade at once.
+        set(&mut tables["venue"], "reopen_ms", 0)?;
         relocate(&mut tables, place, host_offset);
         let further = tables.get("partition").and_then(Value::as_array).into_iter().flatten();
         let listeners = [&tables].into_iter().chain(further).cloned().map(Value::try_into);

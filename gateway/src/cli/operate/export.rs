@@ -22,10 +22,8 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
     let mut json = JsonTables::default();
     loop {
         let operation = Operation::Export(ExportPage { paging: paging.clone(), has_balances });
-        let mut response = send_local(
-            &args.data,
-            &Request::new(None, caller(), args.partition.apply_to(operation)),
-        );
+        let mut response =
+            send_local(&args.data, &Request::new(None, caller(), args.address(operation)));
         super::print::warnings(&response);
         let is_ok = response["ok"] == true;
         let (true, Some(Value::Object(tables))) = (is_ok, response.get_mut("data")) else {

@@ -29,9 +29,10 @@ pub struct OperateArgs {
     /// Data directory of any running host of the venue.
     #[arg(long, value_name = "DIR", default_value = "portcullis-data")]
     pub(crate) data: PathBuf,
-    /// Send the command to this partition only. `all` reads the whole venue.
-    #[arg(long, value_name = "NUMBER|all", default_value = "1")]
-    pub(crate) partition: Partitions,
+    /// Send the command to this partition only. `all` reads the whole venue, as `show` and `export`
+    /// do by default.
+    #[arg(long, value_name = "NUMBER|all")]
+    pub(crate) partition: Option<Partitions>,
     /// Print the response as JSON.
     #[arg(long)]
     pub(crate) json: bool,
@@ -67,16 +68,6 @@ impl std::str::FromStr for Partitions {
     }
 }
 
-impl Partitions {
-    fn apply_to(self, operation: Operation) -> Operation {
-        match self {
-            Self::One(_) => operation,
-            Self::Remote(partition) => Relay { partition, operation }.wrap(),
-            Self::All => Operation::Venue(operation.into()),
-        }
-    }
-}
-
 impl OperateArgs {
     /// The request for the help of its command.
     #[must_use]
@@ -86,14 +77,26 @@ impl OperateArgs {
         self
     }
 
+    /// The operation for the partitions that the caller has named.
+    fn address(&self, operation: Operation) -> Operation {
+        match self.partition {
+            Some(Partitions::One(1)) if operation.covers_venue_by_default() => {
+                Relay { partition: 1, operation }.wrap()
+            }
+            None | Some(Partitions::One(_)) => operation,
+            Some(Partitions::Remote(partition)) => Relay { partition, operation }.wrap(),
+            Some(Partitions::All) => Operation::Venue(operation.into()),
+        }
+    }
+
     /// The same with the directory whose socket gets the request.
     fn routed(&self) -> Self {
-        let Partitions::One(number) = self.partition else { return self.clone() };
+        let Some(Partitions::One(number)) = self.partition else { return self.clone() };
         let data = directory_of(&self.data, number);
         if number == 1 || data.is_dir() {
             Self { data, ..self.clone() }
         } else {
-            Self { partition: Partitions::Remote(number as u8), ..self.clone() }
+            Self { partition: Some(Partitions::Remote(number as u8)), ..self.clone() }
         }
     }
 }
@@ -124,11 +127,11 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
     }
     let changes_files = matches!(arguments[..], ["import" | "apply", ..]);
     anyhow::ensure!(
-        !changes_files || args.partition != Partitions::All,
+        !changes_files || args.partition != Some(Partitions::All),
         "--partition all is for reads; leave it out"
     );
     anyhow::ensure!(
-        !changes_files || !matches!(args.partition, Partitions::Remote(_)),
+        !changes_files || !matches!(args.partition, Some(Partitions::Remote(_))),
         "partition 1 owns the reference data; leave out --partition"
     );
     if let ["import", arguments @ ..] = &arguments[..] {
@@ -148,11 +151,7 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
     };
     let request = Request {
         dry_run: args.dry_run,
-        ..Request::new(
-            args.request_id.clone(),
-            caller(),
-            args.partition.apply_to(operation.clone()),
-        )
+        ..Request::new(args.request_id.clone(), caller(), args.address(operation.clone()))
     };
     let mut response = admin::client::send_local(&args.data, &request);
     end_with_reader();
@@ -178,6 +177,13 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         println!("{response}")
     } else {
         print::response(&operation, &response)?
+    }
+    // Whoever writes `all` expects `missing`.
+    if args.partition.is_none() && response["missing"].is_array() {
+        eprintln!(
+            "portcullis: this is not the whole venue. To read a part, name it with --partition"
+        );
+        return Ok(ExitCode::FAILURE);
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -9,7 +9,7 @@ use admin::envelope::{Operation, Request};
 use admin::properties::Property;
 use admin::{Fields, Kind, Response};
 use anyhow::{Context, ensure};
-use config::planning::export::AWAIT_DEPOSIT;
+use config::planning::export::{PART_OF_EXPORT, is_export};
 use serde_json::json;
 use service::credentials::entities_mut;
 use std::process::ExitCode;
@@ -56,14 +56,15 @@ pub(super) fn apply(args: &OperateArgs, text: &str) -> anyhow::Result<ExitCode> 
     let first = [(&settings, Deferred::ScheduleAndApprovals)];
     let all = Vec::from_iter(first.into_iter().chain(listed).chain(again));
     all.iter().try_for_each(|(part, deferred)| part.tables(*deferred).map(drop))?;
-    // It stands among the settings, and concerns the accounts of each part.
-    let await_deposit = settings.tables(Deferred::Nothing)?.remove(AWAIT_DEPOSIT);
+    let is_export = is_export(&settings.tables(Deferred::Nothing)?);
     let mut changes = 0;
     let mut warnings = Vec::new();
     for (number, (part, deferred)) in (1..).zip(&all) {
         let id = args.request_id.as_ref().map(|id| format!("{id}.{number}"));
         let mut tables = part.tables(*deferred)?;
-        tables.extend(await_deposit.clone().map(|flag| (AWAIT_DEPOSIT.into(), flag)));
+        if is_export {
+            tables.insert(PART_OF_EXPORT.into(), true.into());
+        }
         let operation = Operation::Command(Command::Apply(tables));
         let mut reply = send_local(&args.data, &Request::new(id, caller(), operation));
         if reply["ok"] != true {

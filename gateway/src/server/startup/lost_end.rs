@@ -1,7 +1,8 @@
 //! A start on a log that may have gone back: after a power loss, restore, promotion or truncation.
 //!
 //! It says so, raises the feed epoch, and has the engine skip ids, so that nothing that clients have
-//! seen is used again. `storage::lost_end` has the files.
+//! seen is used again. Unless the cause is a power loss or only suspected, the venue then waits for
+//! `reopen`. `storage::lost_end` has the files.
 
 use super::Start;
 use super::log_sync::LogSync;
@@ -15,7 +16,7 @@ use storage::identity::Identity;
 use storage::internal::{move_epoch, next_epoch};
 use storage::journal::end_check::ExpectedEnd;
 use storage::journal::synced::SyncedPosition;
-use storage::lost_end::LossMarks;
+use storage::lost_end::{LossMarks, Reopening};
 use storage::truncation::Membership;
 use sys::RealDisk;
 use sys::host::boot;
@@ -23,11 +24,43 @@ use sys::threads::clock::utc_now_ns;
 
 const MARKS_FAILED: &str = "cannot record whether the log is complete";
 
+/// Why commands may be missing.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Loss {
+    Restored,
+    Standby,
+    PowerLoss,
+    /// A directory that was only moved looks the same.
+    CopiedFiles,
+}
+
+impl Loss {
+    const fn text(self) -> &'static str {
+        match self {
+            Self::Restored => "this log was restored",
+            Self::Standby => "this log is a copy by `follow`",
+            Self::PowerLoss => {
+                "power loss or unclean boot while the venue ran with durability `process`"
+            }
+            Self::CopiedFiles => "this data directory was copied or moved. If it is a backup",
+        }
+    }
+
+    const fn reopening(self) -> Reopening {
+        match self {
+            Self::Restored | Self::Standby => Reopening::ByOperator,
+            Self::PowerLoss | Self::CopiedFiles => Reopening::Unattended,
+        }
+    }
+}
+
 /// What this start knows about the end of its log.
 pub(super) struct LogEnd {
     marks: LossMarks<RealDisk>,
-    /// Why commands may be missing. A truncation has told the operator already.
-    cause: Option<&'static str>,
+    /// A truncation has told the operator already.
+    cause: Option<Loss>,
+    /// The venue takes only cancels until `operate reopen`.
+    pub(super) awaits_operator: bool,
     /// See `OutagePolicy::shortened_timeline`.
     pub(super) shortened_timeline: Option<u32>,
     /// `None`: other hosts have the log too.
@@ -70,16 +103,18 @@ impl LogEnd {
         let next_epoch = raises_epoch.then(|| next_epoch(&RealDisk, data, utc_now_ns()));
         let next_epoch = next_epoch.transpose().context("cannot raise the feed epoch")?;
         let mut shortened_timeline = None;
-        if cause.is_some() || marks.is_skip_required().context(MARKS_FAILED)? {
+        let reopenings = [cause.map(Loss::reopening), marks.required_skip().context(MARKS_FAILED)?];
+        if reopenings.iter().any(Option::is_some) {
             shortened_timeline = Some(Identity::read(&RealDisk, data)?.map_or(1, |it| it.timeline));
         }
         let is_copy = marks.is_copy().context(MARKS_FAILED)?;
-        let waives_synced = start.is_restored || is_copy || may_await_epoch && cause.is_none();
+        let is_loss_certain = cause.is_some_and(|cause| cause != Loss::CopiedFiles);
+        let waives_synced = start.is_restored || is_copy || may_await_epoch && !is_loss_certain;
         let synced_seq = SyncedPosition::read(&RealDisk, data)?.map(|synced| synced.seq);
         let is_boot_unclean = marks.is_boot_unclean(&boot()).context(MARKS_FAILED)?;
         let expected = match waives_synced {
             // A declared loss explains a missing last segment, as a power loss does.
-            true => ExpectedEnd { synced_seq: None, is_boot_unclean: cause.is_some() },
+            true => ExpectedEnd { synced_seq: None, is_boot_unclean: is_loss_certain },
             false => ExpectedEnd { synced_seq, is_boot_unclean },
         };
         // Neither a copy nor a member records a position.
@@ -92,6 +127,7 @@ impl LogEnd {
         Ok(Self {
             marks,
             cause,
+            awaits_operator: reopenings.contains(&Some(Reopening::ByOperator)),
             shortened_timeline,
             expected: is_sole_copy.then_some(expected),
             synced_before_power_loss,
@@ -103,8 +139,8 @@ impl LogEnd {
 
     /// Records what [`Self::examine`] has found. The journal has been accepted.
     pub(super) fn declare_loss(&self, data: &Path) -> io::Result<()> {
-        if self.cause.is_some() {
-            self.marks.require_skip()?;
+        if let Some(cause) = self.cause {
+            self.marks.require_skip(cause.reopening())?;
         }
         if let Some(epoch) = self.next_epoch {
             move_epoch(&RealDisk, data, epoch)?;
@@ -122,7 +158,7 @@ impl LogEnd {
         log: &VenueLog,
         last_seq: u64,
     ) -> anyhow::Result<()> {
-        if let Some(cause) = self.cause {
+        if let Some(cause) = self.cause.map(Loss::text) {
             tracing::warn!(
                 "{cause}: acknowledged orders, cancels, trades and admin commands after sequence \
                  {last_seq} may be lost. Their OrderIDs, trade ids and ExecIDs are skipped\n  fix: have members \
@@ -131,7 +167,14 @@ impl LogEnd {
         } else if self.shortened_timeline.is_some() {
             tracing::info!("the log has lost its end: OrderIDs, trade ids and ExecIDs are skipped");
         }
+        if self.awaits_operator {
+            tracing::warn!(
+                "the venue takes only cancels, and admin keys cannot pay out\n  fix: repeat what the \
+                 log has lost, then run `portcullis operate reopen`"
+            );
+        }
         self.marks.end_copy().context(MARKS_FAILED)?;
+        self.marks.adopt_files().context(MARKS_FAILED)?;
         let data = &config.host.data;
         match log {
             VenueLog::Alone(journal) => {
@@ -166,17 +209,15 @@ impl LogEnd {
     }
 }
 
-fn cause_of_loss(marks: &LossMarks<RealDisk>, start: &Start) -> io::Result<Option<&'static str>> {
+fn cause_of_loss(marks: &LossMarks<RealDisk>, start: &Start) -> io::Result<Option<Loss>> {
     if start.is_restored {
-        return Ok(Some("this log was restored"));
+        return Ok(Some(Loss::Restored));
     }
     if marks.is_copy()? {
-        return Ok(Some("this log is a copy by `follow`"));
+        return Ok(Some(Loss::Standby));
     }
     if marks.is_boot_unclean(&boot())? {
-        return Ok(Some(
-            "power loss or unclean boot while the venue ran with durability `process`",
-        ));
+        return Ok(Some(Loss::PowerLoss));
     }
-    Ok(None)
+    Ok(marks.has_other_files()?.then_some(Loss::CopiedFiles))
 }

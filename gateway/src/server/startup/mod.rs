@@ -14,6 +14,7 @@ mod banner;
 mod clock_jump;
 mod cluster;
 mod consumers;
+mod feed_claim;
 mod first_memory;
 pub mod fix_market_data;
 mod gateways;
@@ -24,6 +25,7 @@ mod log_stream;
 mod log_sync;
 mod lost_end;
 mod missing_journal;
+pub mod new_log;
 pub mod open_feed;
 mod placement;
 mod process;
@@ -71,7 +73,7 @@ pub(crate) fn serve_simulated(config: &Config, clock: Clock) -> anyhow::Result<(
 /// What a start depends on besides the keys of the configuration.
 #[derive(Clone)]
 pub struct Start {
-    /// This host begins the cluster of the configuration.
+    /// This host begins the venue of the configuration, alone or as a cluster.
     pub is_first: bool,
     /// The venue takes only cancels until `operate reopen`.
     pub is_halted: bool,
@@ -92,6 +94,7 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
     let out = &mut out;
     let channel = config.venue.partitions.map_or(1, |_| 2 * config.venue.partition as u16 - 1);
     let (mut process, loaded) = Process::start(config, start.threads.clone(), channel)?;
+    let _feed_claim = simulated.is_none().then(|| feed_claim::claim(config)).transpose()?;
     let data = process.data.path();
     let stop = &process.flags.stop;
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {
@@ -120,7 +123,7 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
             standby.log.recovered.commands,
         )?;
         let policy = OutagePolicy {
-            starts_halted: is_halted,
+            starts_halted: is_halted || log_end.awaits_operator,
             shortened_timeline: log_end.shortened_timeline,
             slack_ns: with_slack_ns(0),
         };

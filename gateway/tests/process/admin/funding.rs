@@ -1,15 +1,15 @@
-//! An account of the file gets balance checks with its first deposit.
+//! Nobody trades on credit unless a table says so.
 
-use super::money::{as_checker, pending};
 use super::*;
+use testkit::wait_until;
 
-/// Accounts of firm 1 without `funded`, and a session with the implicit account 9/OWN.
-fn start_with(names: &[&str]) -> Venue {
-    let mut setup = small(URING).merge("[[firm]]\nnumber = 9");
-    for name in names {
-        setup = setup.merge(&format!("[[account]]\nfirm = 1\nname = '{name}'"));
+/// Accounts of firm 1 with these keys.
+fn start_with(accounts: &[(&str, &str)]) -> Venue {
+    let mut setup = small(URING);
+    for (name, keys) in accounts {
+        setup = setup.merge(&format!("[[account]]\nfirm = 1\nname = '{name}'\n{keys}"));
     }
-    setup.set("session[CLIENT8].firm", 9).set("session[CLIENT8].account", "OWN").start()
+    setup.start()
 }
 
 #[track_caller]
@@ -18,65 +18,51 @@ fn is_funded(venue: &Venue, account: &str) -> bool {
 }
 
 fn bid(id: &str, account: &str) -> String {
-    format!("11={id}|1={account}|55=BTC-USD|54=1|60=NOW|38=1|40=2|44=1000|")
+    format!("11={id}|1={account}|55=BTC-USD|54=1|60=NOW|38=1|40=2|44=1000|59=1|")
 }
 
 #[test]
-fn money_from_any_source_funds_an_account() {
-    let mut venue = start_with(&["LEDGER", "PLAIN", "MOVED", "SET", "APPROVED", "FILE", "NEVER"]);
-    for (account, command) in [
-        ("1/LEDGER", "ledger deposit 5 USD to=1/LEDGER reference=a"),
-        ("1/PLAIN", "deposit 5 USD 1/PLAIN"),
-        ("1/MOVED", "ledger transfer 5 USD from=2/CLIENT2 to=1/MOVED reference=b"),
-        ("1/SET", "set account 1/SET deposit={USD=\"5\"}"),
-        ("9/OWN", "deposit 5 USD 9/OWN"),
-    ] {
-        let preview = done(&venue, &format!("--dry-run {command}"));
-        assert!(preview.to_string().contains("funded"), "{preview}");
-        assert!(!is_funded(&venue, account), "{command}");
-        done(&venue, command);
-        assert!(is_funded(&venue, account), "{command}");
-    }
-    // The implicit account can still be created, once.
-    done(&venue, "create account 9/OWN");
-    rejected(&venue, "create account 9/OWN", "exists already");
-    rejected(&venue, "ledger deposit 5 USD to=1/NEVER reference=a", "ReferenceReused");
-
-    done(&venue, "set asset USD approval_above=100");
-    let approval = pending(&venue, "deposit 500 USD 1/APPROVED");
-    assert!(!is_funded(&venue, "1/APPROVED"));
-    assert_eq!(as_checker(&venue, &format!("approve {approval}"))["ok"], true);
-
-    venue.configure(|it| it.set("account[FILE].deposit", serde_json::json!({"USD": "5"})));
-    restart(&mut venue);
-    assert!(!venue.stderr().rsplit("funded: ").next().unwrap().contains("1/FILE"));
+fn an_account_of_the_file_is_funded_unless_it_states_otherwise() {
+    let venue = start_with(&[("PLAIN", ""), ("CREDIT", "funded = false")]);
+    done(&venue, "deposit 5 USD 1/CREDIT");
     let mut client = venue.log_on("CLIENT1");
-    for account in ["LEDGER", "APPROVED", "FILE"] {
-        client.send("D", &bid(account, account));
-        client.expect("35=8 150=8 58=insufficient balance of the account");
-    }
-    client.send("D", &bid("a", "NEVER"));
+    client.send("D", &bid("a", "PLAIN"));
+    client.expect("35=8 150=8 58=insufficient balance of the account");
+    client.send("D", &bid("b", "CREDIT"));
     client.expect("35=8 150=0");
+
+    rejected(&venue, "set account 1/CREDIT funded=", "open orders");
+    done(&venue, "cancel account 1/CREDIT");
+    done(&venue, "set account 1/CREDIT funded=");
+    assert!(is_funded(&venue, "1/CREDIT"));
 }
 
 #[test]
-fn a_stated_choice_or_an_open_order_keeps_an_account_unchecked() {
-    let venue = start_with(&["CREDIT", "BUSY"]);
-    done(&venue, "set account 1/CREDIT funded=false");
-    assert_eq!(done(&venue, "deposit 5 USD 1/CREDIT")["warnings"], Value::Null);
-    assert!(!is_funded(&venue, "1/CREDIT"));
-
+fn a_file_that_stops_stating_credit_ends_it_unless_orders_are_open() {
+    let mut venue = start_with(&[("IDLE", "funded = false"), ("BUSY", "funded = false")]);
     let mut client = venue.log_on("CLIENT1");
     client.send("D", &bid("a", "BUSY"));
     client.expect("35=8 150=0");
-    let deposit = "ledger deposit 5 USD to=1/BUSY reference=a";
-    let warnings = done(&venue, deposit)["warnings"].to_string();
-    assert!(warnings.contains("its balance is not checked; it has open orders"), "{warnings}");
-    assert_eq!(done(&venue, "show balances 1/BUSY")["rows"][0]["balance"], "5");
-    assert!(!is_funded(&venue, "1/BUSY"));
+    venue.configure(|it| it.remove("account[IDLE].funded").remove("account[BUSY].funded"));
+    restart(&mut venue);
+    wait_until("the idle account is funded", || is_funded(&venue, "1/IDLE"));
+    assert_eq!(get(&venue, "account 1/BUSY")["funded"], false);
+    assert!(venue.stderr().contains("account 1/BUSY now states funded = false"));
+}
 
-    // A retry books nothing, and completes the rest.
-    done(&venue, "cancel account 1/BUSY");
-    assert_eq!(done(&venue, deposit)["repeated"], true);
-    assert!(is_funded(&venue, "1/BUSY"));
+#[test]
+fn a_reversal_counts_and_cancels_the_orders_that_it_uncovers() {
+    let venue = start_with(&[("ANN", "")]);
+    let deposits = ["1500 USD to=1/ANN reference=a", "1500 USD to=1/ANN reference=b"];
+    deposits.iter().for_each(|it| _ = done(&venue, &format!("ledger deposit {it}")));
+    let mut client = venue.log_on("CLIENT1");
+    client.send("D", &bid("a", "ANN"));
+    client.expect("35=8 150=0");
+    for (deposit, cancelled) in deposits.into_iter().zip([0, 1]) {
+        for option in ["--dry-run ", ""] {
+            let response = done(&venue, &format!("{option}reverse deposit {deposit}"));
+            assert_eq!(response["affected"], cancelled, "{response}");
+        }
+    }
+    client.expect("35=8 150=4 11=a");
 }

@@ -11,6 +11,7 @@ mod effects;
 mod exports;
 mod files;
 mod funding;
+mod hazards;
 mod help;
 mod import;
 mod journal;

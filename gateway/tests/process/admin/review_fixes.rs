@@ -68,71 +68,12 @@ fn can_bid(venue: &Venue, comp_id: &str) -> bool {
 
 fn case_of(topic: Topic) -> Case {
     match topic {
-        Topic::UncheckedAccounts => unchecked_accounts(),
-        Topic::SampleCredentials => sample_credentials(),
-        Topic::SharedUsers => shared_users(),
         Topic::CallAtDayEnd => call_at_day_end(),
         Topic::LinesWithoutZone => lines_without_zone(),
         Topic::IgnoredHolidays => ignored_holidays(),
         Topic::OpenAfterClose => open_after_close(),
-        Topic::UnchargedFees => uncharged_fees(),
         Topic::AuctionRebates => auction_rebates(),
         Topic::UnboundedReservations => unbounded_reservations(),
-    }
-}
-
-fn unchecked_accounts() -> Case {
-    Case {
-        base: unchanged(),
-        in_file: Box::new(|config| config.remove("session[CLIENT7].account")),
-        by_commands: commands([
-            "create account 7/FREE funded=false",
-            "set account 7/FREE funded=",
-            "set session CLIENT7 account=FREE",
-        ]),
-        file_fix: None,
-        is_dangerous: Box::new(|venue| {
-            done(venue, "show orders CLIENT7")["rows"] != json!([]) || can_bid(venue, "CLIENT7")
-        }),
-        later: LaterEdit::of_key(
-            "session[CLIENT7]",
-            "session CLIENT7",
-            "account",
-            json!("CLIENT7"),
-        ),
-    }
-}
-
-fn sample_credentials() -> Case {
-    Case {
-        base: Box::new(|config| {
-            config.set("fix_market_data.listen", "0.0.0.0:0").remove("session")
-        }),
-        in_file: Box::new(|config| {
-            let demo = Config::demo();
-            let sessions = json!([demo.get("session[CLIENT2]"), demo.get("session[CLIENT7]")]);
-            set("session", sessions)(config)
-        }),
-        by_commands: commands([
-            "create session CLIENT2 firm=2 account=CLIENT2 password=text:client2",
-            "create session CLIENT7 firm=7 account=CLIENT7 password=text:client7",
-        ]),
-        file_fix: None,
-        is_dangerous: Box::new(|venue| {
-            done(venue, "show orders")["rows"] != json!([]) || can_bid(venue, "CLIENT7")
-        }),
-        later: LaterEdit::of_key("session[CLIENT7]", "session CLIENT7", "user", json!(3)),
-    }
-}
-
-fn shared_users() -> Case {
-    Case {
-        base: set("session[CLIENT2].user", json!(7)),
-        in_file: set("session[CLIENT7].user", json!(7)),
-        by_commands: commands(["set session CLIENT7 user=7"]),
-        file_fix: None,
-        is_dangerous: Box::new(|venue| done(venue, "--dry-run cancel user 7")["affected"] != 1),
-        later: LaterEdit::of_key("session[CLIENT7]", "session CLIENT7", "user", json!(9)),
     }
 }
 
@@ -189,30 +130,6 @@ fn open_after_close() -> Case {
         file_fix: None,
         is_dangerous: Box::new(|venue| can_bid(venue, "CLIENT7")),
         later: LaterEdit::of_schedule(json!({"time": hours_from_now(-3), "phase": "closed"})),
-    }
-}
-
-fn uncharged_fees() -> Case {
-    let general = |taker_ppm| json!({"maker_ppm": 0, "taker_ppm": taker_ppm});
-    let idle = json!({"fee_group": "g", "maker_ppm": 0, "taker_ppm": 5});
-    Case {
-        base: unchanged(),
-        in_file: set("fee_tier", json!([general(0), idle])),
-        by_commands: commands([
-            "set fees tiers=[{maker_ppm=0,taker_ppm=0},{fee_group='g',maker_ppm=0,taker_ppm=5}]",
-        ]),
-        file_fix: Some(set("fee_tier", json!([general(0)]))),
-        is_dangerous: Box::new(|venue| get(venue, "fees")["tiers"][1].is_object()),
-        // The tier returns unchanged, with an instrument that charges it.
-        later: LaterEdit {
-            expected: json!([general(0), idle]),
-            edit: Box::new(move |config| {
-                let config = config.set("instrument[ETH-USD].fee_group", "g");
-                config.set("fee_tier", json!([general(0), idle]))
-            }),
-            entity: "fees",
-            field: "tiers",
-        },
     }
 }
 

@@ -58,3 +58,70 @@ fn a_bust_and_an_approval_fetch_their_funds_and_a_chargeback_stops_orders() {
     assert_eq!(result(), "Done");
     assert_eq!(one.operate_ok("--partition all show balances 1/ANN")["rows"], json!([]));
 }
+
+#[test]
+fn a_reversal_cancels_in_every_partition_but_only_if_the_venue_lacks_the_funds() {
+    for booked_in_first in [true, false] {
+        let (one, two, _cable) = start(&setup());
+        one.operate_ok("create account 1/ANN shared=true");
+        let [covered, uncovered] =
+            ["a", "b"].map(|it| format!("deposit 30 USD to=1/ANN reference={it}"));
+        let (home, other) = if booked_in_first { (&one, 2) } else { (&two, 1) };
+        home.operate_ok(&format!("ledger {covered}"));
+        home.operate_ok(&format!("ledger {uncovered}"));
+        let mut buyer = log_on(one.address(), "CLIENT1");
+        for symbol in ["BTC-USD", "ETH-USD"] {
+            buyer.send("D", &(bid(symbol, symbol) + "1=ANN|"));
+            buyer.expect("150=0");
+        }
+        // Whatever is free leaves the partition that has the deposits.
+        let free = home.operate_ok(if booked_in_first {
+            "--partition 1 show balances 1/ANN"
+        } else {
+            "show balances 1/ANN"
+        });
+        let free = free["rows"][0]["available"].as_str().unwrap();
+        home.operate_ok(&format!(
+            "ledger transfer {free} USD from=1/ANN to_partition={other} reference=c"
+        ));
+        let open_orders = || one.operate_ok("show orders 1/ANN")["rows"].as_array().unwrap().len();
+
+        assert_eq!(one.operate_ok(&format!("--dry-run reverse {covered}"))["affected"], 0);
+        one.operate_ok(&format!("reverse {covered}"));
+        assert_eq!(one.operate_ok("show balances 1/ANN")["rows"][0]["available"], "10");
+        assert_eq!(open_orders(), 2);
+
+        assert_eq!(one.operate_ok(&format!("--dry-run reverse {uncovered}"))["affected"], 2);
+        one.operate_ok(&format!("reverse {uncovered}"));
+        buyer.expect("150=4");
+        buyer.expect("150=4");
+        assert_eq!(open_orders(), 0);
+    }
+}
+
+#[test]
+fn a_read_without_a_partition_covers_the_venue_or_fails() {
+    let (one, mut two, _cable) = start(&setup());
+    one.operate_ok("create account 1/ANN");
+    one.operate_ok("ledger deposit 400 USD to=1/ANN reference=a");
+    two.operate_ok("ledger deposit 600 USD to=1/ANN reference=b");
+    let balance = |option| {
+        one.operate_ok(&format!("{option} show balances 1/ANN"))["rows"][0]["balance"].take()
+    };
+    assert_eq!(["", "--partition 1"].map(balance), ["1000", "400"]);
+    let exported = one.operate_ok("export")["data"]["balance"].take();
+    let of_ann = exported.as_array().unwrap().iter().find(|it| it["account"] == "1/ANN").unwrap();
+    assert_eq!(of_ann["amount"], "1000");
+    assert_eq!(one.operate_ok("get ledger b")["data"]["partition"], 2);
+
+    two.kill_9();
+    testkit::rig::partitions::await_link(&one, false);
+    let succeeds = |words: &str| one.run(&format!("operate --data data {words}")).status.success();
+    for read in ["export", "show orders"] {
+        assert!(!succeeds(read) && succeeds(&format!("--partition 1 {read}")), "{read}");
+    }
+    assert!(succeeds("--partition all show orders") && succeeds("show links"));
+    let verifies =
+        |option: &str| one.run(&format!("journal verify data {option}")).status.success();
+    assert_eq!(["", "--partition 1", "--partition 2"].map(verifies), [false, true, false]);
+}

@@ -1,5 +1,6 @@
 //! The procedures of docs/cluster.md, and the mistakes that it says are caught, on real processes.
 
+mod first_starts;
 mod mistakes;
 mod pinning;
 mod preload;

@@ -87,6 +87,7 @@ fn one_survivor_recovers_from_a_lost_quorum() {
     ["a", "b", "c"].into_iter().for_each(|name| rig.kill(name));
     follow(&mut rig, "Recover from a lost quorum");
     rig.await_voters(&["a", "b", "c"]);
+    assert_eq!(rig["c"].operate_ok("reopen")["warnings"], serde_json::Value::Null);
     rig.trade();
     let after = rig["c"].operate("cluster")["cluster"].take();
     assert_eq!((&after["logId"], after["timeline"].as_u64()), (&before["logId"], Some(2)));

@@ -66,6 +66,15 @@ fn a_cluster_of_17ce9a74_keeps_the_same() {
     });
 }
 
+#[test]
+fn a_cluster_of_9965fa34_keeps_the_same() {
+    continue_cluster("cluster-9965fa34", "127.77.2.1:19000", |leader| {
+        trade_under_the_new_symbols(leader);
+        continue_reversals_and_approvals(leader, [402, 468], 1_799_763_300);
+        assert_eq!(waits_for_operator(leader), Value::Null);
+    });
+}
+
 fn waits_for_operator(host: &Venue) -> Value {
     host.operate_ok("get venue")["data"]["auctions_wait_for_operator"].take()
 }

@@ -18,20 +18,20 @@ table! {
         /// CompID of the session for which it acts, instead of `account`.
         pub session: Option<String>,
         /// HMAC secret of at least 16 characters. Stored encrypted, and never returned.
-        pub secret: Option<String> = [Kept],
+        pub secret: Option<String>,
         /// Ed25519 public key, 64 hexadecimal digits, instead of `secret`.
-        pub ed25519_key: Option<String> = [Kept],
+        pub ed25519_key: Option<String>,
         /// The key cannot enter or cancel orders.
         #[serde(default)]
         pub read_only: bool,
         /// Addresses and networks, such as `192.0.2.0/24`, from which it works; absent or empty: all.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        pub addresses: Option<Vec<String>> = [Since(16), Kept],
+        pub addresses: Option<Vec<String>> = [Since(16)],
         /// When it stops working, in RFC 3339; absent: never.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        pub expires_at: Option<String> = [Since(16), Kept],
+        pub expires_at: Option<String> = [Since(16)],
         /// Lifecycle state; absent: active.
-        pub status: Option<Status> = [Kept],
+        pub status: Option<Status>,
     }
 }
 
@@ -45,9 +45,9 @@ table! {
         /// What it may do.
         pub role: Role,
         /// Random bearer token of at least 32 characters. Stored as a hash, and never returned.
-        pub token: Option<String> = [Kept],
+        pub token: Option<String>,
         /// Lifecycle state; absent: active.
-        pub status: Option<Status> = [Kept],
+        pub status: Option<Status>,
     }
 }
 

@@ -62,30 +62,30 @@ table! {
         ///
         /// Default: false.
         /// See docs/ledger.md#stop-deposits-or-withdrawals.
-        pub deposits_stopped: Option<bool> = [Since(15), Kept, AssetControl],
+        pub deposits_stopped: Option<bool> = [Since(15), AssetControl],
         /// Withdrawals and new holds are rejected.
         ///
         /// Default: false.
-        pub withdrawals_stopped: Option<bool> = [Since(15), Kept, AssetControl],
+        pub withdrawals_stopped: Option<bool> = [Since(15), AssetControl],
         /// Ledger entries above this amount need the approval of a second key.
         ///
         /// Type: a decimal.
         /// Default: none.
         /// Range: 0 or more.
         /// See docs/approvals.md.
-        pub approval_above: Option<String> = [Decimal, Since(15), Kept, AssetControl, Approval],
+        pub approval_above: Option<String> = [Decimal, Since(15), AssetControl, Approval],
         /// Ledger entries that take one key's entries of 24 hours above this sum need the approval of a
         /// second key.
         ///
         /// Type: a decimal.
         /// Default: none.
         /// Range: 0 or more.
-        pub approval_daily: Option<String> = [Decimal, Since(16), Kept, Approval],
+        pub approval_daily: Option<String> = [Decimal, Since(16), Approval],
         /// Lifecycle state.
         ///
         /// Default: `active`.
         /// See docs/administration.md#entities.
-        pub status: Option<Status> = [Kept],
+        pub status: Option<Status>,
     }
 }
 
@@ -258,7 +258,7 @@ table! {
         /// Default: never.
         /// Example: `"2027-03-19T16:00:00Z"`, or with an offset.
         /// See docs/administration.md#expiry.
-        pub expires_at: Option<String> = [Since(15), Kept, OutsideDefinition],
+        pub expires_at: Option<String> = [Since(15), OutsideDefinition],
         /// Names under which permissions and the schedule can list several instruments.
         ///
         /// Default: none.
@@ -269,12 +269,12 @@ table! {
         ///
         /// Default: false.
         /// See docs/administration.md#archive-an-instrument.
-        pub archived: Option<bool> = [Since(16), Kept, OutsideDefinition],
+        pub archived: Option<bool> = [Since(16), OutsideDefinition],
         /// Lifecycle state.
         ///
         /// Default: `active`.
         /// See docs/administration.md#entities.
-        pub status: Option<Status> = [Kept, OutsideDefinition],
+        pub status: Option<Status> = [OutsideDefinition],
     }
 }
 
@@ -375,25 +375,26 @@ table! {
         ///
         /// Default: none.
         /// See docs/configuration.md#secrets.
-        pub password_hash: Option<String> = [Kept, Grant, OutsideDefinition],
+        pub password_hash: Option<String> = [Grant, OutsideDefinition],
         /// SBE: the signing key. Files and the CLI give its location.
         ///
         /// Default: none.
         /// Range: 7 bytes or more. SBE must have it or `ed25519_key`.
         /// See docs/configuration.md#secrets.
-        pub hmac_key: Option<String> = [Kept, Grant, OutsideDefinition],
+        pub hmac_key: Option<String> = [Grant, OutsideDefinition],
         /// Public key for signatures; a FIX session has it instead of a password.
         ///
         /// Default: none.
         /// Range: 64 hexadecimal digits.
         /// See docs/fix/connect.md#log-on-with-a-key.
-        pub ed25519_key: Option<String> = [Kept, Grant, OutsideDefinition],
+        pub ed25519_key: Option<String> = [Grant, OutsideDefinition],
         /// Account of orders that name none.
         ///
-        /// Default: in a host's file, an implicit account without balance checks.
+        /// Default: in a host's file without assets, an implicit account.
         /// See docs/administration.md#accounts-of-sessions.
         pub account: Option<String> = [Grant, SessionAccount],
-        /// User number; sessions of one user share mass cancels, blocks and self-trade prevention.
+        /// User number; a firm's sessions of one user share mass cancels, blocks and self-trade
+        /// prevention.
         ///
         /// Default: 0 (none).
         #[serde(default)]
@@ -512,7 +513,7 @@ table! {
         ///
         /// Default: `active`.
         /// See docs/administration.md#entities.
-        pub status: Option<Status> = [Kept, OutsideDefinition],
+        pub status: Option<Status> = [OutsideDefinition],
     }
 }
 
@@ -618,7 +619,7 @@ table! {
         ///
         /// Default: `active`.
         /// See docs/administration.md#entities.
-        pub status: Option<Status> = [Kept],
+        pub status: Option<Status>,
     }
 }
 
@@ -669,12 +670,11 @@ table! {
         ///
         /// Default: true in a host's file; commands set false.
         /// See docs/markets.md#customers.
-        pub shared: Option<bool> = [Since(12), Kept],
+        pub shared: Option<bool> = [Since(12)],
         /// Reject orders that the balance does not cover.
         ///
-        /// Default: true for an account that a command creates; in a host's file, true from the first
-        /// deposit.
-        pub funded: Option<bool> = [Kept],
+        /// Default: true.
+        pub funded: Option<bool>,
         /// First balance by asset: `{ USD = "1000" }`.
         ///
         /// Type: decimals by asset.
@@ -686,7 +686,7 @@ table! {
         ///
         /// Default: `active`.
         /// See docs/administration.md#entities.
-        pub status: Option<Status> = [Kept],
+        pub status: Option<Status>,
     }
 }
 

@@ -73,12 +73,12 @@ table! {
         ///
         /// Default: false.
         /// See docs/approvals.md.
-        pub bust_approval: Option<bool> = [Since(15), Kept, Approval],
+        pub bust_approval: Option<bool> = [Since(15), Approval],
         /// How long a command waits for its approval.
         ///
         /// Default: 168.
         /// Range: 1 to 720.
-        pub approval_hours: Option<u32> = [Since(16), Kept, Approval],
+        pub approval_hours: Option<u32> = [Since(16), Approval],
         /// Number of partitions. It follows from the `[[partition]]` tables, or is raised by a command.
         /// It cannot fall.
         ///
@@ -97,10 +97,10 @@ table! {
         /// Range: 100 to 86400000.
         /// See docs/outages.md#recovery.
         pub outage_ms: Option<u32> = [Since(17)],
-        /// Time for cancels in the recovery after an outage; it also sets the length of a reopening
-        /// call, which with 0 is 30 s.
+        /// Time for cancels in the recovery after an outage, while orders are open. It also sets the
+        /// length of a reopening call, which with 0 is 30 s.
         ///
-        /// Default: 0; the package's file has 30000.
+        /// Default: 30000.
         /// Range: up to 86400000.
         /// See docs/rulebook.md#42-recovery.
         pub reopen_ms: Option<u32> = [Since(17)],
@@ -109,19 +109,20 @@ table! {
         ///
         /// Default: false.
         /// See docs/administration.md#extended-auctions.
-        pub auctions_wait_for_operator: Option<bool> = [Since(18), Kept],
+        pub auctions_wait_for_operator: Option<bool> = [Since(18)],
         /// An uncross pays rebates, to both sides, also if they are the same member. Otherwise a
         /// negative `maker_ppm` counts as 0 there.
         ///
         /// Default: true.
         /// See docs/markets.md#fees.
-        pub auction_rebates: Option<bool> = [Since(21), Kept],
-        /// After `outage_ms` without partition 1, a further partition takes only cancels, even if a direct
-        /// session is connected. Otherwise such sessions trade on, also against routed members' orders.
+        pub auction_rebates: Option<bool> = [Since(21)],
+        /// After `outage_ms` without partition 1, a further partition takes only cancels, even if a
+        /// direct session is connected. With `false`, such sessions trade on, also against the
+        /// orders of routed members.
         ///
-        /// Default: false.
+        /// Default: only if a routed session has open orders there.
         /// See docs/outages.md#partition-1-is-down.
-        pub halt_without_first_partition: Option<bool> = [Since(18), Kept],
+        pub halt_without_first_partition: Option<bool> = [Since(18)],
     }
 }
 

@@ -116,12 +116,24 @@ pub struct Feed {
     /// See docs/wire/feed.md#snapshot-cycles.
     #[serde(default)]
     pub snapshot_kib_per_s: u32,
+    /// The file has no such table.
+    #[serde(skip)]
+    pub is_implied: bool,
 }
 
 impl Feed {
     /// For a file without the table: the groups that `portcullis listen` joins by default.
     pub(crate) fn on_this_host() -> Self {
-        Self::table_on_this_host().try_into().expect("the other keys have defaults")
+        let stated = Self::table_on_this_host().try_into().expect("the other keys have defaults");
+        Self { is_implied: true, ..stated }
+    }
+
+    /// Whether a subscriber of the default groups on this host would receive some of it.
+    pub fn has_default_groups(&self) -> bool {
+        let default = Self::on_this_host();
+        let groups = [default.a, default.b, default.snapshot];
+        self.interface == default.interface
+            && [self.a, self.b, self.snapshot].iter().any(|group| groups.contains(group))
     }
 
     pub(crate) fn table_on_this_host() -> toml::Table {

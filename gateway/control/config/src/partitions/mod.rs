@@ -103,6 +103,9 @@ impl PartitionedFile {
             let name = |error| in_partition(error, number);
             all.push(parse(text).map_err(|errors| Vec::from_iter(errors.into_iter().map(name)))?);
         }
+        // The texts of the partitions all have the table.
+        all[0].feed.is_implied =
+            DeTable::parse(&self.text).is_ok_and(|file| !file.get_ref().contains_key("feed"));
         let conflicts = conflicts::between(&all);
         if conflicts.is_empty() { Ok(all) } else { Err(conflicts) }
     }

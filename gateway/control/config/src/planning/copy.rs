@@ -52,7 +52,7 @@ impl Copied {
         let account = name("account").filter(|_| key.kind == Kind::Session);
         let account =
             account.map(|it| Key::new(Kind::Account, format!("{}/{it}", firm_of(&fields))));
-        // Without this field, the first deposits of that time have decided.
+        // Without this field, only partition 1's engine knows.
         if key.kind == Kind::Account
             && let Some(name) = name("name").and_then(|it| fill_text(it.as_bytes()))
             && let Some(at) = engine.risk().find_account(firm_of(&fields), &name)

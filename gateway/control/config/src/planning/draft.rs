@@ -2,7 +2,7 @@
 //!
 //! Checks names and types of fields. Next: `plan/` checks their meaning.
 
-use super::export::AWAIT_DEPOSIT;
+use super::export::{AWAIT_DEPOSIT, PART_OF_EXPORT, is_export};
 use super::former_names::FileSymbols;
 use super::funding::is_funded_implicit;
 use super::import::Place;
@@ -29,7 +29,7 @@ pub enum Origin {
     Command,
     /// A host's file.
     File,
-    /// It replaces whole entities, as when an export rebuilds a venue.
+    /// A file of tables, such as an export that rebuilds a venue.
     Apply,
     /// It raises the limits that it would exceed, and does not store the deposits that it pays.
     Import,
@@ -54,7 +54,7 @@ pub struct Edit {
     pub key: Key,
     pub before: Option<Fields>,
     pub after: Fields,
-    /// It is closed because a host file no longer has it, which leaves its orders open.
+    /// It is an instrument that a host file no longer has. Its members can still cancel.
     pub keeps_orders: bool,
 }
 
@@ -135,8 +135,8 @@ pub struct Draft {
     pub(super) rename: Option<Rename>,
     /// Those of an export.
     pub(super) balances: Vec<Balance>,
-    /// As in a host's file, a new account without `funded` gets it with its first deposit.
-    pub(super) accounts_await_deposit: bool,
+    /// Its tables are those of an export.
+    pub(super) is_export: bool,
     /// Set if a second key approves it: the steps before and after its own.
     pub approval: Option<[Change; 2]>,
     /// The time at which it is logged, if the engine's may be much earlier.
@@ -164,7 +164,7 @@ impl Draft {
         }
     }
 
-    /// Replaces whole entities. They keep their [`Property::Kept`] fields unless the tables set them.
+    /// Creates entities, or sets the fields that their tables state.
     pub fn apply(
         &mut self,
         store: &Store,
@@ -183,28 +183,19 @@ impl Draft {
                 ));
             }
         }
-        match tables.get(AWAIT_DEPOSIT).map(Value::as_bool) {
-            None => {}
-            Some(Some(is_set)) => self.accounts_await_deposit = is_set,
-            Some(None) => {
-                self.problems.push(Problem::new(
-                    AWAIT_DEPOSIT,
-                    "is no flag",
-                    "write true or false",
-                ));
-            }
+        self.is_export = is_export(tables);
+        if tables.get(AWAIT_DEPOSIT).is_some_and(|flag| !flag.is_boolean()) {
+            self.problems.push(Problem::new(AWAIT_DEPOSIT, "is no flag", "write true or false"));
         }
-        let entities = tables
-            .iter()
-            .filter(|(name, _)| ![Balance::TABLE, AWAIT_DEPOSIT].contains(&name.as_str()));
+        let no_entities = [Balance::TABLE, AWAIT_DEPOSIT, PART_OF_EXPORT];
+        let entities = tables.iter().filter(|(name, _)| !no_entities.contains(&name.as_str()));
         for (kind, mut fields) in self.entities_in(store, entities) {
             let key = Key::of(kind, &fields);
             if !seen.insert(key.clone()) {
                 self.problems.push(Problem::new(key, "is defined twice", "remove one of them"));
                 continue;
             }
-            let mut kept = store.get(&key).unwrap_or_default();
-            kept.retain(|name, _| Property::Kept.is_of(kind, name));
+            let current = store.get(&key).unwrap_or_default();
             // A copy of a host's file must not bring back a credential that was replaced since.
             let of_file =
                 store.baseline.get(&key).map(|it| super::store::fields(it)).unwrap_or_default();
@@ -215,14 +206,14 @@ impl Draft {
                     .is_some_and(|(new, old)| is_same_secret(&key, new, old));
                 if is_of_file {
                     fields.to_mut().remove(name);
-                    if kept.get(name) != of_file.get(name) {
+                    if current.get(name) != of_file.get(name) {
                         self.warnings.push(format!(
                             "{key} keeps its credential: the {name} in this file was replaced"
                         ));
                     }
                 }
             }
-            self.patch(store, key, kept, &fields);
+            self.patch(store, key, current, &fields);
         }
     }
 
@@ -282,9 +273,7 @@ impl Draft {
         if self.origin != Origin::File && before.is_none() {
             // A null must not turn off the balance checks of a new account.
             for (name, value) in defaults(key.kind) {
-                if name != "funded" || !self.accounts_await_deposit {
-                    fields.entry(name).or_insert(value);
-                }
+                fields.entry(name).or_insert(value);
             }
         }
         if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed

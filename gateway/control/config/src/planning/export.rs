@@ -1,11 +1,9 @@
 //! The reference data and the balances as tables for `apply`, without credentials.
 //!
 //! A file and a command have different defaults, and an entity can name what no longer exists. So
-//! the tables have the values that are in effect, which mean the same in every venue. Only an
-//! account that waits for its first deposit lacks `funded`: false would outlast that deposit.
+//! the tables have the values that are in effect, which mean the same in every venue.
 
 use super::draft::Edit;
-use super::funding::Obstacle;
 use super::plan::firm_and_name;
 use super::store::{Store, document, entity, firm_of, name_of, typed};
 use admin::audit::decimal;
@@ -22,9 +20,18 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-/// The key of an export that has accounts without `funded`. Otherwise `apply` would create them as
-/// funded.
-pub const AWAIT_DEPOSIT: &str = "accounts_await_deposit";
+/// An export of 0.7.0 has this key if accounts await their first deposit. They lack `funded`, and so
+/// are created as funded, which is what an upgrade makes of them too.
+pub(super) const AWAIT_DEPOSIT: &str = "accounts_await_deposit";
+
+/// Marks each part of an export that exceeds one request.
+pub const PART_OF_EXPORT: &str = "part_of_export";
+
+/// Whether these tables are an export. Only that always has all tables that exist once.
+pub fn is_export(tables: &Fields) -> bool {
+    let mut singletons = Kind::ALL.iter().filter(|kind| kind.is_singleton());
+    tables.contains_key(PART_OF_EXPORT) || singletons.all(|kind| tables.contains_key(kind.table()))
+}
 
 /// The tables of one moment. It shares the catalog's entries, and makes their JSON page by page.
 pub struct Export {
@@ -43,17 +50,9 @@ enum Row {
     Balance(Entry, u32, i128),
 }
 
-impl Row {
-    const fn lacks_funded(&self) -> bool {
-        matches!(self, Self::Account(_, AccountState { awaits_deposit: true, .. }))
-    }
-}
-
 /// What only the engine knows.
 struct AccountState {
     is_funded: bool,
-    /// It is not funded, and a deposit would change that.
-    awaits_deposit: bool,
     /// The assets whose first deposit it has had.
     endowed: Box<[u32]>,
 }
@@ -99,11 +98,7 @@ impl Export {
                 );
                 let endowed = held.iter().filter(|(_, it)| it.endowed).map(|(at, _)| *at).collect();
                 let is_funded = at.is_some_and(|at| risk.accounts().get(at).funded);
-                let id = key_of(&entry).id;
-                let awaits_deposit = !is_funded
-                    && !entity(kind, &id, entry.value()).contains_key("funded")
-                    && !Obstacle::of(&id, engine).is_some_and(Obstacle::is_lasting);
-                rows.push(Row::Account(entry, AccountState { is_funded, awaits_deposit, endowed }));
+                rows.push(Row::Account(entry, AccountState { is_funded, endowed }));
             }
         }
         // The first page has the tables that exist once: TOML needs an empty list at the top.
@@ -164,9 +159,6 @@ impl Export {
     /// These of them, as tables.
     pub fn tables(&self, range: Range<usize>) -> Fields {
         let mut tables = Fields::new();
-        if range.start == 0 && self.rows.iter().any(Row::lacks_funded) {
-            tables.insert(AWAIT_DEPOSIT.into(), true.into());
-        }
         let mut lists = BTreeMap::<&str, Vec<Fields>>::new();
         for row in &self.rows[range] {
             let (Row::Entity(entry)
@@ -203,9 +195,7 @@ impl Export {
         let has_ended = |plan: &Value| plan.as_str().is_some_and(|it| !self.fee_plans.contains(it));
         account.retain(|name, value| name != "fee_plan" || !has_ended(value));
         for (name, value) in unwritten(state.is_funded) {
-            if name != "funded" || !state.awaits_deposit {
-                account.entry(name).or_insert(value);
-            }
+            account.entry(name).or_insert(value);
         }
         let is_paid =
             |name: &String| state.endowed.iter().any(|at| self.assets[*at as usize] == *name);

@@ -182,8 +182,9 @@ impl HostFile {
             let patch = difference(&fields(removed), &wanted);
             merge_entity(&mut draft, store, key, &wanted, patch);
         }
-        draft.edits[first_removal..].iter_mut().for_each(|edit| edit.keeps_orders = true);
-        draft.fund_first_deposits(store, engine);
+        for edit in &mut draft.edits[first_removal..] {
+            edit.keeps_orders = edit.key.kind == Kind::Instrument;
+        }
         draft
     }
 }

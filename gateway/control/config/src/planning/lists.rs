@@ -19,6 +19,9 @@ const IDENTITY: [&str; 9] = [
     "group",
 ];
 
+/// The fields that an entry keeps when it moves to another time or volume.
+const PURPOSE: [&str; 5] = ["plan", "fee_group", "phase", "instrument", "group"];
+
 /// Fee tiers of one plan and group.
 const TIERS_MAX: usize = 8;
 
@@ -48,8 +51,15 @@ pub(super) fn merge(name: &str, earlier: &Value, edited: &Value, current: &Value
             Some(old) if *old == entry => ours_by_id.get(&id).map(|entry| (id, entry.clone())),
             _ => Some((id, entry)),
         });
-        let is_added = |(id, _): &&(String, Value)| {
-            !old_by_id.contains_key(id) && !theirs_by_id.contains_key(id)
+        // Commands have moved such an entry, and the file has edited it too. The file wins.
+        let is_contested = |(id, entry): &&(String, Value)| {
+            !ours_by_id.contains_key(id) && theirs_by_id.get(id) != Some(entry)
+        };
+        let contested = Vec::from_iter(old.iter().filter(is_contested));
+        let is_added = |(id, entry): &&(String, Value)| {
+            !old_by_id.contains_key(id)
+                && !theirs_by_id.contains_key(id)
+                && !contested.iter().any(|(_, old)| replaces(entry, old))
         };
         let merged = of_file.chain(ours.iter().filter(is_added).cloned());
         if current.is_object() || edited.is_object() {
@@ -69,6 +79,12 @@ pub(super) fn merge(name: &str, earlier: &Value, edited: &Value, current: &Value
         _ => entry.to_string(),
     };
     Merged { lost: ours.iter().filter(is_lost).map(text).collect(), value }
+}
+
+/// Whether a line of the schedule or a fee tier takes the place of an earlier one.
+fn replaces(new: &Value, old: &Value) -> bool {
+    let is_same = |name: &str| new[name] == old[name];
+    new.is_object() && PURPOSE.into_iter().all(is_same) && (is_same("dates") || is_same("time"))
 }
 
 /// Whether both lists have an entry with the same id.
@@ -138,6 +154,26 @@ mod tests {
         ];
         let tiers = [json!([first]), json!([new, high]), json!([first, low])];
         assert_eq!(merged("tiers", tiers), (json!([new, low, high]), 0));
+    }
+
+    #[test]
+    fn an_entry_that_both_have_moved_is_where_the_file_says() {
+        let line = |time: &str, phase: &str| json!({"time": time, "phase": phase});
+        let open = line("09:00", "continuous");
+        let close = |time| line(time, "closed");
+        let half_day = json!({"time": "13:00", "phase": "closed", "dates": ["2037-12-24"]});
+        let earlier = json!([open, close("17:30")]);
+        let current = json!([open, close("18:00"), half_day]);
+        let lines = [earlier.clone(), json!([open, close("20:00")]), current.clone()];
+        assert_eq!(merged("lines", lines), (json!([open, close("20:00"), half_day]), 1));
+
+        // An edit of another line leaves the command's close.
+        let early_open = line("08:00", "continuous");
+        let lines = [earlier, json!([early_open, close("17:30")]), current];
+        assert_eq!(merged("lines", lines), (json!([early_open, close("18:00"), half_day]), 0));
+
+        let tiers = ["100", "300", "200"].map(|volume| json!([{}, {"volume_min": volume}]));
+        assert_eq!(merged("tiers", tiers), (json!([{}, {"volume_min": "300"}]), 1));
     }
 
     #[test]

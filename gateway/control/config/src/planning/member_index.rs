@@ -1,13 +1,12 @@
-//! The accounts and sessions that the review of a setup must look at. A venue can have millions
+//! The accounts and sessions that may trade on credit without saying so. A venue can have millions
 //! of others, which this index leaves out.
 
 use super::store::{fields, typed};
 use crate::Session;
-use crate::review::Sample;
 use admin::entity::status_of;
 use admin::reference::Status;
 use admin::{Fields, Kind};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The account that a session names.
 #[derive(Clone, Debug)]
@@ -22,24 +21,32 @@ impl NamedAccount {
     pub(crate) fn id(&self) -> String {
         format!("{}/{}", self.firm, self.name)
     }
+
+    pub(crate) const fn can_have_table(&self) -> bool {
+        self.firm != 0 && !self.name.is_empty()
+    }
+
+    /// `None`: the session is closed, or neither trades for an account nor creates one.
+    pub(crate) fn of_session(session: &Fields) -> Option<Self> {
+        let is_closed = status_of(session) == Status::Closed;
+        let session: Session = typed(Kind::Session, session);
+        let trades = !session.drop_copy && !session.acts_for_others;
+        // Other sessions of the firm could trade for a named account, even if this one cannot.
+        let is_unused = !trades && session.account.is_none();
+        if is_closed || is_unused || session.customers {
+            return None;
+        }
+        Some(Self { firm: session.firm, name: session.account.unwrap_or_default() })
+    }
 }
 
-/// The user of a session.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct User {
-    pub(crate) number: u32,
-    pub(crate) firm: u32,
-}
-
-/// It has only accounts that are not closed, and sessions that are active.
+/// It has only accounts and sessions that are not closed.
 #[derive(Clone, Default)]
 pub(crate) struct MemberIndex {
-    /// The accounts without the key `funded`, and whether each has a `deposit`.
-    pub(crate) undecided_accounts: BTreeMap<String, bool>,
+    /// The accounts without the key `funded`.
+    pub(crate) undecided_accounts: BTreeSet<String>,
     /// The sessions whose account had no table when they were stored.
     pub(crate) implicit_accounts: BTreeMap<String, NamedAccount>,
-    pub(crate) users: BTreeMap<String, User>,
-    pub(crate) samples: BTreeMap<String, Sample>,
 }
 
 impl MemberIndex {
@@ -58,33 +65,20 @@ impl MemberIndex {
         }
         let account = fields(stored);
         if !account.contains_key("funded") && status_of(&account) != Status::Closed {
-            let has_deposit = super::funding::has_deposit(&account);
-            self.undecided_accounts.insert(id.into(), has_deposit);
+            self.undecided_accounts.insert(id.into());
         }
     }
 
     /// `has_table` says whether the account with an id has one.
-    pub(super) fn set_session(&mut self, session: &Fields, has_table: impl Fn(&str) -> bool) {
-        let is_active = status_of(session) == Status::Active;
-        let session: Session = typed(Kind::Session, session);
-        let id = &session.comp_id;
+    pub(super) fn set_session(
+        &mut self,
+        id: &str,
+        session: &Fields,
+        has_table: impl Fn(&str) -> bool,
+    ) {
         self.implicit_accounts.remove(id);
-        self.users.remove(id);
-        self.samples.remove(id);
-        if !is_active {
-            return;
-        }
-        let trades = !session.drop_copy && !session.acts_for_others && !session.customers;
-        let name = session.account.clone().unwrap_or_default();
-        let account = NamedAccount { firm: session.firm, name };
-        if trades && !has_table(&account.id()) {
-            self.implicit_accounts.insert(id.clone(), account);
-        }
-        if session.user != 0 {
-            self.users.insert(id.clone(), User { number: session.user, firm: session.firm });
-        }
-        if let Some(sample) = Sample::of(&session) {
-            self.samples.insert(id.clone(), sample);
+        if let Some(account) = NamedAccount::of_session(session).filter(|it| !has_table(&it.id())) {
+            self.implicit_accounts.insert(id.into(), account);
         }
     }
 }

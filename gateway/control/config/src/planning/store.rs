@@ -289,7 +289,7 @@ impl Store {
             let has_table = |id: &str| {
                 self.entries.contains(Key::new(Kind::Account, id).in_catalog().as_bytes())
             };
-            self.member_index.set_session(new, has_table);
+            self.member_index.set_session(&key.id, new, has_table);
             if is_drop_copy(new) {
                 self.drop_copies.insert(member(new));
             }
@@ -355,6 +355,16 @@ impl Store {
         all
     }
 
+    /// The instruments that are not closed, by symbol.
+    pub(crate) fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> + Clone {
+        self.instruments.values().filter(|it| it.status != Some(Status::Closed))
+    }
+
+    /// Whether a trade can move balances.
+    pub fn has_listed_assets(&self) -> bool {
+        self.listed_instruments().any(|it| it.base.is_some())
+    }
+
     pub(super) fn archived_count(&self) -> u32 {
         self.instruments.values().filter(|it| it.archived == Some(true)).count() as u32
     }
@@ -375,8 +385,7 @@ impl Store {
                 .get(&i.symbol)
                 .is_none_or(|it| !self.names.foreign.contains_key(it))
         };
-        let listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
-        let listed = listed.filter(is_own);
+        let listed = self.listed_instruments().filter(is_own);
         let mut symbols: Vec<String> = listed.map(|i| i.symbol.clone()).collect();
         symbols.sort_by_cached_key(|symbol| self.names.instruments.get(symbol));
         symbols

@@ -1,25 +1,20 @@
 //! Reviews a venue's setup as a whole, for what is valid but probably not meant.
 //!
-//! It reads the reference data and the host's listeners, however they came to be, and changes
+//! It reads the reference data, however it came to be, and changes
 //! nothing. Each topic gives at most one warning, whose fix is a command for the first name in it.
 //! An entry of a file's list gets no command: after one, the file's edits would miss the entry.
 //! `check` reviews a file as its first start would leave it; the service reviews the log.
-//! Next: `members.rs`, `samples.rs`, `schedule.rs` and `instruments.rs`.
+//! Next: `schedule.rs` and `instruments.rs`.
 
 mod instruments;
-mod members;
-mod samples;
 mod schedule;
 #[cfg(test)]
 mod tests;
-
-pub(crate) use samples::Sample;
 
 use crate::planning::file::{HostFile, host_part};
 use crate::planning::lists;
 use crate::planning::store::{Store, fields};
 use crate::{Config, Instrument, StatedKeys};
-use admin::reference::Status;
 use admin::words::shell_word;
 use admin::{Key, Kind};
 use engine::{Engine, Limits};
@@ -33,28 +28,20 @@ const NAMES_MAX: usize = 10;
 /// What a warning is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Topic {
-    UncheckedAccounts,
-    SampleCredentials,
-    SharedUsers,
     CallAtDayEnd,
     LinesWithoutZone,
     IgnoredHolidays,
     OpenAfterClose,
-    UnchargedFees,
     AuctionRebates,
     UnboundedReservations,
 }
 
 impl Topic {
-    pub const ALL: [Self; 10] = [
-        Self::UncheckedAccounts,
-        Self::SampleCredentials,
-        Self::SharedUsers,
+    pub const ALL: [Self; 6] = [
         Self::CallAtDayEnd,
         Self::LinesWithoutZone,
         Self::IgnoredHolidays,
         Self::OpenAfterClose,
-        Self::UnchargedFees,
         Self::AuctionRebates,
         Self::UnboundedReservations,
     ];
@@ -62,14 +49,10 @@ impl Topic {
     /// The subject of its problem, and the first word of its warning.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::UncheckedAccounts => "funded",
-            Self::SampleCredentials => "credentials",
-            Self::SharedUsers => "user",
             Self::CallAtDayEnd => "day_end",
             Self::LinesWithoutZone => "time_zone",
             Self::IgnoredHolidays => "holidays",
             Self::OpenAfterClose => "phase",
-            Self::UnchargedFees => "fee_tier",
             Self::AuctionRebates => "auction_rebates",
             Self::UnboundedReservations => "price_max",
         }
@@ -83,7 +66,7 @@ impl Topic {
 
     /// The others concern what a further partition only copies.
     const fn is_of_each_partition(self) -> bool {
-        matches!(self, Self::SampleCredentials | Self::OpenAfterClose)
+        matches!(self, Self::OpenAfterClose)
     }
 }
 
@@ -115,14 +98,10 @@ pub fn review(setup: &Setup<'_>) -> Vec<Finding> {
     let settings = &setup.store.settings(setup.host);
     let find = |topic: Topic| {
         let Doubt { count, problem, fix } = match topic {
-            Topic::UncheckedAccounts => members::unchecked_accounts(setup),
-            Topic::SampleCredentials => samples::sample_credentials(setup),
-            Topic::SharedUsers => members::shared_users(setup),
             Topic::CallAtDayEnd => schedule::call_at_day_end(setup, settings),
             Topic::LinesWithoutZone => schedule::lines_without_zone(setup, settings),
             Topic::IgnoredHolidays => schedule::ignored_holidays(setup, settings),
             Topic::OpenAfterClose => schedule::open_after_close(setup, settings),
-            Topic::UnchargedFees => instruments::uncharged_fees(setup, settings),
             Topic::AuctionRebates => instruments::auction_rebates(setup, settings),
             Topic::UnboundedReservations => instruments::unbounded_reservations(setup),
         }?;
@@ -137,8 +116,7 @@ impl Config {
     pub fn review(&self, now: u64, is_first_start: bool) -> Vec<Finding> {
         let mut whole = self.clone();
         whole.venue.partition = 1; // A further partition copies the tables of the first.
-        // Secrets may exist only where the venue runs.
-        let file = HostFile::load(&whole).map_or_else(|_| HostFile::of(&whole), |(file, _)| file);
+        let file = HostFile::of(&whole);
         let engine = &Engine::new(Limits::default());
         let store = &file.merged_into(&Store::default(), engine);
         let host = &host_part(self);
@@ -154,11 +132,6 @@ struct Doubt {
 }
 
 impl Setup<'_> {
-    /// The instruments that are not closed, by symbol.
-    fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> + Clone {
-        self.store.instruments.values().filter(|it| it.status != Some(Status::Closed))
-    }
-
     fn states(&self, instrument: &Instrument, key: &str) -> bool {
         self.stated.has(&Key::new(Kind::Instrument, &instrument.symbol), key)
     }
@@ -172,7 +145,7 @@ impl Setup<'_> {
 }
 
 /// The first names, and the number of the others.
-pub(crate) fn listed(names: impl ExactSizeIterator<Item = impl Display>) -> String {
+pub fn listed(names: impl ExactSizeIterator<Item = impl Display>) -> String {
     let others = names.len().saturating_sub(NAMES_MAX);
     let first = Vec::from_iter(names.take(NAMES_MAX).map(|name| name.to_string())).join(", ");
     if others == 0 { first } else { format!("{first} and {others} more") }

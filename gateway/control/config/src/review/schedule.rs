@@ -52,7 +52,7 @@ pub(super) fn call_at_day_end(setup: &Setup<'_>, settings: &Config) -> Option<Do
     let room_of = |longest: Option<u64>| {
         EXTENSIONS * longest.unwrap_or(u64::from(EXTENSION_DEFAULT_MS) * NS_PER_MS)
     };
-    let room_max = room_of(setup.listed_instruments().map(extension_ns).max());
+    let room_max = room_of(setup.store.listed_instruments().map(extension_ns).max());
 
     // Each line that is too late, with the earliest end of the day that it needs.
     let mut late = Vec::new();
@@ -71,7 +71,7 @@ pub(super) fn call_at_day_end(setup: &Setup<'_>, settings: &Config) -> Option<Do
         else {
             continue;
         };
-        let own = setup.listed_instruments().filter(|it| concerns(line, it));
+        let own = setup.store.listed_instruments().filter(|it| concerns(line, it));
         let room = room_of(own.map(extension_ns).max());
         if gap < room {
             late.push((line, time + room));
@@ -224,11 +224,11 @@ pub(super) fn open_after_close(setup: &Setup<'_>, settings: &Config) -> Option<D
             past.iter().rfind(|line| concerns(line, it)).is_some_and(|it| it.phase == Phase::Closed)
         })
     };
-    let open = setup.listed_instruments().filter(is_open);
+    let open = setup.store.listed_instruments().filter(is_open);
     let is_doubtful = |it: &&Instrument| has_closed(it) && !setup.states(it, "phase");
     let open = Vec::from_iter(open.filter(is_doubtful));
     let first = open.first()?;
-    let is_all_closed = setup.listed_instruments().all(has_closed);
+    let is_all_closed = setup.store.listed_instruments().all(has_closed);
     let (selected, others) = match is_all_closed {
         true => ("'*'".into(), ""),
         false => (shell_word(&first.symbol), likewise(open.len())),

@@ -36,54 +36,11 @@ fn line(time: &str, phase: &str, more: &str) -> String {
     format!("[[schedule]]\ntime = '{time}'\nphase = '{phase}'\n{more}\n")
 }
 
-fn session(comp_id: &str, more: &str) -> String {
-    format!("[[session]]\ncomp_id = '{comp_id}'\npassword_hash = 'file:absent'\n{more}\n")
-}
-
 #[test]
 fn the_demo_and_the_examples_have_no_warning() {
     let minimal = include_str!("../../../../../docs/examples/minimal-venue.toml");
     assert_silent(DEMO);
     assert_silent(minimal);
-}
-
-#[test]
-fn accounts_without_checks_are_named_beside_funded_ones_unless_that_is_stated() {
-    let free = "[[account]]\nfirm = 1\nname = 'FREE'\n";
-    let fix = "`portcullis operate set account 1/FREE funded=true`";
-    assert_warns(&format!("{DEMO}{free}"), Topic::UncheckedAccounts, &["account 1/FREE", fix]);
-    assert_silent(&format!("{DEMO}{free}funded = false"));
-    assert_silent(&format!("{DEMO}{free}status = 'closed'"));
-    let implicit = format!("{DEMO}{}", session("LONE", ""));
-    assert_warns(&implicit, Topic::UncheckedAccounts, &["session LONE", "create firm 9`"]);
-    assert_silent(&format!("{HEAD}{PAIR}price_max = '9'\n[[firm]]\nnumber = 1\n{free}"));
-}
-
-#[test]
-fn the_demos_credentials_are_named_on_any_public_listener() {
-    for port in ["9001", "9002", "9003"] {
-        let text = DEMO.replace(&format!("127.0.0.1:{port}"), &format!("0.0.0.0:{port}"));
-        assert_warns(&text, Topic::SampleCredentials, &[port, "BINARY1", "CLIENT6 and 4 more"]);
-    }
-    assert_silent(&DEMO.replace("127.0.0.1:9001", "[::1]:9001"));
-    let with_password = |password| {
-        let hash = acceptors::auth::hash(password).unwrap();
-        HEAD.replace("127.0.0.1", "0.0.0.0") + &session("CLIENT1", "").replace("file:absent", &hash)
-    };
-    assert_warns(&with_password("client1"), Topic::SampleCredentials, &["as CLIENT1."]);
-    assert_silent(&with_password("another"));
-}
-
-#[test]
-fn a_user_number_belongs_to_one_firm() {
-    let firms = format!("{HEAD}[[firm]]\nnumber = 1\n[[firm]]\nnumber = 2\n");
-    let of = |firm: u32| {
-        let [first, second] = [("A", 1), ("B", firm)]
-            .map(|(comp_id, firm)| session(comp_id, &format!("user = 1\nfirm = {firm}")));
-        format!("{firms}{first}{second}")
-    };
-    assert_warns(&of(2), Topic::SharedUsers, &["1 (A and B)", "set session B user=2`"]);
-    assert_silent(&of(1));
 }
 
 #[test]
@@ -165,19 +122,6 @@ fn a_rebate_is_named_if_an_auction_can_pay_it_and_the_venue_has_not_decided() {
     let other_group = format!("{}fee_group = 'g'\n", tier(0));
     let of_group = pair.replace("PAIR", "OTHER") + "fee_group = 'g'\n" + bands;
     assert_silent(&format!("{HEAD}{pair}{of_group}{}{other_group}", tier(-1)));
-}
-
-#[test]
-fn a_fee_is_named_if_no_instrument_can_charge_it() {
-    let tier = |more: &str| format!("[[fee_tier]]\nmaker_ppm = 0\ntaker_ppm = 5\n{more}\n");
-    let pair = format!("{PAIR}protection_bps = 1\n");
-    assert_warns(&format!("{HEAD}{SHARE}{}", tier("")), Topic::UnchargedFees, &["from the file"]);
-    let tiers = tier("") + &tier("fee_group = 'g'");
-    assert_warns(&format!("{HEAD}{pair}{tiers}"), Topic::UnchargedFees, &["the group g"]);
-    let of_group = format!("{HEAD}{pair}fee_group = 'g'\n{tiers}");
-    assert_warns(&of_group, Topic::UnchargedFees, &["without a group"]);
-    assert_silent(&format!("{HEAD}{SHARE}{pair}{}", tier("")));
-    assert_silent(&format!("{HEAD}{}", tier("")));
 }
 
 #[test]

@@ -104,7 +104,7 @@ impl Core {
         // A further partition also learns here whether all others have the new rules.
         if entry.is_some() || own != FIRST && !needs.is_empty() {
             let is_reversal = matches!(request.command, Command::Reverse(_));
-            let inquiry = Inquiry { accounts: Vec::new(), entry: entry.clone() };
+            let inquiry = Inquiry { entry: entry.clone(), ..Inquiry::default() };
             let survey = self.survey(own, inquiry, !request.dry_run && !is_reversal).await?;
             debits_wait &= survey.parts.iter().all(|part| part.debits_wait);
             if let Some(entry) = &entry
@@ -123,6 +123,9 @@ impl Core {
                     ))),
                 };
             }
+        }
+        if !request.dry_run {
+            self.recall_for_reversal(&request.command).await?;
         }
         if needs.is_empty() || debits_wait && needs.are_funded() && !request.dry_run {
             return Ok(Prepared::Here(None));

@@ -28,6 +28,7 @@ mod references;
 mod relay;
 pub(crate) mod restores;
 mod restrictions;
+mod reversals;
 mod revocations;
 pub(crate) mod source;
 mod sums;

@@ -117,34 +117,22 @@ impl Core {
         Ok(if gaps.missing.is_empty() { body } else { Body::Partial(body.into(), gaps) })
     }
 
-    /// Adds a warning to a read that covers one of several partitions.
+    /// Adds a warning to a read that covers one of several partitions without having named it: an
+    /// audit trail, or what a further partition has.
     pub(crate) fn with_scope(&self, parsed: &Parsed, body: Body) -> Body {
-        self.with_scope_of(self.partitions().map_or(FIRST, |(own, _)| own), parsed, body)
-    }
-
-    pub(super) fn with_scope_of(&self, partition: u8, parsed: &Parsed, body: Body) -> Body {
-        let is_partial = match (&parsed.request.operation, &parsed.line) {
-            (Operation::Show(of, _), _) | (_, Some(Line::Show(of, _))) => {
-                of.name != TableName::Links
-            }
-            (Operation::Export(page), _) => page.has_balances && page.paging.after.is_none(),
-            (Operation::Query(Query::Search(search)), _) => {
-                matches!(search.subject, Subject::State(_) | Subject::Audit)
-            }
-            (Operation::Query(query), _) => {
-                matches!(query, Query::Show(..) | Query::Export | Query::Audit(_))
-            }
-            _ => false,
+        let Some((own, count)) = self.partitions() else { return body };
+        let is_partial = match &parsed.request.operation {
+            Operation::Query(
+                Query::Audit(_) | Query::Search(Search { subject: Subject::Audit, .. }),
+            ) => true,
+            operation => own != FIRST && operation.covers_venue_by_default(),
         };
-        match self.partitions() {
-            Some((_, count)) if is_partial && body.is_ok() => {
-                let fix = "for the venue, use --partition all or ?partition=all";
-                let warnings =
-                    vec![format!("this covers only partition {partition} of {count}; {fix}")];
-                Body::Partial(body.into(), Gaps { missing: Vec::new(), warnings })
-            }
-            _ => body,
+        if !is_partial || !body.is_ok() {
+            return body;
         }
+        let fix = "for the venue, use --partition all or ?partition=all";
+        let warnings = vec![format!("this covers only partition {own} of {count}; {fix}")];
+        Body::Partial(body.into(), Gaps { missing: Vec::new(), warnings })
     }
 
     async fn query_venue(&self, query: &Query, gaps: &mut Gaps) -> Handled<Response> {

@@ -184,7 +184,8 @@ impl Core {
                 return Ok(Prepared::Here(Some(turn)));
             }
             let accounts = needs.debits.iter().map(|debit| debit.name).collect();
-            let survey = self.survey(own, Inquiry { accounts, entry: None }, false).await?;
+            let survey =
+                self.survey(own, Inquiry { accounts, ..Inquiry::default() }, false).await?;
             if let Some(result) = needs.check_balances(&survey)? {
                 // The reads are of different moments, so only rounds that all agree are final.
                 rejections += 1;
@@ -225,7 +226,7 @@ impl Core {
     }
 
     /// Returns when the recall has ended, or has met a link that is down.
-    async fn recall(&self, key: BalanceKey, recall: &j::FundsRecall) -> Handled<()> {
+    pub(super) async fn recall(&self, key: BalanceKey, recall: &j::FundsRecall) -> Handled<()> {
         self.submit_alone(recall).await?;
         let deadline = self.io.deadline(RECALL_TIMEOUT);
         while self.io.now() < deadline

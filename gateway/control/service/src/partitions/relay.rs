@@ -1,5 +1,6 @@
 //! Executes `operate --partition K` through partition 1, for a caller without K's socket.
 
+use super::FIRST;
 use super::messages::{Forwarded, Job};
 use super::reads::{Read, invalid};
 use crate::operator::show::ROWS_MAX;
@@ -7,25 +8,31 @@ use crate::queries::limit_of;
 use crate::reply::{Body, Relayed};
 use crate::request::{Line, Parsed};
 use crate::{Core, Handled};
-use admin::Query;
 use admin::envelope::{Operation, Request};
 use admin::reference::Role;
 use admin::request::{PAGE_MAX, Paging};
 use admin::response::Table;
 use admin::state_table::StateTable;
+use admin::{Caller, Query};
 use config::planning::revocation::revoked_by;
 use std::sync::Arc;
 
 impl Core {
-    /// The caller may have named both a partition and its own directory.
-    pub(crate) fn without_relay_to_self(&self, parsed: &Arc<Parsed>) -> Arc<Parsed> {
-        match (&parsed.line, self.partitions()) {
-            (Some(Line::Relay(relay)), Some((own, _))) if relay.partition == own => {
-                let operation = relay.operation.clone();
-                Parsed::new(Request { operation, ..parsed.request.clone() }, 0)
+    /// A caller that names this partition gets its plain operation. One that names none reads the
+    /// whole venue at partition 1. A web gateway has decided that already.
+    pub(crate) fn with_partitions_resolved(&self, parsed: &Arc<Parsed>) -> Arc<Parsed> {
+        let request = &parsed.request;
+        let own = self.partitions().map_or(FIRST, |(own, _)| own);
+        let can_read_venue =
+            !self.further_partitions().is_empty() && matches!(request.caller, Caller::Local(_));
+        let operation = match &parsed.line {
+            Some(Line::Relay(relay)) if relay.partition == own => relay.operation.clone(),
+            _ if can_read_venue && request.operation.covers_venue_by_default() => {
+                Operation::Venue(request.operation.clone().into())
             }
-            _ => Arc::clone(parsed),
-        }
+            _ => return Arc::clone(parsed),
+        };
+        Parsed::new(Request { operation, ..request.clone() }, 0)
     }
 
     /// `request` has the operation for that partition. Only the socket takes such a line.
@@ -58,8 +65,7 @@ impl Core {
             (_, Operation::Query(query), _) => Job::Read(Read::Query(query.clone()).into()),
             (_, Operation::Export(page), _) => Job::Read(Read::Export(page.clone()).into()),
             (.., Some(Line::Show(table, paging))) => {
-                let rows = Body::Rows(self.rows_in(partition, table, paging).await?);
-                return Ok(self.with_scope_of(partition, &parsed, rows));
+                return Ok(Body::Rows(self.rows_in(partition, table, paging).await?));
             }
             (.., Some(Line::Invalid(error))) => return Err(invalid(error)),
             _ => {
@@ -69,11 +75,7 @@ impl Core {
                 )));
             }
         };
-        let mut body = Body::Relayed(Relayed(self.run_job(partition, job).await?));
-        if let Some(command) = parsed.command() {
-            self.fund_after(command, request.dry_run, &mut body).await;
-        }
-        Ok(self.with_scope_of(partition, &parsed, body))
+        Ok(Body::Relayed(Relayed(self.run_job(partition, job).await?)))
     }
 
     async fn rows_in(&self, partition: u8, of: &StateTable, paging: &Paging) -> Handled<Table> {

@@ -195,8 +195,10 @@ impl Core {
         accounts.truncate(ACCOUNTS_MAX);
         let mut rows = Vec::new();
         'page: for chunk in accounts.chunks(PAGE_MAX) {
-            let inquiry =
-                Inquiry { accounts: chunk.iter().map(|(_, name)| *name).collect(), entry: None };
+            let inquiry = Inquiry {
+                accounts: chunk.iter().map(|(_, name)| *name).collect(),
+                ..Inquiry::default()
+            };
             let mut parts = Vec::<Findings>::new();
             // Partition 1 comes last, so that it has the deposits that the others have spent.
             for partition in self.all_partitions().rev() {

@@ -41,10 +41,13 @@ impl AccountName {
     }
 }
 
-#[derive(Clone, Deserialize, Serialize)]
+#[derive(Clone, Default, Deserialize, Serialize)]
 pub(super) struct Inquiry {
     pub(super) accounts: Vec<AccountName>,
     pub(super) entry: Option<LedgerEntry>,
+    /// The name of an asset, to count the first account's orders that reserve it.
+    #[serde(default)]
+    pub(super) counted_asset: Option<String>,
 }
 
 /// One partition's response to an [`Inquiry`].
@@ -59,6 +62,9 @@ pub(super) struct Findings {
     /// It and its peers have rules 18. Release 0.3.0 does not send it.
     #[serde(default)]
     pub(super) debits_wait: bool,
+    /// The orders that a debt in the counted asset would cancel. Release 0.7.0 cancels none.
+    #[serde(default)]
+    pub(super) reserving_orders: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
@@ -157,7 +163,7 @@ fn holdings_of(engine: &Engine, account: u32) -> BTreeMap<String, Holding> {
 impl Core {
     pub(super) async fn inquire_here(
         &self,
-        Inquiry { accounts, entry }: Inquiry,
+        Inquiry { accounts, entry, counted_asset }: Inquiry,
     ) -> Handled<Findings> {
         let partition = self.partitions().map_or(FIRST, |(own, _)| own);
         self.read(|_| ()).await?;
@@ -167,8 +173,13 @@ impl Core {
             let hold = entry
                 .as_ref()
                 .and_then(|entry| crate::ledger::record(engine, entry.hold.as_ref()?));
+            let counted = counted_asset.and_then(|name| {
+                let asset = engine.risk().money().find_named(name.as_bytes())?;
+                Some(BalanceKey { account: accounts.first()?.find(engine)?, asset })
+            });
             Findings {
                 partition,
+                reserving_orders: counted.map_or(0, |key| engine.orders_cancelled_by_debt(key)),
                 holdings: accounts.iter().map(|name| holdings(name).unwrap_or_default()).collect(),
                 reference: entry.and_then(|entry| {
                     use_of_reference(engine, &catalog.store.names, &entry, partition)
@@ -205,7 +216,8 @@ impl Core {
     ) -> Handled<Result<Funds, String>> {
         let own = self.partitions().map_or(FIRST, |(own, _)| own);
         let name = self.on_engine(move |_, engine| AccountName::of(engine, account)).await?;
-        let survey = self.survey(own, Inquiry { accounts: vec![name], entry: None }, false).await?;
+        let survey =
+            self.survey(own, Inquiry { accounts: vec![name], ..Inquiry::default() }, false).await?;
         let sum = sum_holdings(&survey.parts, 0).get(asset).copied().unwrap_or_default();
         let funds = Funds { total: sum.booked, available: sum.booked - sum.reserved };
         Ok(survey.absence.map_or(Ok(funds), Err))

@@ -6,12 +6,14 @@
 //! thread; signatures are checked here as well. An unknown CompID costs as much time as a wrong
 //! secret and gets the same response, so a client cannot tell them apart.
 
+pub mod demo;
 pub mod logon;
 mod waiting;
 
 use crate::reference::{Grant, Reference};
 use argon2::password_hash::phc::PasswordHash;
 use argon2::{Argon2, PasswordVerifier};
+use demo::is_demo_secret;
 use feed::replay::rate_limit::Bucket;
 use hmac::{Hmac, KeyInit, Mac};
 use net::ConnId;
@@ -245,7 +247,7 @@ impl Checker {
         }
         let Some(check) = self.waiting.next() else { return false };
         let Check { gateway, conn, address, credentials } = check;
-        let checked = self.check(&credentials);
+        let checked = self.check(&credentials, address);
         let is_right = checked.is_ok();
         self.waiting.on_checked(address, is_right, monotonic_ns());
         let comp_id = credentials.comp_id;
@@ -272,7 +274,7 @@ impl Checker {
 
     /// Verifies credentials. The error is for the server's log: clients get neither it nor a
     /// different timing.
-    fn check(&self, credentials: &Credentials) -> Result<Grant, &'static str> {
+    fn check(&self, credentials: &Credentials, address: IpAddr) -> Result<Grant, &'static str> {
         let grant = self.reference.grant(&credentials.comp_id);
         let secret = grant.as_ref().map(|grant| &grant.access().secret);
         let is_right = match &credentials.proof {
@@ -283,6 +285,12 @@ impl Checker {
                 check_signature(secret, bytes.get(..*count).unwrap_or(&[]), signature)
             }
         };
+        let is_published = secret.is_some_and(|secret| is_demo_secret(secret, &credentials.proof));
+        if is_right && is_published && !address.to_canonical().is_loopback() {
+            return Err(
+                "the demo's passwords and keys work only from loopback; give the session its own",
+            );
+        }
         let reason = match (secret, &credentials.proof) {
             (None, _) => "unknown CompID, or the session is suspended or closed",
             (Some(Secret::Password { .. }), Proof::Signature { .. }) => {
@@ -375,6 +383,34 @@ mod tests {
         let mut signature = [0; 64];
         signature[..32].copy_from_slice(&mac.finalize().into_bytes());
         signature
+    }
+
+    #[test]
+    fn a_secret_of_the_demo_works_only_from_loopback_under_any_name() {
+        fn padded<const N: usize>(text: &str) -> [u8; N] {
+            sbe_schemas::header::fill_text(text.as_bytes()).expect("it fits")
+        }
+        for (secret, is_published) in [("web1", true), ("binary2", true), ("client9", false)] {
+            let password_hash = hash(secret).expect("there are random bytes");
+            let password = Proof::Password { username: [0; 32], password: padded(secret) };
+            let signature = signed_with(secret.as_bytes(), b"words");
+            for (stored, proof) in [
+                (Secret::Password { username: None, password_hash }, password),
+                (
+                    Secret::Hmac(secret.into()),
+                    Proof::Signature { signed: (padded("words"), 5), signature },
+                ),
+            ] {
+                let comp_id = padded("BANK");
+                let (_, checker) = auth_way(HashMap::from([(comp_id, stored)]));
+                let credentials = Credentials { comp_id, proof };
+                let works = |address: &str| {
+                    checker.check(&credentials, address.parse().expect("an address")).is_ok()
+                };
+                assert_eq!(["127.0.0.9", "::1", "::ffff:127.0.0.1"].map(works), [true; 3]);
+                assert_eq!(["192.0.2.1", "2001:db8::1"].map(works), [!is_published; 2]);
+            }
+        }
     }
 
     #[test]

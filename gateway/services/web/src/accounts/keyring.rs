@@ -64,18 +64,12 @@ impl Keyring {
     /// The file's demo keys that are still in effect. A public gateway offers no operator's key.
     pub(crate) fn demo(&self) -> Value {
         let state = self.read();
-        let applies =
-            |key: &&Value| key["key"].as_str().is_some_and(|key| !state.catalog.contains_key(key));
+        let is_in_effect =
+            |name: &str| !state.catalog.contains_key(name) && !state.file.samples.is_ignored(name);
+        let applies = |key: &&Value| key["key"].as_str().is_some_and(is_in_effect);
         let is_offered = |key: &&Value| key["isOperator"] != true || !samples::is_public();
         let all = state.file.demo.as_array().into_iter().flatten();
         all.filter(applies).filter(is_offered).cloned().collect()
-    }
-
-    pub(super) fn report_samples(&self) {
-        let state = self.read();
-        samples::report(
-            state.file.samples.iter().filter(|it| !state.catalog.contains_key(&it.name)),
-        );
     }
 
     /// Signals whenever a key may have become invalid.

@@ -2,7 +2,7 @@
 
 use super::keyring::KeyError;
 use super::reload::FileVersion;
-use super::samples::Sample;
+use super::samples::Samples;
 use admin::key_restrictions::KeyRestrictions;
 use admin::reference::{ApiKey, Status};
 use admin::secrets::SecretsKey;
@@ -197,7 +197,7 @@ pub struct Keys {
     pub(super) origin: (PathBuf, Option<FileVersion>),
     /// Keys with their secrets that the page offers to everyone.
     pub demo: Value,
-    pub(super) samples: Vec<Sample>,
+    pub(crate) samples: Samples,
 }
 
 impl Keys {
@@ -248,7 +248,7 @@ impl Keys {
         }
         let mut keys = HashMap::new();
         let mut demo = Vec::new();
-        let mut samples = Vec::new();
+        let mut samples = Samples::default();
         for (at, table) in key.into_iter().enumerate() {
             let place = || format!("key[{at}]");
             let session = match (&table.session, table.operator) {
@@ -273,7 +273,7 @@ impl Keys {
             }
             let is_of_manual = secret == Secret::Hmac(table.key.to_ascii_lowercase().into_bytes());
             if table.addresses.is_empty() && (is_of_manual || table.demo && table.operator) {
-                samples.push(Sample { name: table.key.clone(), is_operator: table.operator });
+                samples.add(&table.key);
             }
             // TOML has times with and without quotes.
             let expires_at = table.expires_at.map(|time| match time {
@@ -318,6 +318,9 @@ impl Keys {
     }
 
     pub(super) fn shared(&self, key: &str) -> Option<Arc<Key>> {
+        if self.samples.is_ignored(key) {
+            return None;
+        }
         self.keys.get(key).cloned()
     }
 

@@ -52,11 +52,11 @@ pub(crate) async fn watch(app: &App, secrets_key: Option<&str>, mut hangups: Sig
                 loaded = version;
                 is_checked = false;
                 reload_file(app, trading, &path);
+                if app.number == 1 {
+                    trading.keys.file().samples.report();
+                }
             }
             previous = version;
-            if app.number == 1 {
-                trading.keys.report_samples();
-            }
             // The other partitions copy their keys and sessions from the first.
             if app.is_current() && app.number == 1 {
                 trading.keys.report_unreadable();

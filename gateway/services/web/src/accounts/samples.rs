@@ -1,12 +1,12 @@
-//! Keys whose secret anyone can know, on a gateway that other hosts can reach.
+//! Keys of the `--accounts` file whose secret anyone can know. A public gateway ignores them.
 //!
 //! A sample of the manual has its own name in lower case as its secret, and the page offers a key
 //! with `demo = true` to everyone.
 
-use problems::ProblemKind;
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Keys in one problem.
+/// Keys in one warning.
 const NAMES_MAX: usize = 10;
 
 /// The listener for clients is not on loopback, or is behind a proxy.
@@ -20,27 +20,34 @@ pub(super) fn is_public() -> bool {
     IS_PUBLIC.load(Ordering::Relaxed)
 }
 
-/// A key of the `--accounts` file that works from any address, and whose secret is known.
-pub(super) struct Sample {
-    pub(super) name: String,
-    pub(super) is_operator: bool,
-}
+/// The names of the samples that would work from any address.
+#[derive(Default)]
+pub(crate) struct Samples(BTreeSet<String>);
 
-/// Lists the samples that are in effect as problems.
-pub(super) fn report<'a>(samples: impl Iterator<Item = &'a Sample>) {
-    let (operators, members): (Vec<_>, Vec<_>) =
-        samples.filter(|_| is_public()).partition(|sample| sample.is_operator);
-    let text = |samples: &[&Sample], harm: &str| {
-        let first = &samples.first()?.name;
-        let names = Vec::from_iter(samples.iter().take(NAMES_MAX).map(|it| it.name.as_str()));
-        let more = if samples.len() > NAMES_MAX { " and more" } else { "" };
-        Some(format!(
-            "credentials: this gateway is public, and anyone can {harm} with the demo keys {}{more}. \
-             Fix: remove them from the --accounts file, beginning with {first}, or give them \
-             secrets of their own and no `demo`",
-            names.join(", ")
-        ))
-    };
-    ProblemKind::OperatorKeyIsPublic.set("--accounts", text(&operators, "act as the operator"));
-    ProblemKind::SetupIsDoubtful.set("--accounts", text(&members, "trade"));
+impl Samples {
+    pub(super) fn add(&mut self, name: &str) {
+        self.0.insert(name.into());
+    }
+
+    /// A sandbox is for strangers.
+    fn are_ignored() -> bool {
+        is_public() && !crate::sandbox::is_joined()
+    }
+
+    pub(super) fn is_ignored(&self, name: &str) -> bool {
+        self.0.contains(name) && Self::are_ignored()
+    }
+
+    /// Tells the operator why they do not work.
+    pub(crate) fn report(&self) {
+        if self.0.is_empty() || !Self::are_ignored() {
+            return;
+        }
+        let names = Vec::from_iter(self.0.iter().take(NAMES_MAX).map(String::as_str)).join(", ");
+        let more = if self.0.len() > NAMES_MAX { " and more" } else { "" };
+        tracing::warn!(
+            "--accounts: this gateway is public, so it ignores the demo keys {names}{more}\n  fix: \
+             give them secrets of their own, and an operator's key no `demo`"
+        );
+    }
 }

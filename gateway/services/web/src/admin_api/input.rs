@@ -20,6 +20,27 @@ pub(super) const PARTITION: &str = "partition";
 const ALL: &str = "all";
 const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// The partitions that a request covers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Scope {
+    /// The named one, or the only one.
+    Partition,
+    /// It names none of several. A read of which each has a part covers all.
+    Default,
+    /// It has `partition=all`.
+    Venue,
+}
+
+impl Scope {
+    fn of(app: &App, head: &Parts) -> Self {
+        match parameters(head).find(|(name, _)| name == PARTITION) {
+            Some((_, value)) if value == ALL => Self::Venue,
+            None if app.number == 1 && partition_count(app) > 1 => Self::Default,
+            _ => Self::Partition,
+        }
+    }
+}
+
 /// The checked parts of a request. It has no `Debug`, because a body can contain secrets.
 pub(super) struct Input {
     route: &'static Route,
@@ -28,8 +49,7 @@ pub(super) struct Input {
     pub(super) paging: Paging,
     pub(super) filter: Option<String>,
     pub(super) search: Option<String>,
-    /// It has `partition=all`.
-    pub(super) covers_venue: bool,
+    pub(super) scope: Scope,
     dry_run: bool,
     request_id: Option<String>,
     body: Bytes,
@@ -37,14 +57,19 @@ pub(super) struct Input {
 
 impl Input {
     /// Checks everything but the body.
-    pub(super) fn parse(route: &'static Route, id: &str, head: &Parts) -> Result<Self, Reply> {
+    pub(super) fn parse(
+        app: &App,
+        route: &'static Route,
+        id: &str,
+        head: &Parts,
+    ) -> Result<Self, Reply> {
         let mut input = Self {
             route,
             id: id.into(),
             paging: Paging::default(),
             filter: None,
             search: None,
-            covers_venue: parameters(head).any(|(name, value)| name == PARTITION && value == ALL),
+            scope: Scope::of(app, head),
             dry_run: false,
             request_id: idempotency_key(&head.headers)?,
             body: Bytes::new(),
@@ -122,13 +147,13 @@ impl Input {
 
     pub(super) fn into_request(self, build: &Build, token: String) -> Result<Request, Reply> {
         let operation = build(&self)?;
-        // The status of partition 1 has the problems of all.
-        let is_status = matches!(operation, Operation::Query(Query::Status));
-        let operation = if self.covers_venue && !is_status {
-            Operation::Venue(operation.into())
-        } else {
-            operation
+        let covers_venue = match self.scope {
+            Scope::Partition => false,
+            Scope::Default => operation.covers_venue_by_default(),
+            // The status of partition 1 has the problems of all.
+            Scope::Venue => !matches!(operation, Operation::Query(Query::Status)),
         };
+        let operation = if covers_venue { Operation::Venue(operation.into()) } else { operation };
         let request = Request::new(self.request_id, Caller::Token(token), operation);
         Ok(Request { dry_run: self.dry_run, ..request })
     }
@@ -136,6 +161,12 @@ impl Input {
 
 fn parameters(head: &Parts) -> form_urlencoded::Parse<'_> {
     form_urlencoded::parse(head.uri.query().unwrap_or("").as_bytes())
+}
+
+/// Of the venue. This instance may follow fewer.
+pub(super) fn partition_count(app: &App) -> u8 {
+    let known = app.exchange().engine().and_then(engine::state::partitions::partition_of);
+    known.map_or(app.partitions().len() as u8, |(_, count)| count)
 }
 
 /// The partition that a request names, or else the first.

@@ -116,13 +116,13 @@ async fn respond(
     }
     let (route, id) = routes::find(&head.method, &path)?;
     handled.route = (route.method.as_str(), &route.path);
-    let mut input = Input::parse(route, id, &head)?;
+    let mut input = Input::parse(app, route, id, &head)?;
     // Before any wait for what other keys need, too. It counts for its connection.
     input.read_body(body).await?;
     let _pass = relay::queued(app.admission.enter(&payer, route.lane)).await?;
     let reply = match &route.handler {
         Handler::Venue(build) => {
-            if input.covers_venue && path != "status" {
+            if input.scope == input::Scope::Venue && path != "status" {
                 check_reads_venue(app)?;
             }
             let permit = relay::queued(relay.permit(route.lane)).await?;

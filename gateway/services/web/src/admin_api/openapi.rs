@@ -72,7 +72,7 @@ fn parameters(route: &Route) -> Vec<Value> {
     all.push(json!({
         "name": super::input::PARTITION,
         "in": "query",
-        "description": "The partition that gets the request; by default 1. `all` reads the whole venue.",
+        "description": "The partition that gets the request. `all` reads the whole venue. By default, the audit trail, links and commands are those of partition 1, and other reads cover all.",
         "schema": {"anyOf": [
             {"type": "integer", "minimum": 1, "maximum": 16},
             {"type": "string", "enum": ["all"]},
@@ -146,7 +146,7 @@ fn schema(shape: Shape, generator: &mut SchemaGenerator) -> Value {
             let balance = generator.subschema_for::<admin::balance::Balance>();
             let next = "Only in a page of an export: the `after` of the next one.";
             let waits =
-                "A new account without `funded` gets balance checks with its first deposit.";
+                "In an export of 0.7.0: its accounts without `funded` are created as funded.";
             let others = [
                 ("accounts_await_deposit".into(), json!({"type": "boolean", "description": waits})),
                 ("balance".into(), json!({"type": "array", "items": balance})),

@@ -2,7 +2,7 @@
 //!
 //! Their lists are newest first. The cursor of a merged one has that of each partition.
 
-use super::input::Input;
+use super::input::{Input, Scope, partition_count};
 use super::recorded::LIMIT_DEFAULT;
 use super::reply::{Relayed, Reply};
 use super::routes::{Read, Route};
@@ -27,22 +27,13 @@ pub(super) async fn read(
     read: Read,
     input: Input,
 ) -> Result<Reply, Reply> {
-    let known = app.exchange().engine().and_then(engine::state::partitions::partition_of);
-    let count = known.map_or(app.partitions().len() as u8, |(_, count)| count);
+    let count = partition_count(app);
     let is_list = !OF_ONE_ITEM.iter().any(|path| route.path == *path);
     let mut reader = Reader { app, read, input };
-    match (reader.input.covers_venue, is_list) {
-        (true, true) => reader.merge(count).await,
-        (true, false) => reader.find(count).await,
-        (false, true) if count > 1 => {
-            let warning = format!("this covers only partition {}; use ?partition=all", app.number);
-            Ok(Response {
-                warnings: vec![warning],
-                ..Response::data(reader.data(app.number).await?)
-            }
-            .into())
-        }
-        (false, _) => reader.reply(app.number).await,
+    match (reader.input.scope, is_list) {
+        (Scope::Partition, _) => reader.reply(app.number).await,
+        (Scope::Default | Scope::Venue, true) => reader.merge(count).await,
+        (Scope::Default | Scope::Venue, false) => reader.find(count).await,
     }
 }
 

@@ -98,6 +98,10 @@ pub(crate) fn log_time_ms() -> Option<i64> {
     SANDBOX.get().map(|sandbox| sandbox.log_time_ms.load(Ordering::Relaxed))
 }
 
+pub(crate) fn is_joined() -> bool {
+    SANDBOX.get().is_some()
+}
+
 /// The key with this name. A sandbox creates it if necessary.
 pub(crate) fn key(keys: &Keyring, name: &str) -> Result<Arc<Key>, KeyError> {
     let found = keys.get(name);

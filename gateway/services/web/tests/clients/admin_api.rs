@@ -33,6 +33,35 @@ fn firms_and_accounts_are_found_by_their_display_names() {
 }
 
 #[test]
+fn no_admin_key_pays_out_of_a_restored_venue_until_it_is_reopened() {
+    let mut venue = venue(MIO);
+    venue.operate_ok("set asset USD approval_above=100");
+    let waiting = venue.operate("ledger withdrawal 500 USD from=1/CLIENT1 reference=large");
+    let approval = &waiting["data"]["approvals"][0];
+    venue.operate_ok("ledger hold 5 USD from=1/CLIENT1 reference=sent");
+    venue.stop();
+    venue.launch_with("--restored");
+    let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
+    let admin = Admin::of(&web);
+    let entry = |kind: &str, more: &str| {
+        format!(r#"POST ledger {{"kind":"{kind}","asset":"USD","amount":"5",{more}}}"#)
+    };
+    let payouts = [
+        entry("withdrawal", r#""from":"1/CLIENT1","reference":"a""#),
+        entry("hold", r#""from":"1/CLIENT1","reference":"b""#),
+        format!(r#"POST approve {{"approval":{approval}}}"#),
+    ];
+    for payout in &payouts {
+        admin.check(&format!("{payout} -> 503 Unavailable"));
+    }
+    // What has happened outside can be booked.
+    admin.check(&entry("deposit", r#""to":"1/CLIENT1","reference":"c""#));
+    admin.check(&entry("withdrawal", r#""from":"1/CLIENT1","hold":"sent","reference":"d""#));
+    venue.operate_ok("reopen");
+    payouts.iter().for_each(|payout| admin.check(payout));
+}
+
+#[test]
 fn the_public_api_follows_a_rename() {
     let venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);

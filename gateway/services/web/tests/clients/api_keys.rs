@@ -164,18 +164,19 @@ fn an_operator_key_can_be_longer_than_an_author_in_the_log() {
 }
 
 #[test]
-fn a_public_gateway_offers_no_operator_key_and_lists_the_samples_while_they_work() {
+fn a_public_gateway_ignores_the_sample_keys() {
     let venue = venue(MIO);
-    let problems = || venue.operate_ok("status")["current_problems"].to_string();
+    let statuses = |web: &Web| {
+        [("OPERATOR", "operator/status"), ("CLIENT1", "account")]
+            .map(|(key, path)| web.request("GET", key, path, "").0)
+    };
     let local = web(&venue, "WEB1");
     assert!(local.text("/demo-members").contains("OPERATOR"));
-    let public = Web::start_with(&venue, "WEB2", &["--trusted-proxies", "127.0.0.1"]);
-    let offered = public.text("/demo-members");
-    assert!(!offered.contains("OPERATOR") && offered.contains("CLIENT1"), "{offered}");
-    wait_until("both kinds of keys are listed", || {
-        ["OperatorKeyIsPublic", "demo keys CLIENT1, "].iter().all(|it| problems().contains(it))
-    });
+    assert_eq!(statuses(&local), [200, 200]);
     assert!(!local.log().contains("demo keys"), "{}", local.log());
-    venue.operate_ok("create api-key OPERATOR status=closed");
-    wait_until("the problem has ended", || !problems().contains("OperatorKeyIsPublic"));
+
+    let public = Web::start_with(&venue, "WEB2", &["--trusted-proxies", "127.0.0.1"]);
+    assert_eq!(public.text("/demo-members"), "[]");
+    assert_eq!(statuses(&public), [401, 401]);
+    assert!(public.log().contains("ignores the demo keys CLIENT1, "), "{}", public.log());
 }

@@ -41,8 +41,8 @@ fn nautilus_trader_freqtrade_and_xchange_trade_behind_the_proxy() {
     order(&mut maker, "bid", 1, "10", "49990");
     order(&mut maker, "ask", 2, "100", "50010");
     recorded.age(|| {});
-    let options = ["--records", &recorded.database, "--trusted-proxies", "127.0.0.1"];
-    let webs = ["WEB1", "WEB2"].map(|session| Web::start_with(venue, session, &options));
+    let options = ["--records", &recorded.database];
+    let webs = ["WEB1", "WEB2"].map(|session| Web::behind_proxy(venue, session, &options));
     let Some((_haproxy, address)) = haproxy(venue, webs.each_ref(), None) else { return };
 
     let mut bots = Vec::new();

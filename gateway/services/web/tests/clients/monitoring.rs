@@ -80,8 +80,7 @@ fn each_request_is_counted_and_logged_under_its_id_without_secrets() {
 fn a_key_works_only_from_its_addresses_and_until_it_expires() {
     const KEY: &str = "A-KEY-WITH-RESTRICTIONS";
     let venue = admin_rig::venue(MIO);
-    let options = ["--secrets-key", SECRETS_KEY, "--trusted-proxies", "127.0.0.1"];
-    let web = Web::start_with(&venue, "WEB1", &options);
+    let web = Web::behind_proxy(&venue, "WEB1", &["--secrets-key", SECRETS_KEY]);
     let from = |address, path| {
         signed("GET", KEY, path, "").header("X-Forwarded-For", address).send(&web.address)
     };

@@ -18,8 +18,7 @@ use tungstenite::protocol::frame::coding::CloseCode;
 #[test]
 fn weight_counts_by_key_and_by_the_address_behind_a_trusted_proxy() {
     let venue = venue(MIO);
-    let trusting =
-        Web::start_with(&venue, "WEB1", &["--weight-limit=5", "--trusted-proxies=127.0.0.0/8"]);
+    let trusting = Web::behind_proxy(&venue, "WEB1", &["--weight-limit=5"]);
     let direct = Web::start_with(&venue, "WEB2", &["--weight-limit=5"]);
     let depth = Request::get("/api/v3/depth?symbol=BTCUSD");
     let account = |key: &str| signed("GET", key, "account", "");

@@ -63,6 +63,18 @@ impl Web {
         Self::with_accounts(std::slice::from_ref(venue), session, options)
     }
 
+    /// Behind a proxy on loopback. It is public, so each sample key states that it is for any address.
+    pub(crate) fn behind_proxy(venue: &Venue, session: &str, options: &[&str]) -> Self {
+        let options = [&["--trusted-proxies=127.0.0.0/8"], options].concat();
+        Self::with_changed_accounts(std::slice::from_ref(venue), session, &options, |file| {
+            let keys = file.get("key").as_array().unwrap().len();
+            let text =
+                file.to_string().replace("[[key]]\n", "[[key]]\naddresses = ['0.0.0.0/0']\n");
+            assert_eq!(text.matches("0.0.0.0/0").count(), keys);
+            Config::of_other_program(&text)
+        })
+    }
+
     pub(crate) fn beside_cluster(cluster: &Cluster, options: &[&str]) -> Self {
         Self::with_accounts(&cluster.hosts, "WEB1", options)
     }

@@ -99,7 +99,6 @@ impl Host {
         let path = data.display();
         let missing_journal = super::missing_journal::describe(data)?;
         let (Some(table), Some(log_stream)) = (&config.cluster, &config.log_stream) else {
-            ensure!(!is_first, "{}: --first-host needs a [cluster]", config.file);
             ensure!(
                 vote.is_none(),
                 "{path}: this data directory belongs to a cluster; served alone, it would be a \
@@ -108,6 +107,7 @@ impl Host {
             );
             missing_journal.map_or(Ok(()), |error| Err(anyhow!(error)))?;
             Identity::read_or_assign(&RealDisk, data, random_id())?;
+            super::new_log::end_request(data)?;
             return Ok(None);
         };
         let address = &table.hosts[&table.name];

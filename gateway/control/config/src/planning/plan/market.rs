@@ -5,7 +5,6 @@ use super::super::phases::phase_after;
 use super::super::store::{name_of, typed};
 use super::{Checked, Planner, mixed_versions};
 use crate::reference_data::boolean;
-use crate::warnings::missing_rates;
 use crate::{ConfigError, default_price_max};
 use admin::entity::status_of;
 use admin::properties::Property;
@@ -15,7 +14,7 @@ use admin::{Key, Kind};
 use engine::Rules;
 use engine::state::admin::approvals::APPROVAL_HOURS_DEFAULT;
 use engine::state::partitions::foreign_home;
-use engine::state::recovery::OUTAGE_MS_DEFAULT;
+use engine::state::recovery::IsolationRule;
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -41,14 +40,8 @@ impl Planner<'_> {
             let hours = settings.venue.approval_hours.unwrap_or(APPROVAL_HOURS_DEFAULT).into();
             self.push(&j::ApprovalExpirySet { hours, ..Message::ZERO })?;
         }
-        if edit(Kind::Venue)
-            .is_some_and(|venue| venue.sets_field("outage_ms") || venue.sets_field("reopen_ms"))
-        {
-            self.push(&j::RecoveryDefine {
-                outage_ms: settings.venue.outage_ms.unwrap_or(OUTAGE_MS_DEFAULT).into(),
-                reopen_ms: settings.venue.reopen_ms.unwrap_or(0).into(),
-                ..Message::ZERO
-            })?;
+        if let Some(venue) = edit(Kind::Venue) {
+            self.plan_recovery(venue)?;
         }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("auctions_wait_for_operator")) {
             let waits_for_operator =
@@ -58,11 +51,6 @@ impl Planner<'_> {
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("auction_rebates")) {
             let pays_rebates = boolean(settings.venue.auction_rebates != Some(false)).into();
             self.push(&j::AuctionFeesDefine { pays_rebates, ..Message::ZERO })?;
-        }
-        if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("halt_without_first_partition")) {
-            let halts_direct_sessions =
-                boolean(settings.venue.halt_without_first_partition == Some(true)).into();
-            self.push(&j::IsolationDefine { halts_direct_sessions, ..Message::ZERO })?;
         }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("bust_approval")) {
             let needs_approval = boolean(settings.venue.bust_approval == Some(true)).into();
@@ -90,6 +78,25 @@ impl Planner<'_> {
         Ok(())
     }
 
+    /// The defaults of these keys are not those of an engine, so a new venue logs them too.
+    fn plan_recovery(&mut self, edit: &Edit) -> Checked {
+        let is_new = edit.before.is_none();
+        if edit.sets_field("outage_ms")
+            || edit.sets_field("reopen_ms")
+            || is_new && self.rules.has_recovery()
+        {
+            self.push(&self.settings.define_recovery())?;
+        }
+        let is_new_partition = is_new && self.settings.is_further_partition();
+        if edit.sets_field("halt_without_first_partition")
+            || is_new_partition && self.rules.protects_routed_orders()
+        {
+            let halts = self.settings.venue.halt_without_first_partition;
+            self.push(&IsolationRule::of_key(halts).define())?;
+        }
+        Ok(())
+    }
+
     pub(super) fn plan_venue(&mut self) -> Checked {
         let archived = self.instruments.values().filter(|it| it.archived == Some(true)).count();
         self.push(&self.settings.define_venue_with(archived as u32)?)
@@ -104,9 +111,6 @@ impl Planner<'_> {
             self.effects
                 .push("a rebate exceeds a fee, so the venue can lose money on a trade".into());
         }
-        if tiers.iter().any(|tier| tier.volume_min.is_some()) {
-            self.effects.extend(self.missing_rates());
-        }
         let defines = self.settings.define_fees()?;
         let schedule = |define: &j::FeesDefine| (define.plan, define.fee_group);
         let mut known: BTreeSet<_> = defines.iter().map(schedule).collect();
@@ -115,31 +119,9 @@ impl Planner<'_> {
             let old = self.settings.fee_schedule(n, &tier)?;
             if known.insert(schedule(&old)) {
                 self.push(&j::FeesDefine { removes: Boolean::True.into(), ..old })?;
-                if let Some(plan) =
-                    tier.plan.filter(|plan| tiers.iter().all(|t| t.plan.as_ref() != Some(plan)))
-                {
-                    self.effects
-                        .push(format!("accounts with the plan {plan} pay the default rates"));
-                }
             }
         }
         self.push_all(&defines)
-    }
-
-    fn missing_rates(&self) -> Option<String> {
-        let quotes: BTreeSet<&str> =
-            self.instruments.values().filter_map(|i| i.quote.as_deref()).collect();
-        let has_rate = |name: &&str| {
-            let key = Key::new(Kind::Asset, name);
-            let fields = self
-                .edits
-                .get(&key)
-                .map(|edit| edit.after.clone())
-                .or_else(|| self.store.get(&key));
-            fields.is_some_and(|fields| fields.contains_key("rate"))
-        };
-        let rated = quotes.iter().copied().filter(has_rate).collect();
-        missing_rates(quotes, rated)
     }
 
     pub(super) fn plan_instrument(&mut self, edit: &Edit) -> Checked {

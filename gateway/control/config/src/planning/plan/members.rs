@@ -58,10 +58,10 @@ impl Planner<'_> {
         let risk = self.engine.risk();
         let at = risk.find_account(account.firm, &define.account);
         let known = at.map(|at| risk.accounts().get(at));
-        let funded = account
-            .funded
-            .or(known.map(|known| known.funded))
-            .unwrap_or(!account.deposit.is_empty());
+        // Open orders must not keep a file from starting, so the service decides for that.
+        let returns_to_default = self.origin.is_request() && edit.sets_field("funded");
+        let funded =
+            account.funded.unwrap_or(returns_to_default || known.is_none_or(|known| known.funded));
         define.funded = if funded { Boolean::True } else { Boolean::False }.into();
         self.try_push(&define).map_err(|error| match error {
             ReferenceDataError::AccountHasOrders => ConfigError {

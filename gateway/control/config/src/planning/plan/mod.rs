@@ -6,11 +6,12 @@
 //!
 //! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
 //! `calendar.rs`, `deposits.rs`, `balances.rs`, `loosening.rs`, `partitions.rs`,
-//! `rebalancing.rs` and `session_account.rs`.
+//! `rebalancing.rs`, `session_account.rs` and `hazards.rs`.
 
 mod balances;
 mod calendar;
 mod deposits;
+mod hazards;
 mod implied;
 mod loosening;
 mod market;
@@ -99,6 +100,7 @@ impl Plan {
             file_digest,
             file_symbols,
             balances,
+            is_export,
             approval,
             now,
             ..
@@ -144,10 +146,11 @@ impl Plan {
             plan: Self { problems, rejection, warnings, ..Self::default() },
         };
         planner.note_first_orders_max();
-        planner.note_earlier_accounts(&edits);
+        planner.note_earlier_accounts();
         planner.build_index(&edits);
         planner.admit_balances(&balances);
         planner.plan_edits(&edits);
+        planner.check_hazards(&edits, is_export);
         planner.plan_balances(&balances);
         for loosening in loosenings {
             let planned = planner.plan_loosening(loosening);
@@ -202,10 +205,6 @@ fn complete(
 ) -> Vec<loosening::Loosening> {
     if draft.file_digest.is_some() {
         draft.problems.append(&mut draft.file_symbols.problems);
-    }
-    // The merge of a file has done this, so that its result can be published before the plan.
-    if draft.origin.is_request() {
-        draft.fund_first_deposits(store, engine);
     }
     if draft.origin == Origin::Apply {
         omit_unwritten(&mut draft.edits, engine);
@@ -279,17 +278,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Before the first accounts that a deposit may have to fund.
-    fn note_earlier_accounts(&mut self, edits: &[Edit]) {
-        let may_await_deposit = |edit: &Edit| match (self.origin, edit.key.kind) {
-            (Origin::File, Kind::Account | Kind::Session) => true,
-            (Origin::Apply, Kind::Account) => {
-                edit.before.is_none() && !edit.after.contains_key("funded")
-            }
-            _ => false,
-        };
-        let is_noted = self.engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes()).is_some();
-        if !is_noted && edits.iter().any(may_await_deposit) {
+    fn note_earlier_accounts(&mut self) {
+        if self.engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes()).is_none() {
             let count = self.engine.risk().accounts().count();
             self.step.put(EARLIER_ACCOUNTS.as_bytes(), count.to_string().as_bytes());
         }

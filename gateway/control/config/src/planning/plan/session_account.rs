@@ -2,7 +2,7 @@
 //!
 //! The engine gives a session whose account does not exist an *implicit* one, without limits and
 //! balance checks. Only a host's file may request that, so that a command sent too early, or with a
-//! misspelt name, never grants unlimited credit.
+//! misspelt name, never grants unlimited credit. `hazards.rs` refuses it once there are assets.
 
 use super::super::draft::{Edit, Origin};
 use super::super::store::{fields, typed};
@@ -45,11 +45,6 @@ impl Planner<'_> {
         {
             let unknown = ReferenceDataError::UnknownAccount { session: session.comp_id, account };
             return Err(self.settings.rejection_error(&unknown));
-        }
-        if trades {
-            let effect = "trades for an implicit account without balance checks; create an \
-                          account, and set `firm` and `account`";
-            self.effects.push(effect.into());
         }
         Ok(())
     }

@@ -78,7 +78,7 @@ export async function request(path, options = {}) {
  * @param {Scope} [partition]
  */
 function urlOf(path, parameters, partition = 1) {
-  const all = Object.entries({ ...parameters, partition: partition === 1 ? "" : String(partition) });
+  const all = Object.entries({ ...parameters, partition: String(partition) });
   const text = String(new URLSearchParams(all.flatMap(([name, value]) => (value ? [[name, value]] : []))));
   return text ? `${path}?${text}` : path;
 }
