@@ -6,9 +6,12 @@
 It sends an order a tenth of a second and prints every change of the host; Ctrl-C ends it. Needs nothing but Python.
 The session continues with its next number; the order that had no response is sent again with PossResend (97=Y), which
 the venue never executes twice.
+
+The demo's passwords work only from loopback. For another host, give the session your own, and set SESSION_SECRET.
 """
 
 import argparse
+import os
 import signal
 import socket
 import time
@@ -19,6 +22,7 @@ arguments.add_argument("hosts", nargs="*", default=["9001", "9011", "9021"], hel
 arguments.add_argument("--seconds", type=float, default=float("inf"), help="end after this time")
 arguments.add_argument("--name", default="CLIENT2", help="SenderCompID")
 options = arguments.parse_args()
+password = os.environ.get("SESSION_SECRET", options.name.lower())
 end = time.monotonic() + options.seconds
 
 
@@ -84,7 +88,7 @@ class Client:
             try:
                 self.socket, self.received = socket.create_connection((host, int(port)), timeout=2), b""
                 reset = [(141, "Y")] if self.number == 1 else []
-                self.send("A", [(98, 0), (108, 30), (553, options.name), (554, options.name.lower())] + reset)
+                self.send("A", [(98, 0), (108, 30), (553, options.name), (554, password)] + reset)
                 self.receive()
                 print(f"{now()[9:]}  {options.name} is logged on at {place}", flush=True)
             except OSError:

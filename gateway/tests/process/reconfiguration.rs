@@ -18,7 +18,8 @@ fn an_account_stays_funded_without_its_deposit_line() {
     let (deposit, funded) = ("account[CASH].deposit", "account[CASH].funded");
     let cash = serde_json::json!({"USD": "100"});
     let account = |name| format!("[[account]]\nname = '{name}'\nfirm = 1");
-    let setup = Setup::on(AUTO).merge(&account("CREDIT")).merge(&account("CASH"));
+    let credit = account("CREDIT") + "\nfunded = false";
+    let setup = Setup::on(AUTO).merge(&credit).merge(&account("CASH"));
     let mut venue = setup.set(deposit, &cash).start();
     let buy =
         |id, account| format!("11={id}|1={account}|55=BTC-USD|54=1|60=NOW|38=10|40=2|44=60000|");
@@ -34,10 +35,10 @@ fn an_account_stays_funded_without_its_deposit_line() {
     client.expect("35=8 150=0");
     assert!(!venue.stderr().contains("1/CASH"), "{}", venue.stderr());
 
-    // Neither can turn the check on again: the first is no instruction, and an order is open.
-    restart(&mut venue, |config| config.remove(funded).set(deposit, &cash));
-    assert!(venue.stderr().contains("account 1/CASH has a deposit, but"), "{}", venue.stderr());
-    restart(&mut venue, |config| config.remove(deposit).set(funded, true));
+    // Neither can turn the check on again, because an order is open.
+    restart(&mut venue, |config| config.remove(funded));
+    venue.await_log("account 1/CASH now states funded = false");
+    restart(&mut venue, |config| config.set(funded, true));
     assert!(venue.stderr().contains("account 1/CASH keeps funded = false"), "{}", venue.stderr());
 }
 

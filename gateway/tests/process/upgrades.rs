@@ -96,7 +96,7 @@ fn replay_as_recorded(venue: &Venue) -> Value {
 }
 
 fn continue_alone(venue: &mut Venue) {
-    venue.launch();
+    venue.launch_and_reopen();
     trade_with_the_old_order(venue.address());
     venue.stop();
     assert!(has_newest_rules(venue));

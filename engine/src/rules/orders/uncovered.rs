@@ -29,7 +29,8 @@ impl Engine {
     ) -> u32 {
         let count = self.orders_cancelled_by_debt(key);
         if count != 0 {
-            self.cancel_all_of(Scope::Reserving(key), CancelCause::NotCovered, sink);
+            let scope = Scope::Reserving { account: key.account, asset: key.asset };
+            self.cancel_all_of(scope, CancelCause::NotCovered, sink);
         }
         count
     }

@@ -10,7 +10,6 @@ use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::table::Order;
-use crate::state::partitions::funds::BalanceKey;
 use crate::state::request_context::Requester;
 use crate::state::request_kind::Numbering;
 use crate::state::saved_messages::{load_message, save_message};
@@ -194,7 +193,7 @@ impl Engine {
             3 => Scope::Account(r.u32()?),
             4 => Scope::Firm(r.u32()?),
             5 => Scope::UserOfFirm { firm: r.u32()?, user: r.u32()? },
-            6 => Scope::Reserving(BalanceKey { account: r.u32()?, asset: r.u32()? }),
+            6 => Scope::Reserving { account: r.u32()?, asset: r.u32()? },
             _ => return Err(r.wrong("an unknown code")),
         };
         let instrument = InstrumentIndex::from_number(r.u32()?);
@@ -290,7 +289,7 @@ fn save_mass(w: &mut Writer<'_>, mass: &Mass) {
         Scope::Account(account) => words(w, &[3, account]),
         Scope::Firm(firm) => words(w, &[4, firm]),
         Scope::UserOfFirm { firm, user } => words(w, &[5, firm, user]),
-        Scope::Reserving(BalanceKey { account, asset }) => words(w, &[6, account, asset]),
+        Scope::Reserving { account, asset } => words(w, &[6, account, asset]),
     }
     words(w, &[instrument.map_or(0, InstrumentIndex::number), owner, affected]);
     w.bytes(&[side.map_or(0, Side::code), cause.code()]);

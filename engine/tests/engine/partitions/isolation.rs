@@ -117,7 +117,7 @@ fn a_direct_session_trades_against_routed_orders_only_if_the_venue_says_so() {
         rig.buy(3, "quick", 2);
         rig.expect(3, if halts { &["reason=Halted"] } else { &["ExecutionReportNew"] });
         rig.send(1, |head| buy(CommandHead { flags: CommandFlags::POSS_RESEND, ..head }, "bid", 2));
-        rig.expect(1, if halts { &["ExecutionReportStatus"] } else { &["Trade", "Status"] });
+        rig.expect(1, &["ExecutionReportStatus"]);
         rig.venue.run(REOPEN_MS);
         assert_eq!(causes(&rig), [Causes::NONE; 2]);
     }

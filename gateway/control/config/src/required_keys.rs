@@ -107,7 +107,7 @@ mod tests {
         let (short, demo) = (Config::parse(&whole, "test").unwrap(), Config::demo());
         assert_eq!(
             format!("{:?}", (short.fix, short.feed)),
-            format!("{:?}", (demo.fix, demo.feed))
+            format!("{:?}", (demo.fix, crate::Feed { is_implied: true, ..demo.feed }))
         );
     }
 }

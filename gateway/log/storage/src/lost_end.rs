@@ -11,11 +11,10 @@
 
 use crate::journal::Durability;
 use crate::truncation::files;
-use std::fs::{self, File, Metadata};
-use std::io::{self, Write};
-use std::os::unix::fs::MetadataExt;
+use std::io;
 use std::path::{Path, PathBuf};
-use std::time::UNIX_EPOCH;
+use sys::fs::disk::{Access, DiskFile};
+use sys::fs::file::identity_of;
 use sys::{Disk, RealDisk};
 
 pub(crate) const SKIP_FILE: &str = "ids.skip";
@@ -137,9 +136,7 @@ impl LossMarks<RealDisk> {
         let path = self.directory.join(INODE_FILE);
         match files::read(&self.disk, &path)? {
             // A power loss can leave it empty.
-            Some(text) if !text.is_empty() => {
-                Ok(text != identity_of(&fs::metadata(path)?).as_bytes())
-            }
+            Some(text) if !text.is_empty() => Ok(text != identity_of(&path)?.as_bytes()),
             _ => Ok(false),
         }
     }
@@ -149,16 +146,11 @@ impl LossMarks<RealDisk> {
     pub fn adopt_files(&self) -> io::Result<()> {
         let path = self.directory.join(INODE_FILE);
         let temporary = path.with_extension("new");
-        let mut file = File::create(&temporary)?;
-        file.write_all(identity_of(&file.metadata()?).as_bytes())?;
-        fs::rename(temporary, path)
+        self.disk.create(&temporary, 0)?;
+        let identity = identity_of(&temporary)?;
+        self.disk.open(&temporary, Access::Write)?.write_at(identity.as_bytes(), 0)?;
+        self.disk.rename(&temporary, &path)
     }
-}
-
-/// Without a device number, which can change at a boot. Not every file system has birth times.
-fn identity_of(file: &Metadata) -> String {
-    let birth = file.created().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
-    format!("{} {}\n", file.ino(), birth.unwrap_or_default().as_nanos())
 }
 
 #[cfg(test)]

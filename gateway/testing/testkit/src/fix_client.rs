@@ -17,6 +17,9 @@ const VENUE: &str = "PORTCULLIS";
 /// so a test must end before the venue sends one, even on a slow host.
 const HEARTBEAT_S: u32 = 3600;
 
+/// See `Config::with_own_passwords`.
+pub(crate) const OWN_PASSWORD_PREFIX: &str = "own-";
+
 /// One connection of a session.
 #[derive(Debug)]
 pub struct FixClient {
@@ -29,6 +32,8 @@ pub struct FixClient {
     pub next_in: u64,
     /// HeartBtInt (108) of the Logon.
     pub heartbeat_s: u32,
+    /// The venue sees it beyond loopback, so it has a password of its own.
+    pub is_remote: bool,
 }
 
 impl FixClient {
@@ -37,6 +42,7 @@ impl FixClient {
         let socket = TcpStream::connect(address).unwrap();
         socket.set_nodelay(true).unwrap();
         Self {
+            is_remote: !socket.local_addr().unwrap().ip().is_loopback(),
             socket,
             route: Route::new(comp_id, VENUE),
             reader: Reader::default(),
@@ -122,7 +128,8 @@ impl FixClient {
     /// With 5026=Y: tests look at the venue's own tags, too.
     fn send_logon(&mut self, more: &str) {
         let (name, heartbeat_s) = (self.route.sender.clone(), self.heartbeat_s);
-        let password = name.to_lowercase();
+        let prefix = if self.is_remote { OWN_PASSWORD_PREFIX } else { "" };
+        let password = format!("{prefix}{}", name.to_lowercase());
         let more = if self.route.version == "FIXT.1.1" { &format!("1137=9|{more}") } else { more };
         self.send("A", &format!("98=0|108={heartbeat_s}|553={name}|554={password}|5026=Y|{more}"));
     }

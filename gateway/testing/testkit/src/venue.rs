@@ -199,6 +199,19 @@ impl Venue {
         output(command.envs(self.environment.iter().cloned()))
     }
 
+    /// The result of a read of this venue's own partition.
+    #[track_caller]
+    pub fn read_partition(&self, arguments: &str) -> serde_json::Value {
+        let option = if self.further_partition().is_some() { "" } else { "--partition 1" };
+        self.operate_ok(&format!("{option} {arguments}"))
+    }
+
+    /// Starts a venue whose log was set back or has stood still, and lets it trade.
+    pub fn launch_and_reopen(&mut self) {
+        self.launch();
+        self.operate_ok("reopen");
+    }
+
     /// The response to `portcullis operate --json` with these arguments; null if there is none.
     pub fn operate(&self, arguments: &str) -> serde_json::Value {
         let partition =

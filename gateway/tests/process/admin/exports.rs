@@ -59,19 +59,16 @@ fn a_large_export_is_read_in_pages_and_applied_in_parts() {
 }
 
 #[test]
-fn an_account_that_waits_for_its_first_deposit_is_not_exported_as_one_on_credit() {
-    let accounts = "[[account]]\nfirm = 1\nname = 'WAITS'\n\
+fn an_export_says_which_accounts_trade_on_credit() {
+    let accounts = "[[account]]\nfirm = 1\nname = 'PLAIN'\n\
                     [[account]]\nfirm = 1\nname = 'CREDIT'\nfunded = false";
-    let first = small(URING).merge(accounts).remove("account[CLIENT7]").start();
+    let first = small(URING).merge(accounts).start();
     let apply = format!("apply {}", export_to_file(&first));
-    let second = small(URING).remove("account[CLIENT7]").remove("session[CLIENT7].account").start();
+    let second = small(URING).start();
     for venue in [&first, &second] {
         done(venue, &apply);
-        assert!(bids(&mut venue.log_on("CLIENT7"), "BTC-USD", "1"));
-        for account in ["1/WAITS", "1/CREDIT"] {
-            done(venue, &format!("deposit 5 USD {account}"));
-        }
-        let is_funded = |name| get(venue, &format!("account {name}"))["funded"].take();
-        assert_eq!(["1/WAITS", "1/CREDIT"].map(is_funded), [true, false]);
+        let is_funded =
+            |id| done(venue, &format!("show accounts {id}"))["rows"][0]["funded"].take();
+        assert_eq!(["1/PLAIN", "1/CREDIT"].map(is_funded), [true, false]);
     }
 }

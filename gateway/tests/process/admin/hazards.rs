@@ -8,10 +8,8 @@ const SHARE: &str = "instrument SHARE tick=1 lot=1 quantity_max=9";
 const ETH_BTC: &str = "instrument ETH-BTC base=ETH quote=BTC tick=0.01 lot=1 quantity_max=9";
 const FEES: &str = "set fees tiers=[{maker_ppm=0,taker_ppm=1000}]";
 
-/// The demo's members, and of its instruments only ACME, which has no assets.
 fn without_assets() -> Setup {
-    let setup = small(URING).remove("instrument[BTC-USD]").remove("instrument[ETH-USD]");
-    (1..=8).fold(setup, |setup, n| setup.remove(&format!("account[CLIENT{n}].deposit")))
+    small(URING).edit(Config::without_assets)
 }
 
 /// The file with this edit does not start, and the file without it still does.
@@ -75,7 +73,9 @@ fn several_quote_assets_need_rates_for_a_limit_or_a_volume_tier() {
 fn fees_need_an_instrument_that_can_charge_them_but_stop_no_closing() {
     let venue = without_assets().start();
     rejected(&venue, FEES, "no instrument can charge a fee");
-    done(&venue, "close instrument ACME");
+    for symbol in ["ACME", "BTC-USD", "ETH-USD"] {
+        done(&venue, &format!("close instrument {symbol}"));
+    }
     done(&venue, FEES);
     rejected(&venue, &format!("create {SHARE}"), "no instrument can charge a fee");
     done(&venue, &format!("create {ETH_BTC}"));
@@ -102,6 +102,7 @@ fn a_fee_plan_ends_only_after_its_accounts_have_left_it() {
     done(&venue, "set account 1/CLIENT1 fee_plan=");
     done(&venue, "close account 2/CLIENT2");
     done(&venue, FEES);
+    rejected(&venue, "activate account 2/CLIENT2", "no fee tier has this plan");
 }
 
 #[test]

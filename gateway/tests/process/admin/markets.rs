@@ -129,6 +129,7 @@ fn fees_follow_plan_and_group_and_limits_value_each_currency() {
     assert!(trade(&mut a, &mut v, "10 X-USD 50").has("12=0.01 479=X"));
     assert!(trade(&mut a, &mut v, "1 X-IDR 1000000").has("12=2000"));
     assert!(trade(&mut v, &mut a, "1 X-IDR 1000000").has("12=500"));
+    done(&venue, "set account 70/V fee_plan=");
     done(&venue, &format!("set fees tiers=[{}]", tiers[0]));
     assert!(trade(&mut v, &mut a, "1 X-IDR 1000000").has("12=1000"));
     // 900 USD in rupiah, and then 101 or 100 USD.

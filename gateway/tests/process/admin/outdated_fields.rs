@@ -16,6 +16,7 @@ fn an_account_can_be_restricted_after_its_fee_plan_has_ended() {
         .merge("[[fee_tier]]\nplan = 'welcome'\nmaker_ppm = 0\ntaker_ppm = 0")
         .set("account[CLIENT1].fee_plan", "welcome")
         .start();
+    done(&venue, "close account 1/CLIENT1");
     done(&venue, &format!("set fees tiers=[{USUAL}]"));
     done(&venue, "set account 1/CLIENT1 open_orders_max=5");
     done(&venue, "suspend account 1/CLIENT1");
@@ -39,7 +40,9 @@ fn every_entity_can_be_suspended_and_closed_after_changes_around_it() {
         &format!("set fees tiers=[{USUAL},{WELCOME},{{fee_group='g',maker_ppm=0,taker_ppm=0}}]"),
         "set account 70/MAIN fee_plan=welcome position_limits={ACME='5'}",
         "set instrument ETH-USD fee_group=g",
+        "close account 70/MAIN",
         &format!("set fees tiers=[{USUAL}]"),
+        "suspend account 70/MAIN",
         // An instrument has more lots than a new one may have with this many orders.
         "create instrument FINE tick=1 lot=0.00000001 quantity_max=90000000",
         "set limits orders_max=2000",

@@ -46,11 +46,6 @@ fn a_command_gets_the_warning_that_it_causes_and_the_fix_ends_it() {
     assert!(!done(&venue, "status").to_string().contains("SetupIsDoubtful"));
     let pair = "create instrument A$B base=A quote=B tick=0.0001 lot=1 quantity_max=9";
     cause(&venue, pair, "price_max");
-    done(&venue, "set session CLIENT1 user=7");
-    cause(&venue, "set session CLIENT2 user=7", "user");
-    let tiers = r#"[{maker_ppm=1,taker_ppm=2},{fee_group="g",maker_ppm=0,taker_ppm=5}]"#;
-    cause(&venue, &format!("set fees tiers={tiers}"), "fee_tier");
-    assert_eq!(get(&venue, "fees")["tiers"].as_array().unwrap().len(), 1);
 
     let close = hours_from_now(-2);
     done(&venue, &format!("set venue day_end={}", hours_from_now(9)));
@@ -63,20 +58,16 @@ fn a_command_gets_the_warning_that_it_causes_and_the_fix_ends_it() {
 
 #[test]
 fn a_file_gets_the_same_warnings_from_check_and_before_the_venue_is_ready() {
-    let setup = small(URING).merge("[[account]]\nfirm = 1\nname = 'FREE'");
-    let setup = setup.remove("session[CLIENT7].account").remove("session[CLIENT8].firm");
-    let mut venue = setup.set("fix_market_data.listen", "0.0.0.0:0").prepare();
+    let setup = small(URING).remove("instrument[BTC-USD].price_max");
+    let mut venue = setup.remove("instrument[BTC-USD].protection_bps").prepare();
     let checked = venue.run(&format!("check {}", venue.config_file().display()));
     assert!(checked.status.success());
     venue.launch();
     let log = venue.stderr();
-    for topic in ["funded", "credentials"] {
-        let text = listed(&venue, topic).unwrap();
-        assert!(String::from_utf8_lossy(&checked.stderr).contains(&text), "{checked:?}");
-        assert_eq!(log.matches(&text).count(), 1, "{log}");
-    }
-    fix(&venue, "funded");
-    fix(&venue, "credentials");
+    let text = listed(&venue, "price_max").unwrap();
+    assert!(String::from_utf8_lossy(&checked.stderr).contains(&text), "{checked:?}");
+    assert_eq!(log.matches(&text).count(), 1, "{log}");
+    fix(&venue, "price_max");
 }
 
 #[test]

@@ -65,9 +65,12 @@ fn no_command_creates_an_implicit_account() {
 }
 
 #[test]
-fn a_file_keeps_its_implicit_accounts_and_commands_cannot_share_them() {
-    let mut venue =
-        setup().remove("session[CLIENT7].firm").remove("session[CLIENT7].account").start();
+fn a_file_without_assets_keeps_its_implicit_accounts_and_commands_cannot_share_them() {
+    let mut venue = setup()
+        .edit(testkit::rig::Config::without_assets)
+        .remove("session[CLIENT7].firm")
+        .remove("session[CLIENT7].account")
+        .start();
     venue.configure(|config| {
         config
             .merge("[[firm]]\nnumber = 20")
@@ -75,7 +78,6 @@ fn a_file_keeps_its_implicit_accounts_and_commands_cannot_share_them() {
             .set("session[CLIENT8].account", "MAIN")
     });
     restart(&mut venue);
-    assert!(venue.log().contains("accounts: session CLIENT7, session CLIENT8."), "{}", venue.log());
     for comp_id in ["CLIENT7", "CLIENT8"] {
         assert!(bids(&mut venue.log_on(comp_id), "BTC-USD", "100"));
         done(&venue, &format!("set session {comp_id} user=5"));

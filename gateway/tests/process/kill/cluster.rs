@@ -131,6 +131,8 @@ fn a_cluster_is_rebuilt_from_one_truncated_host() {
         std::fs::rename(host.data(), host.directory().join("old")).unwrap();
     }
     cluster.settle();
+    assert_eq!(cluster.hosts[0].operate_ok("status")["rows"][0]["recovery"], "operator");
+    cluster.hosts[0].operate_ok("reopen");
     cluster.hosts[0].await_healthy();
     let epoch = |n: usize| truncate::epoch(&cluster.hosts[n]);
     assert_eq!([epoch(1), epoch(2)], [epoch(0); 2]);

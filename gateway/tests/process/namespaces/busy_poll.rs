@@ -43,7 +43,7 @@ fn check(tag: char, on: Transport) {
         let message = route.message(kind, numbers.next().unwrap(), now_ns(), fields);
         relay.0.stdin.as_mut().unwrap().write_all(&message).unwrap();
     };
-    send("A", "98=0|108=30|554=client1|");
+    send("A", "98=0|108=30|554=own-client1|");
     wait_until("BusyPollRxPackets rises", || {
         send("1", "112=poll|");
         polled_packets(&server) >= 20

@@ -88,7 +88,7 @@ impl<'a> Hosts<'a> {
         for n in 0..NAMES.len() {
             let own = format!("10.78.0.{}", n + 1);
             hosts.cluster.move_host(n, &format!("{own}:9005"));
-            hosts.cluster.hosts[n].configure(|config| move_to(&own, config));
+            hosts.cluster.hosts[n].configure(|config| move_to(&own, config).with_own_passwords());
             // A disk of its own, small enough to fill.
             let data = hosts.cluster.hosts[n].data();
             std::fs::create_dir(&data).unwrap();
@@ -167,6 +167,7 @@ fn a_leader_that_is_cut_off_answers_nothing_and_another_one_goes_on() {
     hosts.cluster.await_redundancy();
     let mut client = Bridge::command(&bridge.hub, "python3");
     client.args([example, "10.78.0.1:9001", "10.78.0.2:9001", "10.78.0.3:9001"]);
+    client.env("SESSION_SECRET", "own-client2");
     let mut client = OwnedChild(client.stdout(Stdio::piped()).spawn().unwrap());
     for (to, from) in [(true, true), (true, false), (false, true)] {
         std::thread::sleep(Duration::from_millis(500));

@@ -104,6 +104,7 @@ fn move_to(address: &str, mut config: Config) -> Config {
 
 /// Starts a venue on the cable.
 fn venue(cable: &Cable, setup: Setup) -> Venue {
+    let setup = setup.edit(Config::with_own_passwords).options("--first-host");
     let mut venue =
         setup.set("feed.replay", "10.77.0.1:9104").set("feed.heartbeat_ms", 50).prepare();
     venue.configure(|config| move_to("10.77.0.1", config));
@@ -119,7 +120,7 @@ fn trade(cable: &Cable, venue: &Venue, client: &str, orders: usize) {
     let mut messages = Vec::new();
     let mut push =
         |number, kind, fields: &str| messages.push(route.message(kind, number, now_ns(), fields));
-    push(1, "A", &format!("98=0|108=30|554={}|", client.to_lowercase()));
+    push(1, "A", &format!("98=0|108=30|554=own-{}|", client.to_lowercase()));
     for n in 0..orders {
         // Both sides around one price: many orders trade and many rest.
         let (side, price) = (1 + n % 2, 10_000 + (n * 7919) % 40);

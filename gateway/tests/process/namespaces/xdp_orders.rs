@@ -21,7 +21,9 @@ fn move_to_server(config: Config, port: u16) -> Config {
 }
 
 fn setup(on: Transport) -> Setup {
-    small(on).edit(|config| move_to_server(config, 9001))
+    small(on)
+        .edit(|config| move_to_server(config, 9001).with_own_passwords())
+        .options("--first-host")
 }
 
 #[test]
@@ -77,7 +79,7 @@ fn a_leader_that_steps_down_resets_idle_clients_and_can_lead_again() {
     let Some(veth) = Veth::new() else { return };
     let mut cluster = Cluster::new(small(URING));
     for (port, host) in (9001..).zip(&mut cluster.hosts) {
-        host.configure(|config| move_to_server(config, port));
+        host.configure(|config| move_to_server(config, port).with_own_passwords());
     }
     // They share the interface, which takes one XDP program.
     cluster["a"].configure(|config| config.set("host.transport", XDP.name));

@@ -75,15 +75,14 @@ fn a_reversal_cancels_in_every_partition_but_only_if_the_venue_lacks_the_funds()
             buyer.expect("150=0");
         }
         // Whatever is free leaves the partition that has the deposits.
-        let free = home.operate_ok(if booked_in_first {
-            "--partition 1 show balances 1/ANN"
-        } else {
-            "show balances 1/ANN"
+        let row = home.read_partition("show balances 1/ANN")["rows"][0].take();
+        if let Some(free) = row["available"].as_str().filter(|free| *free != "0") {
+            let place = format!("from=1/ANN to_partition={other} reference=c");
+            home.operate_ok(&format!("ledger transfer {free} USD {place}"));
+        }
+        testkit::wait_until("the funds have arrived", || {
+            one.operate_ok("show transfers")["rows"] == json!([])
         });
-        let free = free["rows"][0]["available"].as_str().unwrap();
-        home.operate_ok(&format!(
-            "ledger transfer {free} USD from=1/ANN to_partition={other} reference=c"
-        ));
         let open_orders = || one.operate_ok("show orders 1/ANN")["rows"].as_array().unwrap().len();
 
         assert_eq!(one.operate_ok(&format!("--dry-run reverse {covered}"))["affected"], 0);

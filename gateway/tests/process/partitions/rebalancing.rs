@@ -27,7 +27,7 @@ fn figures(viewer: &mut FixClient) -> Vec<String> {
 }
 
 fn positions(venue: &Venue) -> Vec<String> {
-    let table = venue.operate_ok("show positions");
+    let table = venue.read_partition("show positions");
     let rows = table["rows"].as_array().unwrap().iter();
     rows.map(|row| row["position"].as_str().unwrap().to_owned()).collect()
 }

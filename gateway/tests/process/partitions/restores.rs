@@ -26,7 +26,7 @@ fn replace_data(venue: &mut Venue, backup: Option<PathBuf>) {
 }
 
 fn placed(venue: &Venue) -> f64 {
-    let balances = venue.operate_ok("show balances 1/CLIENT1");
+    let balances = venue.read_partition("show balances 1/CLIENT1");
     let row = balances["rows"].as_array().unwrap().iter().find(|row| row["asset"] == "USD");
     row.map_or(0.0, |row| row["balance"].as_str().unwrap().parse().unwrap())
 }

@@ -13,13 +13,13 @@ fn transfer(amount: u64, rest: &str) -> String {
 }
 
 fn balance(venue: &Venue) -> u64 {
-    let rows = venue.operate_ok("show balances 1/CLIENT1")["rows"].take();
+    let rows = venue.read_partition("show balances 1/CLIENT1")["rows"].take();
     let row = rows.as_array().unwrap().iter().find(|row| row["asset"] == "USD");
     row.map_or(0, |row| row["balance"].as_str().unwrap().parse().unwrap())
 }
 
 fn in_transit(venue: &Venue) -> usize {
-    venue.operate_ok("show transfers")["rows"].as_array().unwrap().len()
+    venue.read_partition("show transfers")["rows"].as_array().unwrap().len()
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn funds_move_once_and_are_visible_in_transit_whichever_side_is_killed() {
     for venue in [&mut one, &mut two] {
         venue.kill_9();
         venue.launch();
-        assert_eq!(venue.operate_ok("show transfers")["rows"][0]["reference"], "b");
+        assert_eq!(venue.read_partition("show transfers")["rows"][0]["reference"], "b");
         assert_eq!(venue.operate_ok("get ledger b")["data"]["state"], "in-transit");
     }
     assert_eq!([&one, &two].map(balance), [DEPOSIT - 430, 396]);

@@ -1,12 +1,11 @@
 //! A venue takes no empty or old directory for its log.
 
-use serde_json::json;
 use std::process::Command;
 use testkit::Venue;
 use testkit::rig::{Setup, URING};
 
 fn is_halted(venue: &Venue) -> bool {
-    venue.operate_ok("status")["rows"][0]["recovery"] == json!(["operator"])
+    venue.operate_ok("status")["rows"][0]["recovery"] == "operator"
 }
 
 /// CLIENT1 buys from CLIENT2.

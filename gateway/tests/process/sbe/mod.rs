@@ -13,7 +13,7 @@ use script::Play;
 use std::fmt::Write;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, RwLock};
-use testkit::rig::{MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
+use testkit::rig::{Config, MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
 use wireshark::Frame;
 
 /// Number of instruments in the demo venue; those of the scripts follow.
@@ -40,7 +40,7 @@ fn all_scripts() -> Vec<(String, String)> {
     scripts
 }
 
-/// The demo venue with an instrument and three sessions for each script.
+/// The demo venue without assets, and with an instrument and three sessions for each script.
 fn stage(on: Transport, scripts: usize) -> Setup {
     let mut text = String::new();
     for n in 0..scripts {
@@ -50,15 +50,19 @@ fn stage(on: Transport, scripts: usize) -> Setup {
         );
         let _ = write!(text, "\n[[firm]]\nnumber = {}\n", 100 + n);
         for who in ["A", "B", "D"] {
-            let drop_copy = if who == "D" { "drop_copy = true\n" } else { "" };
+            let role = if who == "D" { "drop_copy = true" } else { "" };
             let _ = write!(
                 text,
-                "\n[[session]]\ncomp_id = \"S{n}{who}\"\nprotocol = \"sbe\"\nfirm = {}\nhmac_key = \"text:secret-key\"\n{drop_copy}",
+                "\n[[session]]\ncomp_id = \"S{n}{who}\"\nprotocol = \"sbe\"\nfirm = {}\nhmac_key = \"text:secret-key\"\n{role}\n",
                 100 + n
             );
         }
     }
-    Setup::on(on).set("limits.sessions_max", 512).set("limits.accounts_max", 1024).merge(&text)
+    Setup::on(on)
+        .edit(Config::without_assets)
+        .set("limits.sessions_max", 512)
+        .set("limits.accounts_max", 1024)
+        .merge(&text)
 }
 
 /// Scripts with messages or values of later versions.

@@ -43,6 +43,12 @@ fn trade(venue: &Venue, name: &str) -> Seen {
     Seen { trade_id: bought.number("527"), first_exec_id, last_exec_id, feed_epoch: epoch(venue) }
 }
 
+#[track_caller]
+fn reopen(halted: &Venue) {
+    assert_eq!(halted.operate_ok("status")["rows"][0]["recovery"], "operator");
+    halted.operate_ok("reopen");
+}
+
 pub(super) fn shell(venue: &Venue, script: &str) {
     let status = Command::new("sh").args(["-ec", script]).current_dir(venue.directory()).status();
     assert!(status.unwrap().success());
@@ -112,6 +118,7 @@ fn a_promoted_copy_skips_ids_once_without_an_option() {
     primary.kill_9();
     standby.launch();
     standby.await_log(WARNING);
+    reopen(&standby);
     let new = trade(&standby, "new");
     new.assert_repeats_nothing_of(&lost);
     standby.kill_9();
@@ -125,6 +132,7 @@ fn a_declared_restore_skips_ids_once() {
     venue.launch();
     let lost = lose_trade(&mut venue);
     venue.launch_with("--restored");
+    reopen(&venue);
     let new = trade(&venue, "new");
     new.assert_repeats_nothing_of(&lost);
     venue.kill_9();
@@ -144,6 +152,7 @@ fn a_truncation_skips_ids_also_if_it_drops_an_earlier_skip() {
         stop(&mut venue);
         run(&venue.data(), from, &["--confirm", &preview(&venue.data(), from).1]).unwrap();
         venue.launch();
+        reopen(&venue);
         let new = trade(&venue, "a");
         new.assert_repeats_nothing_of(&lost);
         lost = new;

@@ -49,7 +49,7 @@ fn a_poison_command_is_named_and_dropped() {
     venue.configure(|config| config.set("feed.epoch", old_epoch));
     assert_has(&venue.start_another(), "raise feed.epoch");
     venue.configure(|config| config.remove("feed.epoch"));
-    venue.launch();
+    venue.launch_and_reopen();
     assert!(epoch(&venue) > old_epoch);
     rest_orders(&mut venue.reconnect(&client), "new", 1);
     stop(&mut venue);
@@ -97,7 +97,7 @@ fn derived_data_and_copies_keep_nothing_of_dropped_commands() {
     let backup = data.join(format!("truncated/{}-{checksum}", kept.1 + 1));
     assert!(end_of_log(&backup) > kept.1 + 300, "the tools read the backup");
 
-    venue.launch();
+    venue.launch_and_reopen();
     assert_eq!(venue.reconnect(&client).next_in, next_in + 1, "the Logon's number is too low");
     assert_has(&Copy::start(&venue, &ahead, &["--once"]).failure(), "not the beginning");
     rest_orders(&mut venue.log_on("CLIENT2"), "new", 400);

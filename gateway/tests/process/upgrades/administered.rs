@@ -202,7 +202,10 @@ fn repair_the_implicit_account(host: &Venue) {
     let bid = |id: &str| format!("11={id}|55=SHARE|54=1|60=NOW|38=1|40=2|44=1|59=3|");
     early.send("D", &bid("unchecked"));
     early.expect_skipping("35=8 150=0 11=unchecked");
-    host.operate_ok("create account 71/MAIN");
+    wait_until("the credit is stated", || {
+        host.operate("get account 71/MAIN")["data"]["funded"] == false
+    });
+    host.operate_ok("set account 71/MAIN funded=true");
     early.send("D", &bid("checked"));
     early.expect_skipping("35=8 150=8 11=checked");
 }

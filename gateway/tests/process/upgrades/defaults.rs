@@ -1,7 +1,7 @@
 //! A venue that relies on the defaults of release 0.7.0 starts with its unedited file, and gets today's.
 
 use super::{replay_as_recorded, unpack};
-use serde_json::{Value, json};
+use serde_json::Value;
 use testkit::wait_until;
 
 #[test]
@@ -19,7 +19,7 @@ fn a_venue_of_0_7_0_gets_todays_defaults_and_keeps_what_it_has_stated() {
     // The session that has left the file has lost its bid, and the other member has time to cancel.
     let orders = venue.operate_ok("show orders")["rows"].take();
     assert_eq!(orders.as_array().unwrap().len(), 1, "{orders}");
-    assert_eq!(venue.operate_ok("status")["rows"][0]["recovery"], json!(["outage"]));
+    assert_eq!(venue.operate_ok("status")["rows"][0]["recovery"], "outage");
 
     let funded = |id: &str| venue.operate(&format!("get account {id}"))["data"]["funded"].take();
     wait_until("the last account is decided", || funded("2/IMPLICIT") != Value::Null);

@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::net::TcpStream;
 use std::process::Command;
-use testkit::rig::{OwnedChild, Setup, TRANSPORTS, URING, http};
+use testkit::rig::{Config, OwnedChild, Setup, TRANSPORTS, URING, http};
 use testkit::{FixClient, Venue, free_address, wait_until};
 
 /// Of the client 192.0.2.`host`.
@@ -14,6 +14,7 @@ fn header(host: u8) -> Vec<u8> {
 
 fn connect(venue: &Venue, comp_id: &str, start: &[u8]) -> FixClient {
     let mut client = venue.connect(comp_id);
+    client.is_remote = true;
     client.send_bytes(start);
     client
 }
@@ -26,7 +27,8 @@ fn one_for_each_address(setup: Setup, trusted: &str) -> Venue {
 #[test]
 fn limits_apply_to_the_address_in_the_header() {
     for on in TRANSPORTS {
-        let venue = one_for_each_address(Setup::on(on), "127.0.0.0/8");
+        let venue =
+            one_for_each_address(Setup::on(on).edit(Config::with_own_passwords), "127.0.0.0/8");
         let _silent = TcpStream::connect(venue.address()).unwrap();
         let mut first = connect(&venue, "CLIENT1", &header(1));
         first.log_on();
@@ -35,7 +37,8 @@ fn limits_apply_to_the_address_in_the_header() {
         venue.await_log("its header has version 1");
         let mut second = connect(&venue, "CLIENT2", &header(2));
         second.log_on();
-        let _direct = venue.log_on("CLIENT3");
+        let mut direct = connect(&venue, "CLIENT3", b"");
+        direct.log_on();
         first.order("a", "1", "1", "10");
         first.expect("35=8 150=0");
         second.order("b", "2", "1", "10");
@@ -43,6 +46,16 @@ fn limits_apply_to_the_address_in_the_header() {
         let metrics = http::get(&venue.config().text("host.ready"), "/metrics").body;
         assert!(metrics.contains("portcullis_proxy_headers_rejected_total 1\n"));
     }
+}
+
+#[test]
+fn the_demos_password_does_not_work_for_the_client_in_the_header() {
+    let venue = one_for_each_address(Setup::on(URING), "127.0.0.1");
+    let mut stranger = connect(&venue, "CLIENT1", &header(1));
+    stranger.is_remote = false;
+    assert!(!stranger.try_log_on());
+    venue.await_log("the demo's passwords and keys work only from loopback");
+    venue.log_on("CLIENT1");
 }
 
 #[test]
@@ -69,7 +82,8 @@ fn haproxy_names_its_clients() {
     if !testkit::tier::has_program("haproxy") {
         return;
     }
-    let venue = one_for_each_address(Setup::on(URING), "127.0.0.1");
+    let venue =
+        one_for_each_address(Setup::on(URING).edit(Config::with_own_passwords), "127.0.0.1");
     let (fix, front) = (venue.address(), free_address());
     let file = venue.directory().join("haproxy.cfg");
     let settings = format!(
@@ -82,8 +96,10 @@ fn haproxy_names_its_clients() {
     wait_until("it listens", || TcpStream::connect(&front).is_ok());
     let mut client = None;
     wait_until("it has the only connection of its address", || {
-        client.insert(FixClient::connect(&front, "CLIENT1")).try_log_on()
+        let client = client.insert(FixClient::connect(&front, "CLIENT1"));
+        client.is_remote = true;
+        client.try_log_on()
     });
     connect(&venue, "CLIENT2", &header(1)).expect_end();
-    venue.log_on("CLIENT2");
+    assert!(connect(&venue, "CLIENT2", &[]).try_log_on());
 }

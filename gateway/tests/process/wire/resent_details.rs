@@ -12,7 +12,7 @@ fn a_copy_of_the_data_resends_them_exactly_in_every_version() {
     let mut venue = copy::venue("process", 170);
     let mut sessions = [1, 2, 3].map(|n| (format!("CLIENT{n}"), VERSIONS[n - 1], 1, Vec::new()));
     for life in 0..3 {
-        venue.launch();
+        venue.launch_and_reopen();
         for (comp_id, version, next_out, reports) in &mut sessions {
             let mut client = venue.connect(comp_id).in_version(version);
             client.next_out = *next_out;

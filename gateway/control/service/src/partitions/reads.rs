@@ -117,21 +117,25 @@ impl Core {
         Ok(if gaps.missing.is_empty() { body } else { Body::Partial(body.into(), gaps) })
     }
 
-    /// Adds a warning to a read that covers one of several partitions without having named it: an
-    /// audit trail, or what a further partition has.
+    /// Adds a warning to a read that covers one of several partitions, although its caller may
+    /// not have named it: an audit trail, or what a further partition has.
     pub(crate) fn with_scope(&self, parsed: &Parsed, body: Body) -> Body {
-        let Some((own, count)) = self.partitions() else { return body };
+        self.with_scope_of(self.partitions().map_or(FIRST, |(own, _)| own), parsed, body)
+    }
+
+    pub(super) fn with_scope_of(&self, partition: u8, parsed: &Parsed, body: Body) -> Body {
+        let Some((_, count)) = self.partitions() else { return body };
         let is_partial = match &parsed.request.operation {
             Operation::Query(
                 Query::Audit(_) | Query::Search(Search { subject: Subject::Audit, .. }),
             ) => true,
-            operation => own != FIRST && operation.covers_venue_by_default(),
+            operation => partition != FIRST && operation.covers_venue_by_default(),
         };
         if !is_partial || !body.is_ok() {
             return body;
         }
         let fix = "for the venue, use --partition all or ?partition=all";
-        let warnings = vec![format!("this covers only partition {own} of {count}; {fix}")];
+        let warnings = vec![format!("this covers only partition {partition} of {count}; {fix}")];
         Body::Partial(body.into(), Gaps { missing: Vec::new(), warnings })
     }
 

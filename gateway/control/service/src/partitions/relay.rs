@@ -65,7 +65,8 @@ impl Core {
             (_, Operation::Query(query), _) => Job::Read(Read::Query(query.clone()).into()),
             (_, Operation::Export(page), _) => Job::Read(Read::Export(page.clone()).into()),
             (.., Some(Line::Show(table, paging))) => {
-                return Ok(Body::Rows(self.rows_in(partition, table, paging).await?));
+                let rows = Body::Rows(self.rows_in(partition, table, paging).await?);
+                return Ok(self.with_scope_of(partition, &parsed, rows));
             }
             (.., Some(Line::Invalid(error))) => return Err(invalid(error)),
             _ => {
@@ -75,7 +76,8 @@ impl Core {
                 )));
             }
         };
-        Ok(Body::Relayed(Relayed(self.run_job(partition, job).await?)))
+        let body = Body::Relayed(Relayed(self.run_job(partition, job).await?));
+        Ok(self.with_scope_of(partition, &parsed, body))
     }
 
     async fn rows_in(&self, partition: u8, of: &StateTable, paging: &Paging) -> Handled<Table> {

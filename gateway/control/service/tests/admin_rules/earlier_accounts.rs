@@ -1,4 +1,4 @@
-//! A deposit gives no balance checks to an account that an earlier release has made.
+//! A file gives no balance checks to an account that an earlier release has made.
 
 use crate::added_tables::{HEAD, file_of};
 use crate::venue::Venue;
@@ -7,7 +7,7 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean};
 
 #[test]
-fn only_a_new_account_is_funded_by_its_first_deposit() {
+fn only_a_new_account_is_funded() {
     let mut venue = Venue::new(None);
     let [old, new] = [b"OLD", b"NEW"].map(|name| fill_text(name).unwrap());
     venue.send(&j::FirmDefine { firm: 1.into(), ..Message::ZERO });

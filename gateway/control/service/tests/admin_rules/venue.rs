@@ -157,6 +157,10 @@ impl Venue {
             Path::Apply => return self.apply(&tables),
             Path::Import => draft.import(&self.store, &self.engine, &tables),
         }
+        // Earlier releases let a plan end under its accounts, and a copy is not checked either.
+        if key.kind == Kind::Fees && matches!(path, Path::Import) {
+            draft.origin = config::planning::draft::Origin::Copy;
+        }
         if self.fault == Some(Fault::RevalidatedFields) {
             let before = draft.edits.iter_mut().filter_map(|edit| edit.before.as_mut());
             before.for_each(|before| drop(before.remove("fee_plan")));

@@ -15,9 +15,10 @@ use std::fs::{File, OpenOptions};
 use std::io;
 use std::ops::Range;
 use std::os::fd::{AsRawFd, RawFd};
-use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::UNIX_EPOCH;
 
 /// A data directory that is locked by this process.
 #[derive(Debug)]
@@ -45,6 +46,17 @@ impl DataDir {
     pub fn path(&self) -> &Path {
         &self.path
     }
+}
+
+/// The inode and birth time of a file, which no copy of it has. It lacks the device number, which can
+/// change at a boot. Not every file system has birth times.
+///
+/// # Errors
+/// The file does not exist.
+pub fn identity_of(path: &Path) -> io::Result<String> {
+    let file = std::fs::metadata(path)?;
+    let birth = file.created().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+    Ok(format!("{} {}\n", file.ino(), birth.unwrap_or_default().as_nanos()))
 }
 
 /// The file system of this host.

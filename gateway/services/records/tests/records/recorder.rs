@@ -58,7 +58,7 @@ pub fn from_fixture(
         let placed = fixture.set("host.placement", transport.placement);
         placed.set("host.transport", transport.name).set("host.stall_ms", 60_000)
     });
-    venue.launch();
+    venue.launch_and_reopen();
     let recorder = Recorder::named(&venue, name, store);
     unpack_fixture(fixture, "records", &recorder.directory);
     (venue, recorder)

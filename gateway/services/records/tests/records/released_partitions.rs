@@ -26,7 +26,7 @@ fn assert_recorded_hashes(venue: &Venue, log: &Path) {
 }
 
 fn transfers_in_transit(venue: &Venue) -> usize {
-    venue.operate_ok("show transfers")["rows"].as_array().unwrap().len()
+    venue.read_partition("show transfers")["rows"].as_array().unwrap().len()
 }
 
 fn start_venue(fixture: &str) -> [Venue; 2] {
@@ -59,6 +59,7 @@ fn start_venue_with(fixture: &str, settings: &str) -> [Venue; 2] {
     wait_until("the transfers have arrived", || {
         venues.iter().all(|it| transfers_in_transit(it) == 0)
     });
+    venues[0].operate_ok("reopen");
     venues
 }
 

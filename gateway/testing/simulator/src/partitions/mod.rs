@@ -68,7 +68,7 @@ impl Venue {
         let words = Vec::from_iter(line.split_whitespace());
         let mut words = words.as_slice();
         let mut id = self.requests.to_string();
-        let mut partition = "1";
+        let mut partition = "";
         let mut user = "first";
         let mut dry_run = false;
         loop {
@@ -84,6 +84,8 @@ impl Venue {
         let mut operation = admin::words::parse_operation(words).expect(line);
         if partition == "all" {
             operation = Operation::Venue(operation.into());
+        } else if partition == "1" && operation.covers_venue_by_default() {
+            operation = Relay { partition: 1, operation }.wrap();
         } else if let Some(number) = partition.strip_suffix("-via-1") {
             operation = Relay { partition: number.parse().expect(line), operation }.wrap();
         }

@@ -74,6 +74,16 @@ impl Config {
         })
     }
 
+    /// The demo's instruments without `base` and `quote`, so that a session needs no account.
+    #[must_use]
+    pub fn without_assets(mut self) -> Self {
+        for symbol in ["BTC-USD", "ETH-USD"] {
+            self = self.remove(&format!("instrument[{symbol}].base"));
+            self = self.remove(&format!("instrument[{symbol}].quote"));
+        }
+        (1..=8).fold(self, |config, n| config.remove(&format!("account[CLIENT{n}].deposit")))
+    }
+
     /// Writes it to a file.
     pub fn write(&self, file: &Path) {
         std::fs::write(file, self.to_string()).unwrap();

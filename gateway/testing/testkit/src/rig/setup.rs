@@ -2,6 +2,7 @@
 
 use super::Config;
 use crate::Venue;
+use crate::fix_client::OWN_PASSWORD_PREFIX;
 use argon2::{Argon2, Params, PasswordHasher};
 use serde::Serialize;
 use std::time::SystemTime;
@@ -101,11 +102,12 @@ impl Setup {
             .set("host.segment_kib", 4096)
             .set("limits.orders_max", 20_000)
             .set("limits.pages_max", 4096)
-            .set("venue.day_end", half_a_day_from_now());
+            .set("venue.day_end", half_a_day_from_now())
+            .set("venue.reopen_ms", 0);
         for table in ["fix", "sbe", "fix_market_data"] {
             config = config.set(&format!("{table}.listen"), "127.0.0.1:0");
         }
-        let config = with_cheap_hashes(config).with_long_timeouts();
+        let config = config.with_cheap_hashes("").with_long_timeouts();
         Self { config, options: Vec::new(), has_real_timeouts: false }
     }
 
@@ -176,15 +178,24 @@ impl Setup {
     }
 }
 
-/// The demo's passwords at the lowest cost of Argon2. A logon at the usual one takes 40 ms of CPU.
-fn with_cheap_hashes(demo: Config) -> Config {
-    let argon = Argon2::from(Params::new(8, 1, 1, None).unwrap());
-    let sessions = demo.get("session").as_array().unwrap().clone();
-    let with_password = sessions.iter().filter(|session| session.get("password_hash").is_some());
-    with_password.map(|session| session["comp_id"].as_str().unwrap()).fold(demo, |config, name| {
-        let hash = argon.hash_password_with_salt(name.to_lowercase().as_bytes(), b"saltsalt");
-        config.set(&format!("session[{name}].password_hash"), hash.unwrap().to_string())
-    })
+impl Config {
+    /// For clients beyond loopback, where the demo's passwords do not work.
+    #[must_use]
+    pub fn with_own_passwords(self) -> Self {
+        self.with_cheap_hashes(OWN_PASSWORD_PREFIX)
+    }
+
+    /// Each password is the prefix and the CompID in lower case. A usual hash takes 40 ms to check.
+    fn with_cheap_hashes(self, prefix: &str) -> Self {
+        let argon = Argon2::from(Params::new(8, 1, 1, None).unwrap());
+        let sessions = self.get("session").as_array().unwrap().clone();
+        let with_password = sessions.iter().filter(|it| it.get("password_hash").is_some());
+        with_password.map(|it| it["comp_id"].as_str().unwrap()).fold(self, |config, name| {
+            let password = format!("{prefix}{}", name.to_lowercase());
+            let hash = argon.hash_password_with_salt(password.as_bytes(), b"saltsalt");
+            config.set(&format!("session[{name}].password_hash"), hash.unwrap().to_string())
+        })
+    }
 }
 
 /// A time of day in UTC that no test reaches, so that day orders do not expire.

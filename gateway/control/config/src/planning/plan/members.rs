@@ -52,7 +52,11 @@ impl Planner<'_> {
         let account: Account = typed(Kind::Account, &edit.after);
         self.check_firm(edit, account.firm)?;
         let mut define = self.settings.define_account(id, &account, &self.index)?;
-        if edit.changes(&["fee_plan"]) {
+        // Its plan may have ended while it was closed.
+        let reopens = edit.before.as_ref().map(status_of) == Some(Status::Closed)
+            && status_of(&edit.after) == Status::Active
+            && self.origin != Origin::Copy;
+        if reopens || edit.changes(&["fee_plan"]) {
             self.settings.check_fee_plan(id, &account)?;
         }
         let risk = self.engine.risk();

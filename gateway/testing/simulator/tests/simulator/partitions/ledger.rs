@@ -24,7 +24,8 @@ fn a_partition_that_is_down_is_named_and_its_references_stay_taken() {
         ],
     );
     assert_eq!(venue.operate_ok("--partition all get ledger there")["data"]["partition"], 2);
-    assert!(venue.operate_ok("show orders")["warnings"].to_string().contains("only partition 1"));
+    assert_eq!(venue.operate_ok("show balances 1/ANN")["rows"][0]["balance"], "1000");
+    assert!(venue.operate_ok("audit")["warnings"].to_string().contains("only partition 1"));
     assert_rejected(&mut venue, "--partition all cancel everyone", "Leave it out");
 
     venue.rig.crash(1, 0);

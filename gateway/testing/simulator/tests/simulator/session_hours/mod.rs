@@ -45,7 +45,7 @@ fn config(is_gapless: bool) -> Config {
     }
     let tables = ["instrument", "firm", "account", "session"];
     let empty = tables.into_iter().fold(testkit::rig::Config::demo(), testkit::rig::Config::remove);
-    Config::parse(&empty.merge(&text).to_string(), "hours").unwrap()
+    Config::parse(&empty.merge(&text).set("venue.reopen_ms", 0).to_string(), "hours").unwrap()
 }
 
 struct Run {
