@@ -29,7 +29,7 @@ const MARKS_FAILED: &str = "cannot record whether the log is complete";
 enum Loss {
     Restored,
     Standby,
-    PowerLoss,
+    UncleanBoot,
     /// A directory that was only moved looks the same.
     CopiedFiles,
 }
@@ -39,7 +39,7 @@ impl Loss {
         match self {
             Self::Restored => "this log was restored",
             Self::Standby => "this log is a copy by `follow`",
-            Self::PowerLoss => {
+            Self::UncleanBoot => {
                 "power loss or unclean boot while the venue ran with durability `process`"
             }
             Self::CopiedFiles => "this data directory was copied or moved. If it is a backup",
@@ -49,7 +49,7 @@ impl Loss {
     const fn reopening(self) -> Reopening {
         match self {
             Self::Restored | Self::Standby => Reopening::ByOperator,
-            Self::PowerLoss | Self::CopiedFiles => Reopening::Unattended,
+            Self::UncleanBoot | Self::CopiedFiles => Reopening::Unattended,
         }
     }
 }
@@ -217,7 +217,7 @@ fn cause_of_loss(marks: &LossMarks<RealDisk>, start: &Start) -> io::Result<Optio
         return Ok(Some(Loss::Standby));
     }
     if marks.is_boot_unclean(&boot())? {
-        return Ok(Some(Loss::PowerLoss));
+        return Ok(Some(Loss::UncleanBoot));
     }
     Ok(marks.has_other_files()?.then_some(Loss::CopiedFiles))
 }

@@ -26,6 +26,7 @@ pub use loosening::loosened;
 
 use super::draft::{Draft, Edit, Origin};
 use super::export::omit_unwritten;
+use super::former_names::FileSymbols;
 use super::funding::EARLIER_ACCOUNTS;
 use super::import::Place;
 use super::memory::Growth;
@@ -170,12 +171,7 @@ impl Plan {
         if let Some(digest) =
             file_digest.filter(|digest| store.file_digest.as_ref() != Some(digest))
         {
-            let mut step = log::Change::default();
-            step.put(FILE_DIGEST.as_bytes(), digest.as_bytes());
-            if file_symbols.renames.symbols != store.file_symbols {
-                step.put(FILE_SYMBOLS.as_bytes(), &document(&file_symbols.renames.symbols));
-            }
-            plan.steps.push(step);
+            plan.steps.push(digest_step(&digest, &file_symbols, store));
         }
         if let Some([first, last]) = approval {
             plan.steps.insert(0, first);
@@ -192,6 +188,16 @@ fn baseline_step(entries: &[(Key, Document)]) -> log::Change {
     let mut step = log::Change::default();
     for (key, document) in entries {
         step.put(format!("{BASELINE}{}", key.in_catalog()).as_bytes(), document);
+    }
+    step
+}
+
+/// Records which file was applied last.
+fn digest_step(digest: &str, file_symbols: &FileSymbols, store: &Store) -> log::Change {
+    let mut step = log::Change::default();
+    step.put(FILE_DIGEST.as_bytes(), digest.as_bytes());
+    if file_symbols.renames.symbols != store.file_symbols {
+        step.put(FILE_SYMBOLS.as_bytes(), &document(&file_symbols.renames.symbols));
     }
     step
 }
