@@ -105,9 +105,9 @@ def position(partition: int = 1) -> int:
 def verify(data: Path, partition: int) -> int:
     """Checks the log of one partition, and returns its last command."""
     command = ["portcullis", "journal", "verify"]
-    # Partition 1's log names the others, whose directories `verify` would require. Release 0.7.0 lacks the option.
-    if partition == 1 and "--partition" in run(*command, "--help"):
-        command += ["--partition", "1"]
+    # Each log names the other partitions, whose directories `verify` would require. Release 0.7.0 lacks the option.
+    if "--partition" in run(*command, "--help"):
+        command += ["--partition", str(partition)]
     return int(json.loads(run(*command, "--json", data))["lastSeq"])
 
 

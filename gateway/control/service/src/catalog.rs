@@ -186,7 +186,7 @@ impl Catalog {
             venue.get(crate::auctions::WAIT_FOR_OPERATOR).and_then(serde_json::Value::as_bool);
 
         // They precede the file, and the end of a recovery that this term begins with.
-        if is_alone && let Some(step) = self.step_to_defaults(engine) {
+        if is_alone && let Some(step) = self.announce_step_to_defaults(engine) {
             let Header { request, description, .. } = self.fixed.defaults_header();
             runs.splice(..0, encode(head(MERGE_TICKET), Some(&request), &[description, step]));
         }

@@ -11,9 +11,10 @@ use crate::{Core, Handled};
 use admin::{Fields, Key, Kind, Outcome, Response};
 use config::planning::draft::Draft;
 use config::planning::funding::{is_earlier_account, sessions_without_account, undecided_accounts};
-use config::planning::store::fields;
+use config::planning::store::{fields, name_of};
 use config::review::listed;
 use engine::log::admin_request::Change;
+use engine::state::indices::SessionIndex;
 use engine::state::recovery::{IsolationRule, isolation_rule_of, reopen_ms_of};
 use engine::{Engine, Rules};
 use sbe_schemas::header::Message;
@@ -45,7 +46,7 @@ impl Fixed {
 
 impl Catalog {
     /// The commands that this partition's engine lacks; `None`: there are none.
-    pub(crate) fn step_to_defaults(&self, engine: &Engine) -> Option<Change> {
+    fn step_to_defaults(&self, engine: &Engine) -> Option<Change> {
         if self.store.file_digest.is_none() || self.rules < Rules::NEWEST {
             return None;
         }
@@ -60,16 +61,29 @@ impl Catalog {
             step.push(&isolation.define());
         }
         // Release 0.7.0 leaves the orders of a session that has left the file, which nobody can cancel.
-        for number in closed_sessions_with_orders(engine) {
+        for session in closed_sessions_with_orders(engine) {
             step.push(&j::MassAction {
                 scope: MassActionScope::Session.into(),
                 action: MassActionType::Cancel.into(),
-                target: number.into(),
+                target: session.number().into(),
                 ..Message::ZERO
             });
         }
         let is_needed = step.commands().next().is_some();
         is_needed.then_some(step)
+    }
+
+    /// The same for a caller that logs it, with a warning of the orders that it cancels.
+    pub(crate) fn announce_step_to_defaults(&self, engine: &Engine) -> Option<Change> {
+        let step = self.step_to_defaults(engine)?;
+        for session in closed_sessions_with_orders(engine) {
+            tracing::warn!(
+                "cancelling the {} open orders of session {}, which has left the file",
+                engine.orders_of(session).count(),
+                name_of(&engine.sessions()[session.place()].comp_id)
+            );
+        }
+        Some(step)
     }
 
     fn find_outdated(&self, engine: &Engine) -> Outdated {
@@ -98,7 +112,14 @@ impl Catalog {
 
     /// Only the operator can give these sessions an account.
     pub(crate) fn warn_of_sessions_without_account(&self) {
-        let sessions = sessions_without_account(&self.store);
+        let mut sessions = sessions_without_account(&self.store);
+        // This host's file may be about to give them one.
+        let tables = self.file.entities.iter().filter(|(key, _)| key.kind == Kind::Session);
+        for (key, table) in tables {
+            if sessions.contains(&key.id) && fields(table).contains_key("account") {
+                sessions.remove(&key.id);
+            }
+        }
         if !sessions.is_empty() && !self.fixed.config.is_further_partition() {
             tracing::warn!(
                 "these sessions have no account, and so can sell what they do not have: {}\n  \
@@ -144,8 +165,8 @@ impl Core {
     async fn log_step_to_defaults(&self) -> Handled<bool> {
         let _exclusive = self.io.exclusive().await;
         self.barrier().await?;
-        let step = self.on_engine(|catalog, engine| catalog.step_to_defaults(engine)).await?;
-        let Some(step) = step else { return Ok(true) };
+        let step = self.on_engine(|catalog, engine| catalog.announce_step_to_defaults(engine));
+        let Some(step) = step.await? else { return Ok(true) };
         Ok(self.log(self.fixed.defaults_header(), vec![step]).await?.ok)
     }
 
@@ -168,9 +189,8 @@ fn states_funded(table: &[u8]) -> bool {
     fields(table).contains_key("funded")
 }
 
-/// Their numbers.
-fn closed_sessions_with_orders(engine: &Engine) -> impl Iterator<Item = u32> {
+fn closed_sessions_with_orders(engine: &Engine) -> impl Iterator<Item = SessionIndex> {
     let closed = engine.sessions().iter().filter(|it| it.blocks.status() == EntityStatus::Closed);
     let indices = closed.filter_map(|session| engine.find_session(&session.comp_id));
-    indices.filter(|at| engine.orders_of(*at).next().is_some()).map(|at| at.number())
+    indices.filter(|at| engine.orders_of(*at).next().is_some())
 }

@@ -37,8 +37,9 @@ impl Core {
             );
             return Ok(Response::rejected(AdminResult::Invalid, error));
         }
+        let warnings = Vec::from_iter(export.warning());
         let response = self.io.work(move || Response::data(export.tables(0..export.count())));
-        Ok(response.await)
+        Ok(Response { warnings, ..response.await })
     }
 
     /// `begin` runs only for a first page.
@@ -62,12 +63,13 @@ impl Core {
             open.drain(..open.len().saturating_sub(OPEN_MAX - 1));
             open.push(OpenExport { id, export: Arc::clone(&export), expires });
         }
+        let warnings = Vec::from_iter(export.warning().filter(|_| page.has_balances && first == 0));
         let tables = move || {
             let mut tables = export.tables(first..end);
             tables.extend(next.map(|next| ("next".into(), next.into())));
             Response::data(tables)
         };
-        Ok(self.io.work(tables).await)
+        Ok(Response { warnings, ..self.io.work(tables).await })
     }
 
     pub(crate) async fn drop_idle_exports(&self) {

@@ -86,8 +86,7 @@ def _outrun_backup(world: World) -> None:
 
 def _restore(world: World) -> None:
     rig = world.rig
-    only = ["--partition", "1"] if world.partition == 1 else []  # The backup lacks the other partition.
-    _run(rig.program, "journal", "verify", *only, _backup_of(rig))
+    _run(rig.program, "journal", "verify", "--partition", str(world.partition), _backup_of(rig))
     _run(rig.program, "snapshot", "verify", _backup_of(rig))
     for host in rig.hosts:
         shutil.rmtree(host.data)

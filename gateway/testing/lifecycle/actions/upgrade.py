@@ -56,6 +56,9 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
     for number in reversed(rig.partitions):
         with rig.select(number):
             _upgrade_hosts(world, upgrade)
+    if [int(part) for part in version[-1].split(".")] <= [0, 7, 0]:
+        for number in list(rig.partitions)[1:]:
+            _await_defaults(world, number)
     switch_consumers(world, READ_KEY)
     if "0.3.0" in version:
         _await_kept_setting(world)
@@ -69,7 +72,14 @@ def _await_kept_setting(world: World) -> None:
         return venue.get("auctions_wait_for_operator") is True
 
     wait_for("the setting that the upgrade keeps", is_set)
-    world.model.own_commands.append("keep-setting")
+    world.model.own_commands[1] = ["keep-setting"]
+
+
+def _await_defaults(world: World, number: int) -> None:
+    """A further partition logs the default of `halt_without_first_partition`, once."""
+    with world.rig.select(number):
+        wait_for("the new defaults", lambda: "apply-defaults" in str(world.rig.operate(world.rig.leader(), "audit")))
+    world.model.own_commands[number] = ["apply-defaults"]
 
 
 def _upgrade_hosts(world: World, upgrade: Callable[[Process], None]) -> None:

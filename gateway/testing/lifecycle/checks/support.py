@@ -13,7 +13,7 @@ NEWEST_TRADES = 10
 
 
 def _items(world: World, path: str, **query: object) -> list[Json]:
-    query |= {"partition": world.partition} if world.partition > 1 else {}
+    query |= {"partition": world.partition} if len(world.rig.partitions) > 1 else {}
     status, response = world.admin.call(world.rig.proxy.http, world.admin.token, f"GET {path}?{urlencode(query)}")
     require(status == 200, f"{path}: {response}")
     return list(response["data"]["items"])

@@ -94,6 +94,7 @@ fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others()
             .contains("partition 2: NOT IN THIS DIRECTORY")
     );
     back_up(&two, backup.join("partition-2"));
+    assert!(one.run("journal verify backup/partition-2").status.success());
     let report: Value = serde_json::from_slice(&verify(&["--json"]).stdout).unwrap();
     assert!(
         report["further"][0]["partition"] == 2 && report["missing"] == Value::Array(vec![]),

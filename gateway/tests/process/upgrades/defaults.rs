@@ -20,6 +20,7 @@ fn a_venue_of_0_7_0_gets_todays_defaults_and_keeps_what_it_has_stated() {
     let orders = venue.operate_ok("show orders")["rows"].take();
     assert_eq!(orders.as_array().unwrap().len(), 1, "{orders}");
     assert_eq!(venue.operate_ok("status")["rows"][0]["recovery"], "outage");
+    assert!(venue.log().contains("the 1 open orders of session LEFT"), "{}", venue.log());
 
     let funded = |id: &str| venue.operate(&format!("get account {id}"))["data"]["funded"].take();
     wait_until("the last account is decided", || funded("2/IMPLICIT") != Value::Null);
@@ -46,6 +47,22 @@ fn a_venue_of_0_7_0_gets_todays_defaults_and_keeps_what_it_has_stated() {
     };
     assert_eq!(entries(&venue), 4);
     venue.stop();
-    venue.launch();
+    venue.launch_and_reopen();
     assert_eq!(entries(&venue), 4);
+
+    // No table can have what the session without an account trades.
+    let omits_balances = |venue: &testkit::Venue| {
+        String::from_utf8(venue.run("operate --data data export").stderr).unwrap().contains("lacks")
+    };
+    assert!(!omits_balances(&venue));
+    let mut lone = venue.connect("LONE");
+    lone.log_on_with("141=Y|");
+    lone.send("D", "11=a|55=BTC-USD|54=2|38=1|40=2|44=5|60=NOW|");
+    lone.expect_skipping("35=8 150=F");
+    wait_until("the export warns", || omits_balances(&venue));
+
+    venue.stop();
+    venue.configure(|it| it.set("session[LONE].firm", 1).set("session[LONE].account", "IDLE"));
+    venue.launch();
+    assert!(!venue.log().contains("have no account"), "{}", venue.log());
 }

@@ -39,6 +39,8 @@ pub struct Export {
     fee_plans: BTreeSet<String>,
     /// Names by index.
     assets: Vec<String>,
+    /// An implicit account without a firm or a name has a balance. No table can describe it.
+    has_unnamed_balances: bool,
 }
 
 enum Row {
@@ -108,7 +110,15 @@ impl Export {
         rows.append(&mut balances);
         let fees = store.get(&Key::new(Kind::Fees, ""));
         let tiers = fees.iter().flat_map(|fees| typed::<Fees>(Kind::Fees, fees).tiers);
-        Self { rows, fee_plans: tiers.filter_map(|tier| tier.plan).collect(), assets }
+        let fee_plans = tiers.filter_map(|tier| tier.plan).collect();
+        Self { rows, fee_plans, assets, has_unnamed_balances: has_unnamed_balances(engine) }
+    }
+
+    /// What its balances leave out.
+    pub fn warning(&self) -> Option<String> {
+        let text = "this lacks the balances of sessions that have traded without an account; \
+                    `show balances` lists them without a name";
+        self.has_unnamed_balances.then(|| text.into())
     }
 
     /// Only this partition's parts of the venue's balances.
@@ -203,6 +213,13 @@ impl Export {
             deposits.retain(|asset, _| is_paid(asset));
         }
     }
+}
+
+fn has_unnamed_balances(engine: &Engine) -> bool {
+    let accounts = engine.risk().accounts();
+    let is_unnamed = |at: &u32| accounts.firm_of(*at).number == 0 || accounts.get(*at).name[0] == 0;
+    let mut unnamed = (0..accounts.count()).filter(is_unnamed);
+    unnamed.any(|at| engine.risk().money().balances_of(at).any(|(_, balance)| balance.total != 0))
 }
 
 fn key_of(entry: &Entry) -> Key {

@@ -30,9 +30,9 @@ pub fn undecided_accounts(store: &Store, engine: &Engine) -> BTreeSet<String> {
 }
 
 /// The sessions that trade assets on credit, for an account that cannot have a table.
-pub fn sessions_without_account(store: &Store) -> Vec<String> {
+pub fn sessions_without_account(store: &Store) -> BTreeSet<String> {
     if !store.has_listed_assets() {
-        return Vec::new();
+        return BTreeSet::new();
     }
     let implicit = store.member_index.implicit_accounts.iter();
     implicit.filter(|(_, it)| !it.can_have_table()).map(|(comp_id, _)| comp_id.clone()).collect()

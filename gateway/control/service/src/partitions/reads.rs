@@ -96,6 +96,15 @@ impl Core {
         if self.partitions().is_some_and(|(own, _)| own != FIRST) {
             return Err(invalid("only partition 1 reads all partitions"));
         }
+        self.read_all_partitions(read, line).await.map_err(|mut failure| {
+            if let (Outcome::Unavailable, Some(error)) = (failure.outcome, &mut failure.error) {
+                *error += "; to read one partition, name it with --partition or ?partition";
+            }
+            failure
+        })
+    }
+
+    async fn read_all_partitions(&self, read: &Operation, line: Option<&Line>) -> Handled<Body> {
         let mut gaps = Gaps::default();
         let body = match (read, line) {
             (_, Some(Line::Show(of, paging))) => {

@@ -431,6 +431,10 @@ impl<'a> Planner<'a> {
         if cancelled != 0 {
             self.effects.push(format!("cancels {cancelled} open orders"));
             self.plan.affected += cancelled;
+            if self.origin == Origin::File {
+                let warning = format!("a change of the file cancels {cancelled} open orders");
+                self.plan.warnings.push(warning + "; see `portcullis operate audit`");
+            }
         }
         Ok(())
     }
