@@ -68,7 +68,7 @@ pub fn check_unrequested(partitions: &[Config]) -> anyhow::Result<()> {
 /// The log exists.
 pub(super) fn end_request(data: &Path) -> anyhow::Result<()> {
     let path = data.join(REQUEST_FILE);
-    match std::fs::remove_file(&path) {
+    match RealDisk.remove(&path) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
         removed => removed.with_context(|| format!("cannot remove {}", path.display())),
     }

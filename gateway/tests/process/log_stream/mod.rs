@@ -69,7 +69,7 @@ fn a_copy_has_the_same_log_and_takes_over_from_a_lost_host() {
         same_batches(&lost.data(), &standby.data());
         assert_eq!(hashes(&lost), hashes(&standby));
 
-        standby.launch();
+        standby.launch_and_reopen();
         for before in [&one, &other] {
             // Next numbers go on, and what was sent from the lost host can be requested here.
             let mut client = standby.connect(before.comp_id());

@@ -180,7 +180,7 @@ fn a_missing_capability_is_named() {
     for (dropped, step) in [("-net_raw", "AF_XDP socket"), ("-net_admin,-sys_admin", "BPF map")] {
         let mut serve = Command::new("setpriv");
         serve.args(["--bounding-set", dropped, "--inh-caps", dropped]).arg(program());
-        serve.args(["serve", "--transport", "xdp", "--data"]).arg(venue.data());
+        serve.args(["serve", "--first-host", "--transport", "xdp", "--data"]).arg(venue.data());
         let output = serve.arg(venue.directory().join("venue.toml")).output().unwrap();
         let error = String::from_utf8(output.stderr).unwrap();
         assert!(!output.status.success() && error.contains(step), "{error}");

@@ -37,7 +37,7 @@ fn await_books(client: &mut FixClient, known: &mut Bids, engines: [&Venue; 2]) {
     let mut wanted = Bids::new();
     for order in engines
         .iter()
-        .flat_map(|it| it.operate_ok("show orders")["rows"].as_array().unwrap().clone())
+        .flat_map(|it| it.read_partition("show orders")["rows"].as_array().unwrap().clone())
     {
         let [symbol, price] =
             ["symbol", "price"].map(|name| order[name].as_str().unwrap().to_owned());

@@ -75,8 +75,12 @@ fn a_reversal_cancels_in_every_partition_but_only_if_the_venue_lacks_the_funds()
             buyer.expect("150=0");
         }
         // Whatever is free leaves the partition that has the deposits.
-        let row = home.read_partition("show balances 1/ANN")["rows"][0].take();
-        if let Some(free) = row["available"].as_str().filter(|free| *free != "0") {
+        let available = |table: serde_json::Value| {
+            let amount = |name: &str| table["rows"][0][name].as_str().unwrap().parse::<u32>();
+            amount("balance").unwrap() - amount("reserved").unwrap()
+        };
+        let free = available(home.read_partition("show balances 1/ANN"));
+        if free != 0 {
             let place = format!("from=1/ANN to_partition={other} reference=c");
             home.operate_ok(&format!("ledger transfer {free} USD {place}"));
         }
@@ -87,7 +91,7 @@ fn a_reversal_cancels_in_every_partition_but_only_if_the_venue_lacks_the_funds()
 
         assert_eq!(one.operate_ok(&format!("--dry-run reverse {covered}"))["affected"], 0);
         one.operate_ok(&format!("reverse {covered}"));
-        assert_eq!(one.operate_ok("show balances 1/ANN")["rows"][0]["available"], "10");
+        assert_eq!(available(one.operate_ok("show balances 1/ANN")), 10);
         assert_eq!(open_orders(), 2);
 
         assert_eq!(one.operate_ok(&format!("--dry-run reverse {uncovered}"))["affected"], 2);

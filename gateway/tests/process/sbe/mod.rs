@@ -13,7 +13,7 @@ use script::Play;
 use std::fmt::Write;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, RwLock};
-use testkit::rig::{Config, MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
+use testkit::rig::{MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
 use wireshark::Frame;
 
 /// Number of instruments in the demo venue; those of the scripts follow.
@@ -40,7 +40,7 @@ fn all_scripts() -> Vec<(String, String)> {
     scripts
 }
 
-/// The demo venue without assets, and with an instrument and three sessions for each script.
+/// The demo venue with an instrument, an account and three sessions for each script.
 fn stage(on: Transport, scripts: usize) -> Setup {
     let mut text = String::new();
     for n in 0..scripts {
@@ -49,8 +49,9 @@ fn stage(on: Transport, scripts: usize) -> Setup {
             "\n[[instrument]]\nsymbol = \"R{n}\"\ntick = \"0.01\"\nlot = \"1\"\nquantity_max = \"1000\"\nprice_max = \"1000\"\n"
         );
         let _ = write!(text, "\n[[firm]]\nnumber = {}\n", 100 + n);
+        let _ = write!(text, "\n[[account]]\nfirm = {}\nname = \"MAIN\"\n", 100 + n);
         for who in ["A", "B", "D"] {
-            let role = if who == "D" { "drop_copy = true" } else { "" };
+            let role = if who == "D" { "drop_copy = true" } else { "account = \"MAIN\"" };
             let _ = write!(
                 text,
                 "\n[[session]]\ncomp_id = \"S{n}{who}\"\nprotocol = \"sbe\"\nfirm = {}\nhmac_key = \"text:secret-key\"\n{role}\n",
@@ -58,11 +59,7 @@ fn stage(on: Transport, scripts: usize) -> Setup {
             );
         }
     }
-    Setup::on(on)
-        .edit(Config::without_assets)
-        .set("limits.sessions_max", 512)
-        .set("limits.accounts_max", 1024)
-        .merge(&text)
+    Setup::on(on).set("limits.sessions_max", 512).set("limits.accounts_max", 1024).merge(&text)
 }
 
 /// Scripts with messages or values of later versions.

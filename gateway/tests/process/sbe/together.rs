@@ -225,8 +225,10 @@ fn an_order_whose_time_is_over_is_told_to_have_expired() {
 /// that fits any value.
 #[test]
 fn a_binary_drop_copy_of_a_fix_order_is_as_the_schema_says_whatever_was_asked_for() {
-    let venue =
-        stage(MIO, 1).set("session[CLIENT1].firm", 100).remove("session[CLIENT1].account").start();
+    let venue = stage(MIO, 1)
+        .set("session[CLIENT1].firm", 100)
+        .set("session[CLIENT1].account", "MAIN")
+        .start();
     let xml = schema::Schema::read(schema::XML);
     let mut copy = SbeClient::new("S0D".into(), true);
     copy.log_on(&xml, venue.sbe_address()).unwrap();

@@ -52,8 +52,8 @@ fn xdp_with_lost_frames() {
     let mut server = Server::start_with_xdp(veth);
     let kernel_segments = |server: &Server| server.veth.as_ref().unwrap().kernel_segments();
     let [mut a, mut b] = [1, 2].map(|n| {
-        let (name, directory) = (format!("CLIENT{n}"), &server.directory);
-        let mut client = Client::new(&name, Dictionary::Venues, directory, server.port);
+        let (password, directory) = (format!("own-xdp{n}"), &server.directory);
+        let mut client = Client::new(&password, Dictionary::Venues, directory, server.port);
         client.comp_id = format!("XDP{n}");
         client.example = client.example.replace("127.0.0.1", Veth::SERVER).leak();
         client.log_on();

@@ -29,6 +29,7 @@ impl Server {
         let setup = (1..=8).fold(small(XDP), |setup, n| {
             setup.set(&format!("session[CLIENT{n}].comp_id"), format!("XDP{n}"))
         });
+        let setup = setup.edit(Config::with_own_passwords).options("--first-host");
         let mut venue = with_ports(setup, Veth::SERVER, [port, market_data_port]).prepare();
         veth.on_server(|| venue.launch());
         let directory = venue.directory().to_owned();
