@@ -225,13 +225,13 @@ tests:
               summary: >-
                 An auction's price is outside its range, and the auction waits for the operator.
                 Partition: 1. Affected: Z.
-              remedy: Check the price with `portcullis operate --partition all show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`.
+              remedy: Check the price with `portcullis operate show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`.
           - exp_labels: { severity: page, job: portcullis, partition: "2" }
             exp_annotations:
               summary: >-
                 An auction's price is outside its range, and the auction waits for the operator.
                 Partition: 2. Affected: A, B, C, D, E, F, G, H, I, J, … (12 in all).
-              remedy: Check the price with `portcullis operate --partition all show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`.
+              remedy: Check the price with `portcullis operate show instruments`, and release it with `portcullis operate uncross SYMBOL PRICE`.
       - alertname: RecorderHasLostTheVenue
         eval_time: 1m
         exp_alerts:

@@ -2,6 +2,7 @@
 
 use crate::collections::extent::tables;
 use crate::collections::forest::{Forest, Item, Tree};
+use std::ops::RangeInclusive;
 
 impl<K: Ord + Copy, V: Copy> Item for (K, V) {
     type Key = K;
@@ -66,5 +67,13 @@ impl<G: Ord + Copy> Groups<G> {
     pub(crate) fn members(&self, group: G) -> impl Iterator<Item = u32> {
         let next = move |index: &u32| self.member_from(group, index + 1);
         std::iter::successors(self.member_from(group, 0), next)
+    }
+
+    /// The members of consecutive groups, group by group.
+    pub(crate) fn members_of_range(&self, groups: RangeInclusive<G>) -> impl Iterator<Item = u32> {
+        let (first, last) = groups.into_inner();
+        let from = move |key| self.first_from(key).map(|(key, ())| key).filter(|key| key.0 <= last);
+        let next = move |&(group, index): &(G, u32)| from((group, index + 1));
+        std::iter::successors(from((first, 0)), next).map(|(_, index)| index)
     }
 }

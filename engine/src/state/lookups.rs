@@ -15,15 +15,26 @@ use crate::state::orders::table::Owner;
 use crate::state::sessions::session::{Session, firm_of_user};
 use crate::state::tasks::Scope;
 use sbe_schemas::types::{Side, TimeInForce};
+use std::ops::RangeInclusive;
 
 /// Sessions by user number or firm number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum SessionGroup {
-    User(u32),
-    UserOfFirm { firm: u32, user: u32 },
+    User { user: u32, firm: u32 },
     Firm(u32),
     DropCopies(u32),
     Customers(u32),
+}
+
+impl SessionGroup {
+    /// The groups of a user number in all firms.
+    pub(crate) const fn of_user(user: u32) -> RangeInclusive<Self> {
+        Self::User { user, firm: 0 }..=Self::User { user, firm: u32::MAX }
+    }
+
+    pub(crate) const fn of_user_in_firm(user: u32, firm: u32) -> RangeInclusive<Self> {
+        Self::User { user, firm }..=Self::User { user, firm }
+    }
 }
 
 /// The phase change that ends an order.
@@ -71,7 +82,7 @@ impl Lookups {
     pub(crate) fn resize(&mut self, limits: &Limits) {
         self.symbols.reserve(limits.instruments_max);
         self.comp_ids.reserve(limits.sessions_max);
-        self.sessions.reserve(4 * limits.sessions_max);
+        self.sessions.reserve(3 * limits.sessions_max);
         self.owners.reserve(5 * owners_max(limits));
         self.orders.resize(limits);
         self.auction_orders.reserve(limits.orders_max);
@@ -106,10 +117,9 @@ impl Engine {
         let s = &self.sessions[at];
         let lookups = &mut self.lookups;
         lookups.comp_ids.insert(s.comp_id, at);
-        lookups.sessions.set(SessionGroup::User(s.user), at.0, is_member);
         let firm = firm_of_user(s.firm);
         let user = s.user;
-        lookups.sessions.set(SessionGroup::UserOfFirm { firm, user }, at.0, is_member);
+        lookups.sessions.set(SessionGroup::User { user, firm }, at.0, is_member);
         lookups.sessions.set(SessionGroup::Firm(s.firm), at.0, is_member);
         if s.is_drop_copy {
             lookups.sessions.set(SessionGroup::DropCopies(s.firm), at.0, is_member);
