@@ -83,4 +83,5 @@ def build(server: Server, recipe: Recipe, target: Path) -> Sample:
             order_seqs[command["fields"]["clOrdId"]] = command["seq"]
     require(order_seqs, "the log has no orders")
     reports = {member.name: member.reports for member in members.all}
+    (server.data / "journal/log.inode").unlink()  # Each copy of the sample is to count as the original.
     return Sample(recipe, server.data.rename(target), reports, members.buyer.version, feed, order_seqs)

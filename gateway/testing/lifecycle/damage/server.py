@@ -81,7 +81,10 @@ class Server(Venue):
         assert child
         wait_for("a start or a refusal", lambda: child.poll() is not None or "\nready\n" in self.output())
         require("panicked" not in self.output(), f"a panic: {self.output()}")
-        return child.poll() is None
+        is_started = child.poll() is None
+        if is_started and "then run `portcullis operate reopen`" in self.output():
+            self.operate("reopen")
+        return is_started
 
     def serve(self, *options: str) -> None:
         require(self.try_start(*options), f"no start: {self.output()}")

@@ -3,7 +3,7 @@
 //! [`fix`] writes and reads FIX messages without I/O; [`FixClient`] drives it over a blocking
 //! socket; [`Venue`] is the `portcullis` binary as a child process with ports and data of its own,
 //! [`Listener`] a subscriber of its feed. [`allocations`] counts what a thread allocates,
-//! [`python`] installs third-party programs, and [`tier`] selects seeds and reports skips. The rig
+//! `python` installs third-party programs, and [`tier`] selects seeds and reports skips. The rig
 //! that configures venues and clusters is in [`rig`]. Nothing here depends on the venue's code,
 //! so an error in its codec cannot hide behind the same error in a test client.
 #![doc(hidden)]
