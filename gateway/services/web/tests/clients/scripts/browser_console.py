@@ -88,7 +88,7 @@ def check_limits_and_transfer(page, customer):
         route.fetch()
         route.abort()
 
-    page.route(re.compile(r"/ledger$"), lose, times=1)
+    page.route(re.compile(r"/ledger\?partition=1$"), lose, times=1)
     confirm(page, "Book transfer", "<u>wire</u>", "4,999.91 USD", "100,000,000.1 USD")
     expect_toast(page, "Transfer booked")
     expect_cells(rows(page, "Balances").filter(has_text="USD"), "4,999.91", "100")

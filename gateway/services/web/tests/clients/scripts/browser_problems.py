@@ -6,7 +6,7 @@ from collections.abc import Callable
 from browser_rig import PUBLIC, administer, click, dialog, enter, operator, problems, rows, visit
 from playwright.sync_api import Locator, Page, Route, expect
 
-FIRST_STATUS = re.compile(r"/admin/v1/status$")
+FIRST_STATUS = re.compile(r"/admin/v1/status\?partition=1$")
 MARKUP = "<u>a</u> `<u>b</u>`"
 
 

@@ -232,7 +232,7 @@ def long_advice_keeps_its_lines(console: Page) -> None:
         status["data"]["current_problems"] = [advice]
         route.fulfill(json=status)
 
-    console.route(re.compile(r"/admin/v1/status$"), respond)
+    console.route(re.compile(r"/admin/v1/status\?partition=1$"), respond)
     visit(console, "Overview")
     expect(problems(console)).to_contain_text("the file differs")
     problems(console).get_by_text("Advice (1)").click()
