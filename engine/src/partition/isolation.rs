@@ -1,7 +1,7 @@
 //! Decides when a further partition stops trading because partition 1 is absent.
 //!
-//! Routed members then cannot cancel, and direct ones can. [`IsolationRule`] says whose orders count.
-//! Called by `outages.rs`.
+//! Routed members then cannot cancel, and direct ones can. [`IsolationRule`] says whose orders
+//! count. Called by `outages.rs`.
 
 use crate::state::engine::Engine;
 use crate::state::recovery::{Causes, IsolationRule};

@@ -1,8 +1,8 @@
 //! Reverses a ledger entry, once: a returned payment, a chargeback or a mistake.
 //!
 //! The command repeats the entry, since of an old one the engine has only a hash. It is booked even
-//! if the debited account is suspended or no longer has the amount. A debt cancels the orders that it
-//! uncovers: `orders/uncovered.rs`.
+//! if the debited account is suspended or no longer has the amount. A debt cancels the orders that
+//! it uncovers: `orders/uncovered.rs`.
 
 use super::approvals::Need;
 use super::gate::Flow;

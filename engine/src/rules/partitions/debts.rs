@@ -1,8 +1,8 @@
 //! Makes the debt of a funded account count in every partition. Since rules 17.
 //!
 //! A debt moves to partition 1, which announces it. Until it is paid, the others reject withdrawals
-//! of the account, and send on what becomes available of the asset. Each partition that cannot pay cancels
-//! the orders that reserve the asset. Next: `funds.rs`.
+//! of the account, and send on what becomes available of the asset. Each partition that cannot pay
+//! cancels the orders that reserve the asset. Next: `funds.rs`.
 
 use super::funds::{mantissa, wide};
 use crate::log::output::Output;

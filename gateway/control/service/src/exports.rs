@@ -63,7 +63,10 @@ impl Core {
             open.drain(..open.len().saturating_sub(OPEN_MAX - 1));
             open.push(OpenExport { id, export: Arc::clone(&export), expires });
         }
-        let warnings = Vec::from_iter(export.warning().filter(|_| page.has_balances && first == 0));
+        let mut warnings = Vec::new();
+        if page.has_balances && first == 0 {
+            warnings.extend(export.warning());
+        }
         let tables = move || {
             let mut tables = export.tables(first..end);
             tables.extend(next.map(|next| ("next".into(), next.into())));

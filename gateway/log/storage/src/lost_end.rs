@@ -22,7 +22,8 @@ pub(crate) const COPY_FILE: &str = "is.copy";
 /// Names the boot whose page cache has the log.
 const BOOT_FILE: &str = "unsynced.boot";
 const INODE_FILE: &str = "log.inode";
-/// The text of [`SKIP_FILE`] if the venue reopens by itself. A command of the operator leaves it empty.
+/// The text of [`SKIP_FILE`] if the venue reopens by itself. A command of the operator leaves it
+/// empty.
 const UNATTENDED: &str = "unattended\n";
 
 /// How a venue reopens after it may have lost commands.
@@ -80,8 +81,8 @@ impl<D: Disk> LossMarks<D> {
         self.remove(COPY_FILE)
     }
 
-    /// Makes each start skip ids and reopen in this way, until [`Self::confirm_skip`]. A wait for the
-    /// operator that is still required stays.
+    /// Makes each start skip ids and reopen in this way, until [`Self::confirm_skip`]. A wait for
+    /// the operator that is still required stays.
     pub fn require_skip(&self, reopening: Reopening) -> io::Result<()> {
         match (reopening, self.required_skip()?) {
             (Reopening::ByOperator, _) => self.write(SKIP_FILE, ""),

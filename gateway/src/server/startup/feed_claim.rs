@@ -1,8 +1,8 @@
 //! Keeps a second venue on this machine off the default groups of the feed.
 //!
 //! Subscribers follow the newer log, so they would show the other venue's books. A claim is an
-//! abstract socket: it belongs to the network namespace, as the groups do, and ends with its process.
-//! Venues that all state these groups may share them.
+//! abstract socket: it belongs to the network namespace, as the groups do, and ends with its
+//! process. Venues that all state these groups may share them.
 
 use anyhow::bail;
 use config::Config;

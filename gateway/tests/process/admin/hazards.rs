@@ -1,4 +1,5 @@
-//! An edit after which money could be lost is refused on every path, and changes only what it names.
+//! An edit after which money could be lost is refused on every path, and changes only what it
+//! names.
 
 use super::*;
 use serde_json::json;

@@ -1,4 +1,5 @@
-//! A venue that relies on the defaults of release 0.7.0 starts with its unedited file, and gets today's.
+//! A venue that relies on the defaults of release 0.7.0 starts with its unedited file, and gets
+//! today's.
 
 use super::{replay_as_recorded, unpack};
 use serde_json::Value;

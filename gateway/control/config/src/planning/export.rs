@@ -20,8 +20,8 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-/// An export of 0.7.0 has this key if accounts await their first deposit. They lack `funded`, and so
-/// are created as funded, which is what an upgrade makes of them too.
+/// An export of 0.7.0 has this key if accounts await their first deposit. They lack `funded`, and
+/// so are created as funded, which is what an upgrade makes of them too.
 pub(super) const AWAIT_DEPOSIT: &str = "accounts_await_deposit";
 
 /// Marks each part of an export that exceeds one request.

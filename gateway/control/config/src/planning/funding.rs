@@ -1,7 +1,8 @@
 //! Finds the accounts that trade on credit although no table says `funded = false`.
 //!
 //! A new account is funded, so these come from an earlier release, from a venue without assets, or
-//! from a file that has stopped stating the key. Next: the service's `defaults.rs` states it for them.
+//! from a file that has stopped stating the key. Next: the service's `defaults.rs` states it for
+//! them.
 
 use super::draft::Draft;
 use super::plan::firm_and_name;
@@ -38,7 +39,8 @@ pub fn sessions_without_account(store: &Store) -> BTreeSet<String> {
     implicit.filter(|(_, it)| !it.can_have_table()).map(|(comp_id, _)| comp_id.clone()).collect()
 }
 
-/// Whether an account has never been promised balance checks, so that its member may rely on credit.
+/// Whether an account has never been promised balance checks, so that its member may rely on
+/// credit.
 pub fn is_earlier_account(engine: &Engine, id: &str) -> bool {
     let entry = engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes());
     let count = entry.map(|it| serde_json::from_slice(it.value()).expect("a leader wrote it"));
@@ -62,8 +64,8 @@ fn table_of_implicit(id: &str) -> Option<Fields> {
     Kind::Account.normalize(&fields_of(&table)).ok()
 }
 
-/// Whether this is the implicit account of a file's session, which only the venue has given a table.
-/// `create` may still replace that.
+/// Whether this is the implicit account of a file's session, which only the venue has given a
+/// table. `create` may still replace that.
 pub(super) fn is_funded_implicit(store: &Store, key: &Key) -> bool {
     let names_it = |(of, session): (&Key, &Document)| {
         let id = |session: Fields| {

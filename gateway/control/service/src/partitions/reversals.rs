@@ -1,4 +1,5 @@
-//! Lets a reversal see the whole account, so that it cancels orders only if the venue lacks the funds.
+//! Lets a reversal see the whole account, so that it cancels orders only if the venue lacks the
+//! funds.
 //!
 //! The engine decides by what its own partition has (`engine/src/rules/orders/uncovered.rs`), and
 //! never waits. So the funds are fetched first, and the dry run asks every partition.

@@ -48,8 +48,8 @@ impl DataDir {
     }
 }
 
-/// The inode and birth time of a file, which no copy of it has. It lacks the device number, which can
-/// change at a boot. Not every file system has birth times.
+/// The inode and birth time of a file, which no copy of it has. It lacks the device number, which
+/// can change at a boot. Not every file system has birth times.
 ///
 /// # Errors
 /// The file does not exist.

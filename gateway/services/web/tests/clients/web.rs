@@ -63,7 +63,8 @@ impl Web {
         Self::with_accounts(std::slice::from_ref(venue), session, options)
     }
 
-    /// Behind a proxy on loopback. It is public, so each sample key states that it is for any address.
+    /// Behind a proxy on loopback. It is public, so each sample key states that it is for any
+    /// address.
     pub(crate) fn behind_proxy(venue: &Venue, session: &str, options: &[&str]) -> Self {
         let options = [&["--trusted-proxies=127.0.0.0/8"], options].concat();
         Self::with_changed_accounts(std::slice::from_ref(venue), session, &options, |file| {

@@ -84,8 +84,8 @@ impl Planner<'_> {
         self.error(&Key::new(Kind::Account, first), problem, fix)
     }
 
-    /// The CompIDs that the edits leave with an implicit account. Without `includes_all`, only those
-    /// that did not have it.
+    /// The CompIDs that the edits leave with an implicit account. Without `includes_all`, only
+    /// those that did not have it.
     fn sessions_on_credit(&self, edits: &[Edit], includes_all: bool) -> BTreeSet<String> {
         let is_implicit = |account: &NamedAccount| {
             let id = account.id();
