@@ -43,7 +43,7 @@ def cancel():
     session.mass_cancel(flush=False)
     return session
 
-async def trade():
+async def trade(on_leaving=lambda: print("leaving")):
     async with AsyncSession(sys.argv[1], "BINARY1", hmac_key="binary1", timeout=100) as session:
         session.new_order("ACME", Side.BUY, 1, 1)
         assert await session.open_orders()
@@ -52,10 +52,26 @@ async def trade():
             await asyncio.sleep(1000)
         finally:
             session.mass_cancel(flush=False)
-            asyncio.get_running_loop().call_later(0.1, print, "leaving")
+            asyncio.get_running_loop().call_later(0.1, on_leaving)
 
 async def trade_beside_another_task():
     await asyncio.gather(trade(), asyncio.sleep(1000))
+
+async def trade_until_call_soon_is_interrupted(calls):
+    loop = asyncio.get_running_loop()
+    call_soon = loop.call_soon
+
+    def interrupted_call_soon(*arguments, **options):
+        nonlocal calls
+        calls -= 1
+        if calls == 0:
+            signal.raise_signal(signal.SIGINT)
+        return call_soon(*arguments, **options)
+
+    try:
+        await trade(lambda: setattr(loop, "call_soon", interrupted_call_soon))
+    finally:
+        loop.call_soon = call_soon
 """
 
 
@@ -155,6 +171,15 @@ class Leaving(BehindProxy):
                 self.proxy.is_down = False
                 process.wait(TIMEOUT_S)
                 self.assert_open_orders(1 if is_impatient else 0)
+
+    def test_a_second_ctrl_c_ends_the_wait_although_asyncio_loses_a_callback(self) -> None:
+        for calls in 1, 2, 3:
+            self.proxy.is_down = False
+            process = self.start(f"asyncio.run(trade_until_call_soon_is_interrupted({calls}))")
+            self.assertEqual(process.stdout.readline(), "trading\n")
+            self.proxy.is_down = True
+            process.send_signal(signal.SIGINT)
+            self.assertIn("not confirmed", process.communicate(timeout=TIMEOUT_S)[1])
 
     @mock.patch.object(_departure, "CANCELS_TIMEOUT_S", 0.1)
     def test_an_unconfirmed_cancel_raises_after_closing_or_is_logged_beside_another_exception(self) -> None:

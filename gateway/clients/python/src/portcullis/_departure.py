@@ -38,8 +38,9 @@ class Departure:
         """Defers a cancellation: one Ctrl-C cancels a task of `gather` twice."""
         cancellation = None
         while not self._is_over():
+            self._begin_wait()
             try:
-                await waiter.wait_until(self._is_over, self._begin_wait())
+                await waiter.sleep_until(self._is_over)
             except asyncio.CancelledError as error:
                 cancellation = error
                 asyncio.get_running_loop().call_soon(self._end_wait_if_interrupted)

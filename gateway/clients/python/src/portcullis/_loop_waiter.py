@@ -59,16 +59,34 @@ class LoopWaiter:
         """Calls `is_done` until it is true. False: the time is over."""
         deadline = deadline_after(timeout)
         while True:
-            try:
-                if is_done():
-                    return True
-            finally:
-                self.watch()
-                self.wake_pollers()
+            if self._check(is_done):
+                return True
             left = deadline - time.monotonic()
             if left <= 0:
                 return False
             await sleep_among(self._checkers, min(left, RECHECK_S))
+
+    async def sleep_until(self, is_done: Callable[[], bool]) -> None:
+        """Calls `is_done` from timers, and wakes the task only once.
+
+        A KeyboardInterrupt inside asyncio can lose a wake-up, and then the task cannot even be cancelled.
+        """
+        loop = asyncio.get_running_loop()
+        sleeper: asyncio.Future[None] = loop.create_future()
+
+        def check() -> None:
+            if sleeper.done():
+                return
+            try:
+                if self._check(is_done):
+                    wake(sleeper)
+                else:
+                    loop.call_later(RECHECK_S, check)
+            except Exception as error:
+                sleeper.set_exception(error)
+
+        check()
+        await sleeper
 
     def check_loop(self) -> None:
         """Raises unless the caller may `watch`."""
@@ -119,6 +137,13 @@ class LoopWaiter:
         wake(*self._checkers)
         for sleepers in self._pollers.values():
             wake(*sleepers)
+
+    def _check(self, is_done: Callable[[], bool]) -> bool:
+        try:
+            return is_done()
+        finally:
+            self.watch()
+            self.wake_pollers()
 
     def _unwatch(self) -> None:
         self._is_dispatch_scheduled = False
