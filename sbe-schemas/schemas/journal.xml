@@ -1436,4 +1436,7 @@
   <sbe:message name="AnnotatedDetails" id="107" description="Since rules 17: OrderDetails and Annotation in one event">
     <field name="packed" id="1" type="PackedDetails"/>
   </sbe:message>
+  <sbe:message name="CancelTerms" id="108" description="Since rules 22: a restriction of a cancel">
+    <field name="hasTraded" id="1" type="Boolean" description="Whether the order must have traded, or must not"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -15,6 +15,9 @@ pub const GRANULE_BYTES: usize = 64;
 /// TimeInForce (59) of a replace without one: that of the order stays. Clients cannot send this
 /// value.
 pub const TIME_IN_FORCE_OF_ORDER: TimeInForceCode = TimeInForceCode(254);
+
+/// The FIX tag of `CancelTerms`, as at Binance: 1 only an order that has not traded, 2 only one that has.
+pub const TAG_CANCEL_RESTRICTIONS: u16 = 25002;
 /// Longest command.
 pub const COMMAND_BYTES_MAX: usize = 4096;
 /// Largest total size of the commands in a batch.

@@ -346,4 +346,18 @@ conditions! {
     cancels_uncovered_orders: 22,
     /// Without partition 1, a partition with routed orders halts, and times its own reopening.
     protects_routed_orders: 22,
+    /// Continuous trading has a default protection, and bounds market orders by the market price.
+    protects_every_market_order: 22,
+    /// A static band without a reference price takes the market price, at the latest the first trade.
+    anchors_static_bands: 22,
+    /// An order without a price that a band stops has that as its cause, whatever its limit.
+    names_band_as_cause: 22,
+    /// A line of the schedule that ends a call acts before an end of day at the same time.
+    uncrosses_before_day_end: 22,
+    /// A PhaseUpdate that replaces the phase of all instruments also does so for later ones.
+    updates_market_phase: 22,
+    /// A cancel can be restricted to an order that has not traded, or to one that has.
+    checks_cancel_restrictions: 22,
+    /// A list of trades is incomplete if its period begins before the trading day.
+    admits_earlier_days: 22,
 }

@@ -291,10 +291,8 @@ impl Engine {
 
     fn finish_account_response(&mut self, response: &AccountResponse, sink: &mut Output<'_>) {
         self.tasks_mut().account = None;
-        let since = self.day_start().max(response.details.from_time.get());
-        let is_incomplete = response.part == Part::Trades
-            && self.rules.sets_trades_kept()
-            && self.trades.may_lack(since, self.trade_id);
+        let is_incomplete =
+            response.part == Part::Trades && self.may_lack_trades(&response.details);
         if let Some(last) = response.held {
             self.report_account_row(response, last, AccountResult::Found, !is_incomplete, sink);
             if !is_incomplete {
@@ -312,6 +310,17 @@ impl Engine {
             if is_incomplete { AccountResult::Incomplete } else { AccountResult::Nothing },
             sink,
         );
+    }
+
+    /// Whether the requested period begins before the trading day, or before the kept trades.
+    fn may_lack_trades(&self, request: &j::RequestDetails) -> bool {
+        let from_time = request.from_time.get();
+        let has_period = from_time != 0 || request.to_time.get() != 0;
+        if has_period && from_time < self.day_start() && self.rules.admits_earlier_days() {
+            return true;
+        }
+        let since = self.day_start().max(from_time);
+        self.rules.sets_trades_kept() && self.trades.may_lack(since, self.trade_id)
     }
 
     fn day_start(&self) -> u64 {

@@ -44,6 +44,17 @@ fn the_schedule_lifts_no_halt_and_decides_where_a_resumed_or_new_instrument_begi
 }
 
 #[test]
+fn a_close_that_a_halt_has_overtaken_also_holds_for_a_later_instrument() {
+    let mut rig = Rig::new(limits(), &[]);
+    rig.send(&phase(0, Halted));
+    let replaces_phase = Boolean::True.into();
+    rig.send(&j::PhaseUpdate { phase: Closed.into(), replaces_phase, ..Message::ZERO });
+    rig.send(&resume(0));
+    rig.send(&j::InstrumentDefine { symbol: fill_text(b"NEW").unwrap(), ..instruments()[0] });
+    assert!(rig.engine.instruments().iter().all(|i| i.phase == Closed));
+}
+
+#[test]
 fn the_block_of_the_venue_covers_later_sessions() {
     let mut rig = Rig::new(limits(), &[session(1, false, 0)]);
     rig.send(&everyone(MassActionType::Kill));

@@ -68,6 +68,8 @@ rules! {
     the_average_price_is_rounded_half_to_even
     orders_are_cancelled_after_a_disconnect_only_if_asked_for
     a_market_order_goes_as_far_as_its_protection
+    every_market_order_is_protected
+    a_static_band_holds_without_a_reference_price
     a_market_order_may_name_an_amount
     an_order_by_amount_is_checked_at_its_exact_notional
     a_market_to_limit_order_rests_at_the_best_opposite_price

@@ -1781,6 +1781,12 @@ sbe_messages! {
         /// See docs/wire/journal.md.
         packed: [u8; 188] as list,
     }
+
+    /// Since rules 22: a restriction of a cancel.
+    pub struct CancelTerms = 108, 1 bytes {
+        /// Whether the order must have traded, or must not.
+        has_traded: BooleanCode => hasTraded,
+    }
 }
 
 sbe_blocks! {

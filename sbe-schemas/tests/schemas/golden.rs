@@ -103,7 +103,7 @@ fn every_block() -> Vec<Known> {
             DayEndSet AdminRequest AdminData AdminCommit AdminFinished StatusSet LedgerPost
             SessionControl SequenceSkipped Postponed Resumed Completed
             OrderBatch ListRequest ListStatus OrderDetails ReplaceTerms DuplicateDetails LongClOrdId
-            RequestDetails LogonTerms RulesActive
+            RequestDetails LogonTerms RulesActive CancelTerms
             AssetDefine InstrumentTerms TickBandDefine PositionLimitDefine PositionAdjust
             PhaseUpdate AssetControls BustControls LedgerReverse ApprovalSet
             InstrumentRename OperatorCancel GroupMemberSet ExpirySet

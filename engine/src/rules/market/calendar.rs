@@ -7,12 +7,13 @@ use crate::log::output::Output;
 use crate::state::admin::calendar::{FIRST_GROUP, SCHEDULE_LINES_MAX};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
+use crate::state::market::instrument::is_call;
 use crate::state::market::tick_table::BANDS_MAX;
 use crate::state::market::timetable::{LINES_MAX, Line, next_time_of_day};
 use crate::state::tasks::{MassResponse, Scope};
 use sbe_schemas::internal::NS_PER_DAY;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AdminResult, Boolean, CancelCause, PhaseReason};
+use sbe_schemas::types::{AdminResult, Boolean, CancelCause, Phase, PhaseReason};
 
 type Applied = Result<(), AdminResult>;
 
@@ -53,6 +54,26 @@ impl Engine {
         let lines = self.timetable.iter().flatten().map(|line| line.due);
         self.admin.calendar.due = lines.fold(self.admin.calendar.next_expiry(), u64::min);
         self.update_next_due();
+    }
+
+    /// Whether a line that is due at this time ends the call of an instrument.
+    pub(crate) fn schedule_ends_call_at(&self, due: u64) -> bool {
+        let calendar = &self.admin.calendar;
+        let ends_call = |number: u32, line: &Line| {
+            let group = calendar.line_groups.get(&number).copied();
+            (0..).map(InstrumentIndex).zip(&self.instruments).any(|(instrument, definition)| {
+                is_call(definition.phase)
+                    && line.instrument.is_none_or(|selected| selected == instrument)
+                    && calendar.includes(group, instrument)
+            })
+        };
+        (0..).zip(&self.timetable).any(|(number, line)| {
+            line.is_some_and(|line| {
+                line.due == due
+                    && matches!(line.phase, Phase::Continuous | Phase::Closed)
+                    && ends_call(number, &line)
+            })
+        })
     }
 
     /// Whether an overdue line or expiry will change the phase of an instrument.

@@ -46,10 +46,15 @@ impl Engine {
             self.set_halt(instrument, to == Phase::Halted);
         }
         if instrument.is_none() && !is_halt(to, reason) {
-            // A volatility auction ends by itself.
-            let lasting = if to == Phase::VolatilityAuction { Phase::Continuous } else { to };
-            self.admin.trading.market.scheduled = Some(lasting);
+            self.set_market_phase(to);
         }
+    }
+
+    /// Sets the phase that later instruments join.
+    fn set_market_phase(&mut self, to: Phase) {
+        // A volatility auction ends by itself.
+        let lasting = if to == Phase::VolatilityAuction { Phase::Continuous } else { to };
+        self.admin.trading.market.scheduled = Some(lasting);
     }
 
     /// The phase that an instrument enters when a request reaches it.
@@ -98,6 +103,10 @@ impl Engine {
         let replaces = command.replaces_phase == Boolean::True.into();
         for facts in chosen.iter_mut().filter(|facts| replaces || facts.scheduled.is_none()) {
             facts.scheduled = unless_halted(phase);
+        }
+        let is_of_market = instrument.is_none() && replaces && phase != Phase::Halted;
+        if is_of_market && self.rules.updates_market_phase() {
+            self.set_market_phase(phase);
         }
         if command.lifts_halt == Boolean::True.into() {
             self.set_halt(instrument, false);

@@ -9,6 +9,7 @@ use crate::state::admin::requests::Observed;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::trades::{Kept, Prices};
+use crate::state::tasks::Sweep;
 use crate::state::units::Ticks;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
@@ -53,10 +54,12 @@ impl Engine {
         let is_overruled = busted.trade_id <= definition.reference_set_after;
 
         // A later trade inherits the earlier prices, in case it is busted too.
-        match self
+        let next = self
             .trades
-            .first_after(busted.trade_id, newest, |trade| trade.instrument() == instrument)
-        {
+            .first_after(busted.trade_id, newest, |trade| trade.instrument() == instrument);
+        let reference_after =
+            next.as_ref().map_or(definition.reference, |next| next.before.reference);
+        match next {
             Some(next) => {
                 next.before.last = busted.before.last;
                 if !is_overruled {
@@ -71,18 +74,44 @@ impl Engine {
             }
         }
 
-        // Only the trades of auctions change the reference price.
-        if busted.is_of_auction() && !is_overruled {
+        // The trades of auctions change the reference price, and so does one that anchors a band.
+        let anchors_bands = self.rules.anchors_static_bands();
+        let has_anchored = anchors_bands && busted.before.reference == 0 && reference_after != 0;
+        if (busted.is_of_auction() || has_anchored) && !is_overruled {
             let is_own_auction =
                 |trade: &Kept| trade.instrument() == instrument && trade.is_of_auction();
             match self.trades.first_after(busted.trade_id, newest, is_own_auction) {
                 Some(next) => next.before.reference = busted.before.reference,
                 None => definition.reference = busted.before.reference,
             }
+            if anchors_bands && definition.reference == 0 {
+                self.forget_references_of_trades(instrument);
+            }
         }
         self.restart_trailing_stops(instrument, ticks);
         self.move_bands(instrument, sink);
         self.renew_auction_limits(instrument);
+    }
+
+    /// Begins rules 22 for the next instrument whose static band has no reference price.
+    pub(crate) fn anchor_next_band(&mut self, from: InstrumentIndex, sink: &mut Output<'_>) {
+        let next = (from.0..self.instruments.len() as u32)
+            .map(InstrumentIndex)
+            .find(|instrument| self.instruments[*instrument].lacks_reference());
+        self.tasks_mut().sweep = next.map(|next| Sweep::Anchors(InstrumentIndex(next.0 + 1)));
+        if let Some(instrument) = next {
+            self.move_bands(instrument, sink);
+        }
+    }
+
+    /// Notes that no standing trade had a reference price, so that the newest counts as the anchor
+    /// of the next static band.
+    fn forget_references_of_trades(&mut self, instrument: InstrumentIndex) {
+        for trade in self.trades.oldest_first(self.trade_id) {
+            if trade.trade_id != 0 && trade.instrument() == instrument {
+                trade.before.reference = 0;
+            }
+        }
     }
 
     /// Derives the market prices when rules 17 begin. Of the prices before a trade, earlier snapshots have

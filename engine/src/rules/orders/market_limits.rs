@@ -6,14 +6,14 @@
 use crate::rules::market::auction_side::worse_limit;
 use crate::rules::orders::counted_price::Pricing;
 use crate::state::book::slot::Slot;
-use crate::state::book::{Kind, Resting};
+use crate::state::book::{Kind, Resting, opposite};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::Instrument;
 use crate::state::orders::table::{Order, ProtectedLimit};
 use crate::state::risk::exposure::Exposure;
 use crate::state::units::Ticks;
-use sbe_schemas::types::Side;
+use sbe_schemas::types::{CancelCause, Side};
 
 impl Engine {
     /// Gives a triggered stop the limit that follows from the current band and protection.
@@ -31,15 +31,38 @@ impl Engine {
         }
     }
 
-    /// Whether this is a triggered stop whose limit could not rise.
+    /// Why the rest of an order without a price is cancelled in continuous trading.
     #[cold]
-    pub(super) fn has_outdated_limit(&self, order: &Order) -> bool {
-        self.current_limit_of_stop(order).is_some_and(|limit| limit != order.ticks)
+    pub(super) fn cause_of_unfilled_market_order(&self, order: &Order) -> CancelCause {
+        if self.rules.names_band_as_cause() && self.is_stopped_by_band(order) {
+            CancelCause::PriceBand
+        } else if order.triggered && self.has_outdated_limit(order) {
+            CancelCause::NotCovered
+        } else {
+            CancelCause::ImmediateOrCancel
+        }
+    }
+
+    /// Whether the order's limit reaches the end of the bands, and the next price is beyond it.
+    fn is_stopped_by_band(&self, order: &Order) -> bool {
+        let band = self.books.band(order.instrument.0);
+        self.books.best_of(order.instrument.0, opposite(order.side)).is_some_and(|next| match order
+            .side
+        {
+            Side::Buy => order.ticks >= *band.end() && next > *band.end(),
+            Side::Sell => order.ticks <= *band.start() && next < *band.start(),
+        })
+    }
+
+    /// Whether this is a triggered stop whose limit could not rise.
+    fn has_outdated_limit(&self, order: &Order) -> bool {
+        order.side == Side::Buy
+            && self.current_limit_of_stop(order).is_some_and(|limit| limit > order.ticks)
     }
 
     fn current_limit_of_stop(&self, order: &Order) -> Option<Ticks> {
-        let limit =
-            || self.instruments[order.instrument].protected(order.side, Some(order.stop_ticks));
+        let definition = &self.instruments[order.instrument];
+        let limit = || definition.protected(order.side, Some(order.stop_ticks), self.rules);
         (order.is_market() && self.rules.sets_limits_on_activation()).then(limit)
     }
 
@@ -156,7 +179,7 @@ impl Engine {
     pub(super) fn keep_protection(&mut self, slot: Slot) {
         let order = self.orders.get_mut(slot);
         if self.rules.has_market_edges()
-            && self.instruments[order.instrument].bands.protection_bps != 0
+            && self.instruments[order.instrument].has_protection(self.rules)
         {
             order.protected_limit = ProtectedLimit::of(order.ticks);
         }

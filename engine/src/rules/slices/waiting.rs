@@ -94,7 +94,8 @@ impl Engine {
         }
         if self.partitions.waiting.has_room(waiter) {
             self.append_to_waiting(session, command, numbering, sink);
-            if is_cancel {
+            // Whether a restricted cancel takes effect is known only after its order has entered.
+            if is_cancel && self.cancel_terms(&command).is_none() {
                 self.cancel_waiting_order(session, command.get());
             } else if may_reduce {
                 self.reduce_waiting_order(session, &command);

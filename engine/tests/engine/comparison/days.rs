@@ -52,7 +52,7 @@ pub(super) fn script_of_day(seed: u64) -> Vec<String> {
         quoted_offer: None,
         minute: 9 * 60,
     };
-    day.set_up();
+    day.set_up(!seed.is_multiple_of(20));
     if day.random.chance(500) {
         day.open();
     }
@@ -71,7 +71,7 @@ pub(super) fn script_of_day(seed: u64) -> Vec<String> {
 }
 
 impl Day {
-    fn set_up(&mut self) {
+    fn set_up(&mut self, has_reference: bool) {
         let random = &mut self.random;
         let instrument = format!(
             "instrument ACME static={} dynamic={} protection={} collar={} action={} \
@@ -85,7 +85,9 @@ impl Day {
             random.pick(&["0s", "20s"]),
         );
         self.add(instrument);
-        self.add("operator: reference ACME 100");
+        if has_reference {
+            self.add("operator: reference ACME 100");
+        }
         self.add("s3: buy L0 1 @ 100");
         self.add("s4: sell L0 1 @ 100");
         self.add("operator: hours 3 08:00 17:30");

@@ -4,7 +4,7 @@
 //! one that many days meet, deserves a second look.
 
 use super::record::{Line, Market};
-use engine::state::market::instrument::is_call;
+use engine::state::market::instrument::{Bands, is_call};
 
 /// The first line of a day whose events differ.
 pub(super) struct Difference<'a> {
@@ -79,6 +79,61 @@ pub(super) const CHANGES: &[Change] = &[
                 indicative.price.is_none() && indicative.surplus != 0
             };
             difference.any_market(has_only_surplus) && difference.has_auction_event()
+        },
+    },
+    Change {
+        rules: 22,
+        name: "a call that ends with the day uncrosses before its orders expire",
+        explains: |Difference { newer, .. }| {
+            is_call(newer.before.phase) && newer.after.now == newer.before.day_ends
+        },
+    },
+    Change {
+        rules: 22,
+        name: "the first trade gives a static band its reference price",
+        explains: |Difference { older, newer }| {
+            older.after.reference == 0 && newer.after.reference != 0
+        },
+    },
+    Change {
+        rules: 22,
+        name: "a market order that a band stops has that as its cause",
+        explains: |Difference { older, newer }| {
+            let as_before = |word: &String| word.replace(" band", " ioc");
+            newer.words.iter().map(as_before).eq(older.words.iter().map(as_before))
+        },
+    },
+    Change {
+        rules: 22,
+        name: "without protection, a market order or stop goes 10 % far, also beyond a static band",
+        explains: |Difference { older, newer }| {
+            let Bands { protection_bps, static_bps, .. } = newer.before.bands;
+            let stops_earlier =
+                newer.has_ending("ioc") && (older.has_event("trade") || older.has_ending("band"));
+            let begins_auction =
+                static_bps != 0 && older.has_ending("ioc") && newer.has_event("phase volatility");
+            protection_bps == 0 && (stops_earlier || begins_auction)
+        },
+    },
+    Change {
+        rules: 22,
+        name: "without protection, a buy stop reserves for 10 % above its StopPx",
+        explains: |Difference { older, newer }| {
+            let is_buy_stop = newer.text.contains("buy S");
+            let has_more_room = newer.before.credit_in_use() < older.before.credit_in_use();
+            newer.before.bands.protection_bps == 0
+                && older.has_shortage()
+                && (is_buy_stop || has_more_room)
+        },
+    },
+    Change {
+        rules: 22,
+        name: "no market order trades below half the market price, or above twice",
+        explains: |Difference { older, newer }| {
+            let price = newer.before.price;
+            let has_traded_there = !(price / 2..=2 * price).contains(&older.after.price);
+            newer.has_ending("ioc") && (has_traded_there || older.has_shortage())
+                || newer.has_ending("band") && older.has_event("phase volatility")
         },
     },
 ];

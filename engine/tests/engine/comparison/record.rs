@@ -7,6 +7,7 @@ use crate::oracle::call::Call;
 use crate::play::{Play, Setup};
 use engine::rules::market::extension::waits_for_operator;
 use engine::state::book::Kind;
+use engine::state::market::instrument::Bands;
 use engine::{Engine, Event};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{EventHead, EventKind, Phase, Side};
@@ -29,9 +30,13 @@ pub(super) struct Line {
 /// The state of ACME and of the accounts. Prices are in ticks.
 #[derive(Clone)]
 pub(super) struct Market {
+    pub(super) now: u64,
+    pub(super) day_ends: u64,
     pub(super) phase: Phase,
     pub(super) is_extended: bool,
     pub(super) price: i64,
+    pub(super) bands: Bands,
+    pub(super) reference: i64,
     pub(super) call: Call,
     /// In the book, or waiting for the close.
     has_market_order: bool,
@@ -52,6 +57,11 @@ impl Line {
     /// Whether the words of an event begin with this text.
     pub(super) fn has_event(&self, start: &str) -> bool {
         self.words.iter().any(|word| word.starts_with(start))
+    }
+
+    /// Whether an order has ended with this cause.
+    pub(super) fn has_ending(&self, cause: &str) -> bool {
+        self.words.iter().any(|word| word.ends_with(cause))
     }
 
     /// Whether its indicative prices and results are the model's.
@@ -80,9 +90,13 @@ impl Market {
             Credit { used: firm.open_notional / unit, limit: firm.limits.open_notional_max / unit }
         };
         Self {
+            now: engine.now(),
+            day_ends: engine.day_ends(),
             phase: instrument.phase,
             is_extended: instrument.is_extended(),
             price: instrument.market_price(),
+            bands: instrument.bands,
+            reference: instrument.reference,
             call: call_of(engine),
             has_market_order: slots.any(|slot| engine.order(slot).is_market()),
             waits_for_operator: engine.rules() >= 18 && waits_for_operator(engine),

@@ -42,6 +42,11 @@ fn rules_17_break_the_guarantees_of_rules_18() {
 }
 
 #[test]
+fn rules_21_break_the_guarantees_of_rules_22() {
+    require_broken(21, &[Guarantee::TradeInRange, Guarantee::CoveredOrderAccepted]);
+}
+
+#[test]
 fn the_newest_rules_break_none_of_them_in_the_same_runs() {
     for seed in 1..=cases(400) {
         assert_eq!(broken_guarantees(RULES_VERSION, seed), BTreeSet::new(), "seed {seed}");

@@ -19,6 +19,8 @@ pub(super) struct Market {
     pub(super) phase: Phase,
     /// Oldest first, without busted trades.
     pub(super) prints: Vec<Print>,
+    /// The trade that stands in for a reference price.
+    pub(super) anchor: Option<Print>,
     /// The trades of a running uncross, which do not move its own range.
     pub(super) uncross: Vec<Print>,
     pub(super) released: Option<i64>,
@@ -42,6 +44,7 @@ impl Market {
             settings: *settings,
             phase: settings.phase.known().unwrap(),
             prints: if first.price > 0 { vec![first] } else { Vec::new() },
+            anchor: None,
             uncross: Vec::new(),
             released: None,
             published_band: None,
@@ -77,10 +80,21 @@ impl Market {
     }
 
     pub(super) fn static_band(&self) -> Option<(i64, i64)> {
-        around(
-            self.prints.iter().rfind(|print| print.is_reference)?,
-            self.settings.static_band_bps.get(),
-        )
+        let reference = self.prints.iter().rfind(|print| print.is_reference);
+        around(reference.or(self.anchor.as_ref())?, self.settings.static_band_bps.get())
+    }
+
+    /// Lets a static band without a reference price lie around the newest trade.
+    pub(super) fn anchor_band(&mut self) {
+        if self.static_band().is_none() {
+            self.anchor = self.prints.last().copied();
+        }
+    }
+
+    /// Twice the market price for a buyer, and half of it for a seller.
+    pub(super) fn factor_two(&self, side: Side) -> Option<i64> {
+        let market = self.prints.last()?.price;
+        Some(if side == Side::Buy { 2 * market } else { market / 2 })
     }
 
     pub(super) fn auction_range(&self) -> Option<(i64, i64)> {
@@ -108,11 +122,12 @@ impl Market {
         ((low - added).min(released), (high + added).max(released))
     }
 
-    /// `None`: the instrument has no protection.
-    pub(super) fn protected(&self, side: Side, price: i64) -> Option<i64> {
-        let print = Print { trade_id: 0, price, is_reference: false };
-        let (low, high) = around(&print, self.settings.protection_bps.get())?;
-        Some(if side == Side::Buy { high } else { low })
+    pub(super) fn protected(&self, side: Side, price: i64) -> i64 {
+        let distance = match self.settings.protection_bps.get() {
+            0 => (price / 10).max(self.settings.tick_size.get()),
+            bps => price * i64::from(bps) / 10_000,
+        };
+        if side == Side::Buy { price + distance } else { price - distance }
     }
 
     pub(super) fn is_for_auction(&self, new: &j::NewOrder) -> bool {

@@ -52,6 +52,8 @@ struct OpenOrder {
     entered_after_trade: u64,
     /// The price beyond which it must not trade.
     protected_limit: Option<i64>,
+    /// The same by the market price, when it became active in continuous trading.
+    factor_two: Option<i64>,
 }
 
 #[derive(Default)]
@@ -97,6 +99,8 @@ impl Auditor {
                     let market = self.market(instrument);
                     busted_in = market.has_current_band().then_some(instrument);
                     market.prints.retain(|print| print.trade_id != trade_id);
+                    market.anchor.take_if(|print| print.trade_id == trade_id);
+                    market.anchor_band();
                 }
                 _ => self.on_output(output),
             }
@@ -166,7 +170,8 @@ impl Auditor {
         if new.ord_type == OrdType::Market.into() && !market.is_for_auction(new) {
             let side = order.report.side;
             let best_opposite = if side == Side::Buy { market.best_offer } else { market.best_bid };
-            order.protected_limit = best_opposite.and_then(|price| market.protected(side, price));
+            order.protected_limit = best_opposite.map(|price| market.protected(side, price));
+            order.factor_two = market.factor_two(side);
         }
     }
 
@@ -198,6 +203,7 @@ impl Auditor {
                         stop_px,
                         entered_after_trade: self.newest_trade,
                         protected_limit: None,
+                        factor_two: None,
                     },
                 );
                 self.traded_on_entry.insert(report.order_id, 0);
@@ -225,6 +231,9 @@ impl Auditor {
                 let limit = self.orders.get(&report.order_id).and_then(|it| it.protected_limit);
                 let is_beyond = limit.is_some_and(|limit| beyond(report.side, last_px, limit));
                 self.require(!is_beyond, Guarantee::ProtectionKept);
+                let limit = self.orders.get(&report.order_id).and_then(|it| it.factor_two);
+                let is_beyond = limit.is_some_and(|limit| beyond(report.side, last_px, limit));
+                self.require(!is_beyond, Guarantee::MarketOrderWithinFactorTwo);
                 self.on_fill(&report, i128::from(last_px) * i128::from(last_qty));
             }
             Output::Canceled { report, .. } => {
@@ -265,6 +274,7 @@ impl Auditor {
             market.uncross.push(print);
         } else {
             market.prints.push(print);
+            market.anchor_band();
         }
         self.require(
             range.is_none_or(|(low, high)| (low..=high).contains(&print.price)),
@@ -287,8 +297,9 @@ impl Auditor {
         }
         let Some(stop_px) = order.stop_px else { return };
         if matches!(report.ord_type, OrdType::Stop | OrdType::MarketIfTouched) {
-            order.protected_limit =
-                self.markets[&report.instrument].protected(report.side, stop_px);
+            let market = &self.markets[&report.instrument];
+            order.protected_limit = Some(market.protected(report.side, stop_px));
+            order.factor_two = market.factor_two(report.side);
         }
         let is_stop = matches!(report.ord_type, OrdType::Stop | OrdType::StopLimit);
         let reaches = |price| {
@@ -305,6 +316,9 @@ impl Auditor {
         let Some(market) = self.markets.get(&new.instrument.get()) else { return };
         let protected = if new.ord_type == OrdType::Market.into() && market.is_for_auction(new) {
             market.auction_range().map(|(_, high)| high).or(market.highest_collar())
+        } else if new.ord_type == OrdType::Stop.into() && !new.conditions.has(Conditions::TRAILING)
+        {
+            new.stop_px.get().map(|stop_px| market.protected(Side::Buy, stop_px))
         } else {
             new.price.get()
         };

@@ -34,7 +34,13 @@ impl Oracle {
         if order.unspent > 0 && order.time_in_force == TimeInForce::FillOrKill {
             return self.end(slot, CancelCause::FillOrKill);
         }
-        if !self.asks_for_enough(slot, anchor) {
+        // §5: the minimum must be within the band that the first trade would set.
+        if i.lacks_reference() {
+            self.instruments[at].reference = self.next_maker(slot).map(|it| self.order(it).limit);
+        }
+        let is_enough = self.asks_for_enough(slot, anchor);
+        self.instruments[at].derive_prices();
+        if !is_enough {
             return;
         }
         // The price at which pro-rata shares have been given.
@@ -47,9 +53,18 @@ impl Oracle {
             let Some(maker) = self.next_maker(slot).filter(|_| self.order(slot).tradable() > 0)
             else {
                 let order = self.order(slot);
-                let cause = match self.limit_now(order).is_some_and(|limit| limit != order.limit) {
-                    true => CancelCause::NotCovered,
-                    false => CancelCause::ImmediateOrCancel,
+                let next = self.best(at, opposite(order.side));
+                let band_stops =
+                    |next| self.instruments[at].band_stops(order.side, order.limit, next, anchor);
+                let limit_now = self.limit_now(order);
+                let cause = if order.is_market() && next.is_some_and(band_stops) {
+                    CancelCause::PriceBand
+                } else if limit_now
+                    .is_some_and(|limit| limit > order.limit && order.side == Side::Buy)
+                {
+                    CancelCause::NotCovered
+                } else {
+                    CancelCause::ImmediateOrCancel
                 };
                 return self.rest_or_cancel(slot, cause);
             };
@@ -188,9 +203,7 @@ impl Oracle {
             return self.end(slot, CancelCause::PriceBand);
         }
         if order.is_market() {
-            let is_protected = self.instruments[order.instrument].protection_bps > 0;
-            let protected = is_protected.then_some(order.limit);
-            self.order_mut(slot).protected = protected;
+            self.order_mut(slot).protected = Some(order.limit);
             match self.auction_limit(slot, 0) {
                 0 => return self.end(slot, CancelCause::NotCovered),
                 limit => self.order_mut(slot).limit = limit,

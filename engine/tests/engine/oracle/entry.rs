@@ -180,7 +180,7 @@ impl Oracle {
         self.check_expire_time(&attributes, c.expire_time.get())?;
         let mut limit = match price {
             Some(price) if is_exit => price,
-            None if is_exit => i.protected(attributes.side, stop),
+            None if is_exit => i.provisional(attributes.side, stop),
             _ => self.check_market(&attributes, price, stop)?,
         };
         let Attributes { side, ord_type, time_in_force, .. } = attributes;
@@ -313,7 +313,12 @@ impl Oracle {
         if i.phase != Phase::Continuous {
             return Err(No::NotInAuction);
         }
-        let best = self.best(w.at, opposite(w.side)).ok_or(No::NoOppositePrice)?;
+        let best = self.best(w.at, opposite(w.side));
+        let best =
+            best.filter(|it| i.near_market(w.side, *it) == *it).ok_or(No::NoOppositePrice)?;
+        if !i.takes_trade(best, i.market) {
+            return Err(No::PriceOutsideBand);
+        }
         let limit = i.protected(w.side, Some(best));
         // In ticks x lots.
         let all =
@@ -440,8 +445,10 @@ impl Oracle {
         }
         let opposite_price = self.best(w.at, opposite(w.side));
         match w.ord_type {
-            OrdType::MarketToLimit => opposite_price.ok_or(No::NoOppositePrice),
-            OrdType::Stop | OrdType::MarketIfTouched => Ok(i.protected(w.side, stop)),
+            OrdType::MarketToLimit => opposite_price
+                .filter(|it| i.near_market(w.side, *it) == *it)
+                .ok_or(No::NoOppositePrice),
+            OrdType::Stop | OrdType::MarketIfTouched => Ok(i.provisional(w.side, stop)),
             // The order trades in a call phase, so the current book does not matter.
             OrdType::Market if w.time_in_force == TimeInForce::AtTheClose || is_call(i.phase) => {
                 Ok(i.collar(w.side).unwrap_or(i.last_price(w.side)))

@@ -124,7 +124,7 @@ impl Oracle {
         let i = self.instruments[order.instrument].clone();
         let stop = behind(&i, order.side, reference, distance).or(order.stop);
         let limit = match order.ord_type {
-            OrdType::Stop => i.protected(order.side, stop),
+            OrdType::Stop => i.provisional(order.side, stop),
             _ => order.limit,
         };
         let order = self.order_mut(slot);
@@ -189,7 +189,9 @@ impl Oracle {
     pub(crate) fn forget_price(&mut self, at: usize, trade_id: u64, busted: i64) {
         let i = &mut self.instruments[at];
         i.prices.retain(|(source, _)| {
-            ![PriceSource::Trade(trade_id), PriceSource::Auction(trade_id)].contains(source)
+            ![PriceSource::Trade, PriceSource::Auction, PriceSource::Anchor]
+                .map(|of| of(trade_id))
+                .contains(source)
         });
         i.derive_prices();
         for order in self.orders.values_mut() {
@@ -219,10 +221,12 @@ impl Oracle {
 fn remaining_reference(i: &Instrument, order: &Order) -> Option<i64> {
     let is_later = |source: &PriceSource| match *source {
         PriceSource::Trade(id) | PriceSource::Auction(id) => id > order.began_after,
-        PriceSource::Operator => false,
+        PriceSource::Operator | PriceSource::Anchor(_) => false,
     };
     let later = i.prices.iter().filter(|(source, _)| is_later(source));
-    let earlier = i.prices.iter().rfind(|(source, _)| !is_later(source));
+    let mut prices =
+        i.prices.iter().filter(|(source, _)| !matches!(source, PriceSource::Anchor(_)));
+    let earlier = prices.rfind(|(source, _)| !is_later(source));
     let earlier = earlier.filter(|(source, _)| *source != PriceSource::Operator);
     let prices = later.chain(earlier).map(|(_, price)| *price);
     Some(match order.side {

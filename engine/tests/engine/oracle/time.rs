@@ -2,7 +2,7 @@
 
 use super::Oracle;
 use super::mass::Whom;
-use super::order::{Place, is_call};
+use super::order::is_call;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, CancelCause, Phase, PhaseReason, TimeInForce};
 
@@ -83,7 +83,7 @@ impl Oracle {
 
     fn all_due(&self) -> Vec<(u64, Due)> {
         let mut all = Vec::new();
-        all.extend(self.day_ends.map(|at| (at, Due::DayEnd)));
+        all.extend(self.day_ends.filter(|at| !self.ends_call(*at)).map(|at| (at, Due::DayEnd)));
         all.extend(self.lines.iter().map(|(number, line)| (line.due, Due::Line(*number))));
         for (at, i) in self.instruments.iter().enumerate() {
             all.extend(i.volatility_ends.map(|due| (due, Due::VolatilityEnd(at))));
@@ -105,22 +105,22 @@ impl Oracle {
         all
     }
 
+    /// Whether a line of this time ends a call. The end of the day waits for that.
+    fn ends_call(&self, time: u64) -> bool {
+        let lines = self.lines.values().filter(|line| line.due == time);
+        lines.filter(|line| matches!(line.phase, Phase::Continuous | Phase::Closed)).any(|line| {
+            let mut all = self.instruments.iter().enumerate();
+            all.any(|(at, i)| is_call(i.phase) && line.instrument.is_none_or(|only| only == at))
+        })
+    }
+
     /// Cancels DAY orders by the low half of their OrderID, then updates the fee tiers.
     fn end_day(&mut self) {
         let half_a_day = self.day_ends.unwrap_or(0) + NS_PER_DAY / 2;
         self.day_ends = Some(next_after(self.now.max(half_a_day), self.day_end_ns));
-        let is_ending = |at: usize| {
-            is_call(self.instruments[at].phase)
-                && self.lines.values().any(|line| {
-                    line.due <= self.now && line.instrument.is_none_or(|only| only == at)
-                })
-        };
-        let day = self.orders.iter().filter(|(_, o)| match o.time_in_force {
-            TimeInForce::AtTheOpening | TimeInForce::AtTheClose => {
-                o.place == Place::Close || !is_ending(o.instrument)
-            }
-            other => other == TimeInForce::Day,
-        });
+        use TimeInForce::{AtTheClose, AtTheOpening, Day};
+        let ends = |time_in_force| matches!(time_in_force, Day | AtTheOpening | AtTheClose);
+        let day = self.orders.iter().filter(|(_, o)| ends(o.time_in_force));
         let slots: Vec<u32> = day.map(|(slot, _)| *slot).collect();
         for slot in slots {
             // It may have ended with another one of its list.

@@ -3,6 +3,7 @@
 
 use super::output::Output;
 use super::phases::Indicative;
+use super::shifted::NO_BOUNDS_BPS;
 use super::{Oracle, Session};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
@@ -68,6 +69,8 @@ pub(crate) enum PriceSource {
     Operator,
     Trade(u64),
     Auction(u64),
+    /// §5: the static band has taken the price of this trade as its reference price.
+    Anchor(u64),
 }
 
 /// Lowest and highest price of a trade, and of the static band, on the wire.
@@ -84,9 +87,19 @@ impl Instrument {
         let newest = |counts: fn(PriceSource) -> bool| {
             self.prices.iter().rfind(|(source, _)| counts(*source)).map(|(_, price)| *price)
         };
-        self.market = newest(|_| true);
-        self.last_trade = newest(|source| source != PriceSource::Operator);
+        self.market = newest(|source| !matches!(source, PriceSource::Anchor(_)));
+        self.last_trade =
+            newest(|source| matches!(source, PriceSource::Trade(_) | PriceSource::Auction(_)));
         self.reference = newest(|source| !matches!(source, PriceSource::Trade(_)));
+        if self.lacks_reference()
+            && let Some(&(PriceSource::Trade(id), price)) = self.prices.last()
+        {
+            self.set_price(PriceSource::Anchor(id), price);
+        }
+    }
+
+    pub(crate) fn lacks_reference(&self) -> bool {
+        self.static_bps > 0 && self.reference.is_none()
     }
 
     /// A wire price in ticks. `None`: it is not a positive multiple of the tick.
@@ -190,12 +203,52 @@ impl Instrument {
         }
     }
 
-    /// `price` ± protection. Without protection or price: the extreme.
+    /// §1: the limit of an active order: `price` ± protection, from half to twice the market price.
     pub(crate) fn protected(&self, side: Side, price: Option<i64>) -> i64 {
-        match price {
-            Some(price) if self.protection_bps > 0 => self.reach(side, price, self.protection_bps),
-            _ => self.extreme(side),
+        let limit = price.map_or(self.extreme(side), |price| self.with_protection(side, price));
+        self.near_market(side, limit)
+    }
+
+    /// §1: the limit of a stop that waits.
+    pub(crate) fn provisional(&self, side: Side, stop: Option<i64>) -> i64 {
+        let limit = self.with_protection(side, stop.expect("a stop has a StopPx"));
+        match side {
+            _ if self.protection_bps > 0 => limit,
+            Side::Buy => limit.min(self.extreme(side)),
+            Side::Sell => limit.max(self.extreme(side)),
         }
+    }
+
+    fn with_protection(&self, side: Side, price: i64) -> i64 {
+        match side {
+            _ if self.protection_bps > 0 => self.reach(side, price, self.protection_bps),
+            Side::Buy => self.reach(side, price, 1000).max(price + 1).min(self.price_max),
+            Side::Sell => self.reach(side, price, 1000).min(price - 1).max(1),
+        }
+    }
+
+    pub(crate) fn near_market(&self, side: Side, limit: i64) -> i64 {
+        match (side, self.market) {
+            _ if self.protection_bps == i64::from(NO_BOUNDS_BPS) => limit,
+            (_, None) => limit,
+            (Side::Buy, Some(market)) => limit.min(2 * market),
+            (Side::Sell, Some(market)) => limit.max(ceil(market, 2)),
+        }
+    }
+
+    /// §5: whether an order without a price reaches the end of the bands, and `next` is beyond it.
+    pub(crate) fn band_stops(
+        &self,
+        side: Side,
+        limit: i64,
+        next: i64,
+        anchor: Option<i64>,
+    ) -> bool {
+        let bands = [self.static_band(), anchor.and_then(|anchor| band(anchor, self.dynamic_bps))];
+        bands.into_iter().flatten().any(|(low, high)| match side {
+            Side::Buy => limit >= high && next > high,
+            Side::Sell => limit <= low && next < low,
+        })
     }
 }
 
@@ -266,6 +319,7 @@ impl Oracle {
             }
             i.bands_told = i.bands();
         }
+        i.derive_prices();
         self.move_market_orders(at);
         self.publish_bands(at);
     }

@@ -7,6 +7,7 @@
 //! operator: phase ACME closing | reference ACME 100
 //! operator: schedule 0 at 17:30 closed [of ACME] | schedule 0 once at … | schedule 0 out
 //! operator: auctions wait | auctions end                  venue.auctions_wait_for_operator
+//! operator: rules 22                                      the log moves to these rules
 //! operator: auction-rebates on | auction-rebates off      venue.auction_rebates
 //! operator: upgrade                                       the newest rules begin
 //! operator: hours 1 08:00 18:00                           of session 1, with a daily reset
@@ -124,6 +125,10 @@ impl Play {
             "permit" => self.permit(&arguments[1..]),
             "deposit" | "withdraw" => self.transfer(&arguments),
             "book" | "reverse" => self.book_deposit(&arguments),
+            "rules" => {
+                let rules = arguments[1].parse::<u32>().unwrap().into();
+                self.rig.send(&j::RulesBegin { rules, ..j::RulesBegin::ZERO })
+            }
             "bust" => self.rig.send(&j::TradeBust {
                 head: CommandHead::ZERO,
                 trade_id: arguments[1].parse::<u64>().unwrap().into(),

@@ -4,6 +4,7 @@ use super::terms::{
     Placement, has_special_checks, limit_price, may_count_above_limit, tradable_lots,
 };
 use super::{count_request, is_next_in_sequence, sender};
+use crate::log::Rules;
 use crate::log::emitter::emitter;
 use crate::log::event::{Event, write_message};
 use crate::log::output::Output;
@@ -75,7 +76,8 @@ impl Engine {
         };
         let instrument = InstrumentIndex(new.instrument.get().wrapping_sub(1));
         let definition = self.instruments.get(instrument.place())?;
-        let placement = placement::<IS_MARKET>(&self.books, instrument, definition, new)?;
+        let placement =
+            placement::<IS_MARKET>(&self.books, self.rules, instrument, definition, new)?;
         let Placement { side, ord_type, time_in_force, conditions, price, lots, .. } = placement;
         let is_admissible = (!has_special_checks(session, definition, conditions)
             || self.passes_special_checks(session_index, &{ placement }))
@@ -226,6 +228,7 @@ impl Engine {
 #[inline(always)]
 fn placement<const IS_MARKET: bool>(
     books: &Books,
+    rules: Rules,
     instrument: InstrumentIndex,
     definition: &Instrument,
     new: &j::NewOrder,
@@ -241,7 +244,7 @@ fn placement<const IS_MARKET: bool>(
         }
         None if IS_MARKET && new.ord_type == OrdType::Market.into() => {
             let best = books.best_of(instrument.0, opposite(side));
-            (OrdType::Market, TickPrice(definition.protected(side, best)))
+            (OrdType::Market, TickPrice(definition.protected(side, best, rules)))
         }
         _ => return None,
     };

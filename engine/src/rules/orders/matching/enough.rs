@@ -4,7 +4,8 @@
 //! The sums of the book decide first. Orders are read only if the limit of fills or self-trade
 //! prevention could stop the taker early (`state/book/dry_run.rs`). Called by `mod.rs`.
 
-use crate::state::book::{Taker, opposite};
+use crate::rules::market::auction_side::worse_limit;
+use crate::state::book::{NextMatch, Taker, opposite};
 use crate::state::engine::Engine;
 use crate::state::orders::table::Order;
 use sbe_schemas::types::{SelfTrade, SelfTradeScope};
@@ -25,6 +26,39 @@ impl Engine {
         needed: i64,
     ) -> Result<(), Shortfall> {
         debug_assert!(needed > 0, "an order without a minimum needs no check");
+        if self.instruments[order.instrument].lacks_reference() && self.rules.anchors_static_bands()
+        {
+            return self.check_within_first_band(order, taker, needed);
+        }
+        self.check_up_to_limit(order, taker, needed)
+    }
+
+    /// Counts only the prices within the static band that the order's first trade would set.
+    #[cold]
+    fn check_within_first_band(
+        &self,
+        order: &Order,
+        taker: &Taker,
+        needed: i64,
+    ) -> Result<(), Shortfall> {
+        let first = match self.books.next_match(&mut { *taker }) {
+            NextMatch::Trade(matched) => matched.ticks,
+            NextMatch::Own(maker) => self.orders.get(maker).ticks,
+            NextMatch::Nobody | NextMatch::Band => return Err(Shortfall::Quantity),
+        };
+        let definition = &self.instruments[order.instrument];
+        let edge = definition.through(order.side, first, definition.bands.static_bps);
+        let bounded = Order { ticks: worse_limit(order.side, order.ticks, edge), ..*order };
+        self.check_up_to_limit(&bounded, &self.taker_of(&bounded), needed)
+    }
+
+    #[inline(always)]
+    fn check_up_to_limit(
+        &self,
+        order: &Order,
+        taker: &Taker,
+        needed: i64,
+    ) -> Result<(), Shortfall> {
         if self.books.reachable(taker.book, order.side, order.ticks, needed) < needed {
             return Err(Shortfall::Quantity);
         }

@@ -17,10 +17,10 @@ use crate::rules::orders::reports::Filled;
 use crate::rules::orders::validation::is_ioc_or_fok;
 use crate::rules::slices::COMMAND_STEPS_MIN;
 use crate::state::book::slot::Slot;
-use crate::state::book::{Kind, Left, Match, NextMatch, Taker};
+use crate::state::book::{Books, Kind, Left, Match, NextMatch, Taker};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
-use crate::state::market::instrument::NOT_TRADED;
+use crate::state::market::instrument::{Instrument, NOT_TRADED};
 use crate::state::market::trades::NewestTrade;
 use crate::state::orders::table::Order;
 use crate::state::risk::exposure::Role;
@@ -203,8 +203,8 @@ impl Engine {
         } else if may_rest(order) {
             self.enter_book(slot, sink);
         } else {
-            let cause = if order.triggered && self.has_outdated_limit(order) {
-                CancelCause::NotCovered
+            let cause = if order.is_market() {
+                self.cause_of_unfilled_market_order(order)
             } else {
                 CancelCause::ImmediateOrCancel
             };
@@ -220,7 +220,7 @@ impl Engine {
             return;
         }
         let has_stops = self.books.has_stops(instrument.0);
-        let bands_move = definition.bands.dynamic_bps != 0;
+        let bands_move = definition.has_bands_to_move();
         if !has_stops {
             definition.traded = NOT_TRADED;
         } else {
@@ -310,9 +310,14 @@ impl Engine {
         }
 
         // 4. Report to both owners. The maker's report keeps the prices from before the trade.
-        let fill_of = |fee, aggressor| Filled { ticks, lots, fee, aggressor, auction: false };
+        let is_fee_in_base = self.risk.charges_received(instrument.0);
+        let fill_of =
+            |fee, aggressor| Filled { ticks, lots, fee, aggressor, auction: false, is_fee_in_base };
         self.report_trade(maker_slot, &fill_of(maker_fee, false), sink);
         let definition = &mut self.instruments[instrument];
+        if definition.market == 0 {
+            on_first_trade(definition, &mut self.books, instrument, ticks, self.rules);
+        }
         definition.note_trade(ticks);
         definition.newest_trade = NewestTrade { id: self.trade_id, lots, time: self.now };
         self.report_trade(taker_slot, &fill_of(taker_fee, true), sink);
@@ -449,6 +454,22 @@ impl Engine {
         }
         self.count_at_market(slot);
         self.enter_book(slot, sink);
+    }
+}
+
+/// Lets a static band without a reference price hold from this trade on, also for the order that is
+/// trading. The band is published when that order has finished.
+#[cold]
+fn on_first_trade(
+    definition: &mut Instrument,
+    books: &mut Books,
+    instrument: InstrumentIndex,
+    ticks: Ticks,
+    rules: Rules,
+) {
+    if rules.anchors_static_bands() && definition.lacks_reference() {
+        definition.reference = ticks;
+        books.set_band(instrument.0, definition.extreme(Side::Sell), definition.extreme(Side::Buy));
     }
 }
 

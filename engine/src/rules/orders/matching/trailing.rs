@@ -73,8 +73,8 @@ impl Engine {
         let order = self.orders.get_mut(slot);
         order.stop_ticks = stop_ticks;
         if before.is_market() {
-            let limit =
-                self.instruments[before.instrument].protected(before.side, Some(stop_ticks));
+            let definition = &self.instruments[before.instrument];
+            let limit = definition.provisional_limit(before.side, stop_ticks, self.rules);
             // A buyer's balance covers only the limit that was checked. An exit's check follows.
             let is_capped =
                 before.side == Side::Buy && !is_exit && self.rules.groups_trailing_stops();

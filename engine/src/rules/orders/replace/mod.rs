@@ -171,7 +171,7 @@ impl Engine {
         let ticks = price.unwrap_or_else(|| match order.ord_type {
             _ if is_for_auction => order.ticks,
             OrdType::Market => self.market_limit(order, account, lots - order.filled_lots),
-            _ => definition.protected(order.side, Some(stop_ticks)),
+            _ => definition.provisional_limit(order.side, stop_ticks, self.rules),
         });
         let becomes_immediate = may_rest(before) && !may_rest(order) && !order.is_waiting_stop();
         let keeps_priority = !becomes_immediate
@@ -306,8 +306,8 @@ impl Engine {
     /// it reaches.
     fn market_limit(&self, order: &Order, account: u32, lots: i64) -> Ticks {
         let instrument = order.instrument;
-        let limit = self.instruments[instrument]
-            .protected(order.side, self.books.best_of(instrument.0, opposite(order.side)));
+        let best = self.books.best_of(instrument.0, opposite(order.side));
+        let limit = self.instruments[instrument].protected(order.side, best, self.rules);
         if order.side == Side::Sell {
             return limit;
         }

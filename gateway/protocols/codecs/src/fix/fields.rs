@@ -65,6 +65,8 @@ pub struct Scanner {
     seen: TagSet,
     /// The message has tags that FIX 4.4 does not define.
     has_undefined: bool,
+    /// Bit `tag % 64` of each of them, which saves most searches for an absent one.
+    undefined_bits: u64,
     /// One of them is a standard tag of another version.
     has_borrowed: bool,
     slot_by_tag: Box<[u8; TAG_MAX as usize + 1]>,
@@ -97,6 +99,7 @@ impl Scanner {
             message: None,
             seen: TagSet::EMPTY,
             has_undefined: false,
+            undefined_bits: 0,
             has_borrowed: false,
             slot_by_tag: Box::new([0; TAG_MAX as usize + 1]),
             part: Part::Header,
@@ -234,6 +237,7 @@ impl Scanner {
         self.message = None;
         self.seen = TagSet::EMPTY;
         self.has_undefined = false;
+        self.undefined_bits = 0;
         self.has_borrowed = false;
         // The frame has these fields already, so another one in the body is a duplicate.
         for framed in [tag::BEGIN_STRING, tag::BODY_LENGTH, tag::CHECK_SUM] {
@@ -294,6 +298,7 @@ impl Scanner {
         // Undefined tags belong to the venue and its clients, and may occur anywhere.
         if defined.is_none() {
             self.has_undefined = true;
+            self.undefined_bits |= 1 << (tag % 64);
             self.has_borrowed |= !USER_DEFINED.contains(&tag);
         }
         let starts_entry = defined.is_some() && self.assign_to_group(tag);
@@ -484,7 +489,9 @@ impl<'a> Fields<'a> {
     #[inline]
     pub fn get(&self, tag: u16) -> Option<&'a [u8]> {
         if !self.scanner.seen.contains(tag) {
-            if !self.scanner.has_undefined || dictionary::field(tag).is_some() {
+            if self.scanner.undefined_bits & 1 << (tag % 64) == 0
+                || dictionary::field(tag).is_some()
+            {
                 return None;
             }
             let slot = self.scanner.used_slots().iter().find(|slot| slot.tag == tag)?;

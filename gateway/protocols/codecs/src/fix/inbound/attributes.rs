@@ -21,6 +21,10 @@ pub const TAG_POST_ONLY_SLIDE: u16 = 5018;
 /// Self-trade prevention of this order: 0 as the session, 1 allow, 2 cancel newest, 3 cancel
 /// oldest, 4 cancel both, 5 decrement. A tag of the venue's own.
 pub const TAG_SELF_TRADE: u16 = 5019;
+/// Binance's SelfTradePreventionMode, whose values 1 to 5 are those of [`TAG_SELF_TRADE`].
+pub(super) const TAG_BINANCE_SELF_TRADE: u16 = 25001;
+/// Binance's TriggerTrailingDeltaBips. Ignoring it would leave a stop that does not trail.
+pub(super) const TAG_BINANCE_TRAILING: u16 = 25009;
 
 /// TradingSessionID (336): usual names for the one session that an instrument has.
 const WHOLE_DAY: [&[u8]; 5] = [b"1", b"ALL", b"CORE", b"DAY", b"REGULAR"];
@@ -86,6 +90,9 @@ pub(super) fn read_further<'a>(
     order.conditions = instructions(reader, &mut further);
     read_ord_type(reader, directory, order, &mut further);
     read_trigger(reader, order, &mut further);
+    if reader.get(TAG_BINANCE_TRAILING).is_some() {
+        reader.object(TAG_BINANCE_TRAILING, Unsupported);
+    }
     read_quantities(reader, order, &mut further);
     currency(reader, directory, text(&order.symbol), order.conditions);
     order.expire_time = expire_time(reader, directory).into();
@@ -359,13 +366,18 @@ pub(super) fn instant(value: &[u8]) -> u64 {
 }
 
 pub(super) fn self_trade<'a>(reader: &mut Reader<impl Source<'a>>) -> SelfTradeCode {
-    let mode = reader
-        .get(TAG_SELF_TRADE)
-        .map_or(SelfTrade::SessionDefault.into(), |mode| SelfTradeCode(code(Some(mode))));
-    if mode.known().is_none() {
-        reader.object(TAG_SELF_TRADE, UnsupportedValue);
+    let mut mode = None;
+    for tag in [TAG_SELF_TRADE, TAG_BINANCE_SELF_TRADE] {
+        let Some(value) = reader.get(tag) else { continue };
+        let stated = SelfTradeCode(code(Some(value)));
+        if stated.known().is_none() {
+            reader.object(tag, UnsupportedValue);
+        } else if mode.is_some_and(|mode| mode != stated) {
+            reader.object(tag, Conflict);
+        }
+        mode = Some(stated);
     }
-    mode
+    mode.unwrap_or(SelfTrade::SessionDefault.into())
 }
 
 /// Rule80A (47) with the letters that OrderCapacity (528) has too.

@@ -36,7 +36,7 @@ use crate::directory::Directory;
 use crate::fix::decimal::parse_uint;
 use crate::fix::outbound::description::TAG_INSTRUMENT_DETAILS;
 use crate::fix::outbound::texts::LIST_TOO_LONG;
-use engine::log::command::FOR_CUSTOMER;
+use engine::log::command::{FOR_CUSTOMER, TAG_CANCEL_RESTRICTIONS};
 
 use crate::fix::dictionary;
 use crate::fix::fields::{Fields, Reason, Rejection};
@@ -62,8 +62,11 @@ pub const TAG_DEAD_MAN_MS: u16 = 5023;
 /// tags that stock FIX 4.4 dictionaries know. A tag of the venue's own.
 pub const TAG_VENUE_TAGS: u16 = 5026;
 
-/// The venue's own tags that a client may send.
-const OWN_TAGS: [u16; 12] = [
+/// The tags outside FIX 4.4 that the venue reads.
+const OWN_TAGS: [u16; 15] = [
+    attributes::TAG_BINANCE_SELF_TRADE,
+    attributes::TAG_BINANCE_TRAILING,
+    TAG_CANCEL_RESTRICTIONS,
     TAG_INSTRUMENT_DETAILS,
     TAG_PEG_PRICE_TYPE,
     TAG_RULE_80A,

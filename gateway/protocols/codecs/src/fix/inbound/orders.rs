@@ -10,9 +10,12 @@ use crate::command_slot::Slot;
 use crate::fix::dictionary::treatment::HARMLESS_IN_CANCEL;
 use crate::fix::fields::Fields;
 use crate::fix::tables::{msg_type, tag};
+use engine::log::command::TAG_CANCEL_RESTRICTIONS;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Conditions, Decimal8, Decimal8Null, FieldFault, Objection, Verdict};
+use sbe_schemas::types::{
+    Boolean, Conditions, Decimal8, Decimal8Null, FieldFault, Objection, Verdict,
+};
 
 /// BusinessRejectReason (380): conditionally required field missing.
 const CONDITIONALLY_REQUIRED: u8 = 5;
@@ -41,8 +44,30 @@ pub(super) fn cancel_order(request: &Request<'_>, slot: &mut Slot) -> Result<(),
     if reader.is_done() {
         return Ok(());
     }
+    let terms = cancel_terms(&mut reader, request);
     let objection = reader.finish(msg_type::ORDER_CANCEL_REQUEST).unwrap_or(Objection::ZERO);
-    extend(request, &j::OrderDetails { objection, ..Message::ZERO }, slot)
+    extend(request, &j::OrderDetails { objection, ..Message::ZERO }, slot)?;
+    if let Some(terms) = &terms {
+        slot.extend(terms);
+    }
+    Ok(())
+}
+
+fn cancel_terms(reader: &mut Reader<Fields<'_>>, request: &Request<'_>) -> Option<j::CancelTerms> {
+    let restriction = reader.get(TAG_CANCEL_RESTRICTIONS)?;
+    if !request.directory.rules().checks_cancel_restrictions() {
+        reader.object(TAG_CANCEL_RESTRICTIONS, FieldFault::Unsupported);
+        return None;
+    }
+    let has_traded = match restriction {
+        b"1" => Boolean::False,
+        b"2" => Boolean::True,
+        _ => {
+            reader.object(TAG_CANCEL_RESTRICTIONS, FieldFault::UnsupportedValue);
+            return None;
+        }
+    };
+    Some(j::CancelTerms { has_traded: has_traded.into() })
 }
 
 pub(super) fn replace_order(request: &Request<'_>, slot: &mut Slot) -> Result<(), Violation> {

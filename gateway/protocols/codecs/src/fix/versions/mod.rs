@@ -109,6 +109,9 @@ pub fn tag_name(tag: u16) -> Option<&'static str> {
         (5030, "TakerFee"),
         (5031, "InstrumentDetails"),
         (8013, "CancelOnDisconnect"),
+        (25001, "SelfTradePreventionMode"),
+        (25002, "CancelRestrictions"),
+        (25009, "TriggerTrailingDeltaBips"),
     ];
     dictionary::name(tag).or_else(|| {
         [tables::FIX_50_SP2.names, tables::FIX_42.names, OWN]
