@@ -111,18 +111,23 @@ fn open_parts(
         };
         parts.push(Part { partition, database, scope });
     }
-    let count = partition_count(&mut *parts[0].database)?;
-    if count > config.partition.len() + 1 {
-        tracing::warn!(
-            "the venue has {count} partitions, and the report lacks those without a [[partition]] table"
-        );
-    }
+    let Part { database, scope, .. } = &mut parts[0];
+    let count = partition_count(&mut **database, &scope.day)?;
+    ensure!(
+        count <= config.partition.len() + 1,
+        "{date}: the venue has {count} partitions, and a report would lack some\n  fix: add a \
+         [[partition]] table for each, and let the recorder catch up"
+    );
     Ok(parts)
 }
 
-/// How many the venue has.
-fn partition_count(database: &mut dyn Database) -> Result<usize, Failure> {
-    let sql = "SELECT fields FROM operator_actions WHERE command = 'PartitionDefine' ORDER BY seq DESC LIMIT 1";
+/// How many the venue had at the end of a day.
+fn partition_count(database: &mut dyn Database, day: &Day) -> Result<usize, Failure> {
+    let sql = &format!(
+        "SELECT fields FROM operator_actions WHERE command = 'PartitionDefine' AND time_ns < {} \
+         ORDER BY seq DESC LIMIT 1",
+        day.ends_ns
+    );
     let count =
         |(fields,): (String,)| fields.split_once("count=")?.1.split(' ').next()?.parse().ok();
     Ok(database.one(sql)?.and_then(count).unwrap_or(1))

@@ -189,6 +189,14 @@ fn a_recorder_that_lacks_a_partition_is_not_healthy() {
     recorder.await_status("it says so", |all| {
         all[0]["healthy"] == false && all[0]["trouble"].to_string().contains("partition 2 of 2")
     });
+
+    // Its statements would lack trades.
+    let today = jiff::Timestamp::now().strftime("%F").to_string();
+    wait_until("the report is refused", || {
+        let report = recorder.run(&format!("report records.toml --day {today}"));
+        report.is_err_and(|error| error.contains("the venue has 2 partitions"))
+    });
+    assert!(!recorder.directory.join("reports").join(today).exists());
 }
 
 #[test]
