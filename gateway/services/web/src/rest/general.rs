@@ -165,9 +165,10 @@ pub(super) async fn exchange_info(
 ) -> Result<ExchangeInfo, ApiError> {
     let is_spot = request.permissions.is_none_or(|wanted| wanted.contains("SPOT"));
     let shows_sets = request.show_permission_sets != Some(false);
+    let self_trade = app.exchange().engine().map_or(SelfTradeMode::None, mode_of_customers);
     let symbols = request.selection.rows(app, |home, exchange, at| {
         let engine = exchange.engine()?;
-        is_spot.then(|| symbol(home, exchange, engine, at, shows_sets))
+        is_spot.then(|| symbol(home, exchange, engine, at, shows_sets, self_trade))
     })?;
     Ok(ExchangeInfo {
         timezone: "UTC",
@@ -176,6 +177,15 @@ pub(super) async fn exchange_info(
         exchange_filters: Vec::new(),
         symbols: symbols.into_iter().flatten().collect(),
     })
+}
+
+/// The self-trade mode that all customers have unless an order names one. Without such a mode, a
+/// client can rely on none.
+fn mode_of_customers(engine: &Engine) -> SelfTradeMode {
+    let sessions = engine.sessions().iter().filter(|session| session.serves_customers);
+    let mut modes = sessions.map(|session| session.self_trade);
+    let common = modes.next().filter(|first| modes.all(|mode| mode == *first));
+    common.and_then(SelfTradeMode::of_engine).unwrap_or(SelfTradeMode::None)
 }
 
 pub(super) fn filters(engine: &Engine, at: usize) -> Vec<Filter> {
@@ -217,6 +227,7 @@ fn symbol(
     engine: &Engine,
     at: usize,
     shows_sets: bool,
+    self_trade: SelfTradeMode,
 ) -> SymbolInfo {
     let instrument = &engine.instruments()[at];
     let (base_asset, quote_asset) = assets_of(engine, at);
@@ -254,7 +265,7 @@ fn symbol(
         filters: filters(engine, at),
         permissions: &[],
         permission_sets: if shows_sets { &[["SPOT"]] } else { &[] },
-        default_self_trade_prevention_mode: SelfTradeMode::None,
+        default_self_trade_prevention_mode: self_trade,
         allowed_self_trade_prevention_modes: &SelfTradeMode::ALL,
     }
 }

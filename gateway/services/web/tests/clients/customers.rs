@@ -7,6 +7,7 @@ use crate::socket::{next, user_stream};
 use crate::web::Web;
 use crate::workload::{UNLIMITED, catch_up};
 use serde_json::Value;
+use testkit::Venue;
 use testkit::rig::URING;
 
 const KEYS: [&str; 2] = ["THE-KEY-OF-CUSTOMER-A", "THE-KEY-OF-CUSTOMER-B"];
@@ -18,6 +19,64 @@ fn place(web: &Web, key: &str, terms: &str) -> (u16, Value) {
 
 fn list(web: &Web, key: &str, path: &str) -> Vec<Value> {
     serde_json::from_value(web.request("GET", key, path, SYMBOL).1).unwrap()
+}
+
+/// Customer 70/A with funds, and its gateway.
+fn with_customer(venue: &Venue) -> Web {
+    let web = web(venue, "WEB1");
+    venue.operate_ok(
+        "create instrument DOGE base=1000000BABYDOGE quote=USD tick=1 lot=1 quantity_max=99",
+    );
+    venue.operate_ok("create firm 70");
+    venue.operate_ok("create account 70/A");
+    venue.operate_ok("deposit 100 USD 70/A");
+    venue.operate_ok("deposit 100 1000000BABYDOGE 70/A");
+    let secret = KEYS[0].to_lowercase();
+    venue.operate_ok(&format!("create api-key {} account=70/A secret=text:{secret}", KEYS[0]));
+    await_status(&web, KEYS[0], 200);
+    web
+}
+
+#[test]
+fn a_customer_trades_with_itself_only_if_it_asks_to() {
+    let venue = venue(URING);
+    let web = with_customer(&venue);
+    let published = || {
+        let info: Value = serde_json::from_str(&web.text("/api/v3/exchangeInfo")).unwrap();
+        info["symbols"][0]["defaultSelfTradePreventionMode"].clone()
+    };
+    assert_eq!(published(), "EXPIRE_MAKER");
+    place(&web, KEYS[0], "side=BUY&quantity=1&price=2");
+    let (_, offer) = place(&web, KEYS[0], "side=SELL&quantity=1&price=2");
+    assert_eq!([&offer["status"], &offer["selfTradePreventionMode"]], ["NEW", "EXPIRE_MAKER"]);
+    let (_, bid) = place(&web, KEYS[0], "side=BUY&quantity=1&price=2&selfTradePreventionMode=NONE");
+    assert_eq!(bid["status"], "FILLED");
+
+    venue.operate_ok("set session CUSTOMERS-70 self_trade=allow");
+    testkit::wait_until("the gateway publishes that", || published() == "NONE");
+}
+
+#[test]
+fn a_restricted_cancel_replace_enters_no_second_order_after_a_fill() {
+    let venue = venue(URING);
+    let web = with_customer(&venue);
+    place(&web, KEYS[0], "side=SELL&quantity=10&price=2&newClientOrderId=old");
+    let replace = |restriction: &str| {
+        let query = format!(
+            "{SYMBOL}&cancelReplaceMode=STOP_ON_FAILURE&cancelOrigClientOrderId=old&side=SELL\
+             &type=LIMIT&timeInForce=GTC&quantity=10&price=3&cancelRestrictions={restriction}"
+        );
+        web.request("POST", KEYS[0], "order/cancelReplace", &query).1
+    };
+    let assert_restricted = |response: Value| {
+        let message = "Order was not canceled due to cancel restrictions.";
+        assert_eq!(response["data"]["cancelResponse"]["msg"], message, "{response}");
+        assert_eq!(response["data"]["newOrderResult"], "NOT_ATTEMPTED");
+    };
+    assert_restricted(replace("ONLY_PARTIALLY_FILLED"));
+    place(&web, KEYS[0], "side=BUY&quantity=4&price=2&selfTradePreventionMode=NONE");
+    assert_restricted(replace("ONLY_NEW"));
+    assert_eq!(replace("ONLY_PARTIALLY_FILLED")["newOrderResult"], "SUCCESS");
 }
 
 #[test]

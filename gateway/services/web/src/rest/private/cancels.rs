@@ -15,6 +15,9 @@ use crate::rest::error::ApiError;
 use crate::rest::fields::{ClientId, Symbol, choices, requests};
 use crate::rest::market_data::SymbolRequest;
 use codecs::fix::tables::{msg_type, tag};
+use engine::log::Rules;
+use engine::log::command::TAG_CANCEL_RESTRICTIONS;
+use sbe_schemas::types::CxlRejReason;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
@@ -32,6 +35,19 @@ choices! {
         StopOnFailure = "STOP_ON_FAILURE",
         AllowFailure = "ALLOW_FAILURE"
     } else ApiError::invalid;
+}
+
+impl Restriction {
+    fn allows(self, order: &Order) -> bool {
+        (self == Self::OnlyNew) == (order.filled == 0)
+    }
+
+    const fn fix_value(self) -> &'static str {
+        match self {
+            Self::OnlyNew => "1",
+            Self::OnlyPartiallyFilled => "2",
+        }
+    }
 }
 
 requests! {
@@ -101,15 +117,22 @@ async fn cancel_order(
     let outcome = request.execute_for(step, |exchange| {
         let order = key.find(exchange, request.client).filter(|order| order.is_open());
         let order = order.ok_or_else(ApiError::unknown_order)?;
-        if restriction.is_some_and(|only| (only == Restriction::OnlyNew) != (order.filled == 0)) {
-            return Err(ApiError::restricted());
+        let engine = engine_of(exchange)?;
+        let mut fields = referring_to(engine, order, request.name(name, step.number));
+        if let Some(restriction) = restriction {
+            if Rules::new(engine.rules()).checks_cancel_restrictions() {
+                fields.push((TAG_CANCEL_RESTRICTIONS, restriction.fix_value().to_owned()));
+            } else if !restriction.allows(order) {
+                return Err(ApiError::restricted());
+            }
         }
-        Ok((
-            order.owner,
-            referring_to(engine_of(exchange)?, order, request.name(name, step.number)),
-        ))
+        Ok((order.owner, fields))
     });
-    let outcome = outcome.await?;
+    let outcome = outcome.await.map_err(|error| {
+        // The cancel repeats the order's terms, so only its restriction can conflict with them.
+        let is_conflict = error == ApiError::not_canceled(CxlRejReason::NotChangeable);
+        if is_conflict && restriction.is_some() { ApiError::restricted() } else { error }
+    })?;
     let is_named =
         |(_, order): &(_, &Order)| key.matches(order) && key.id.is_none_or(|id| id == order.id);
     let (name, order) = canceled(&outcome).find(is_named).ok_or_else(ApiError::unknown_result)?;

@@ -132,8 +132,12 @@ impl SelfTradeMode {
         [Self::None, Self::ExpireTaker, Self::ExpireMaker, Self::ExpireBoth, Self::Decrement];
 
     pub(crate) fn of(order: &Order) -> Option<Self> {
-        let number = order.self_trade.filter(|mode| *mode != SelfTrade::SessionDefault)? as usize;
-        Self::ALL.get(number - 1).copied()
+        Self::of_engine(order.self_trade?)
+    }
+
+    /// `None`: it stands for the mode of a session.
+    pub(crate) fn of_engine(mode: SelfTrade) -> Option<Self> {
+        Self::ALL.get((mode as usize).checked_sub(1)?).copied()
     }
 
     pub(super) fn field(self) -> (u16, String) {
