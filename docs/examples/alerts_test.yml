@@ -345,7 +345,6 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="CertificateExpiresSoon",kind="CertificateExpiresSoon",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ReloadFails",kind="ReloadFails",severity="warning",subject="x"}', values: 1x6 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="SetupIsLimited",kind="SetupIsLimited",severity="advice",subject="x"}', values: 1x1 stale }
-      - { series: 'portcullis_problem{job="j",instance="a",partition="SetupIsDoubtful",kind="SetupIsDoubtful",severity="advice",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="NobodyCanTrade",kind="NobodyCanTrade",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="RecoveryLasts",kind="RecoveryLasts",severity="page",subject="cause 1"}', values: 1x3 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="AuctionExtended",kind="AuctionExtended",severity="page",subject="x"}', values: 1x1 stale }
@@ -418,7 +417,6 @@ tests:
           exp_samples: [{ labels: 'ALERTS{alertname="ReloadFails",job="j",instance="a",partition="ReloadFails",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="ReloadFails"}', eval_time: 7m }
       - { expr: 'ALERTS{alertstate="firing",partition="SetupIsLimited"}', eval_time: 1m }
-      - { expr: 'ALERTS{alertstate="firing",partition="SetupIsDoubtful"}', eval_time: 1m }
       - { expr: 'ALERTS{alertstate="firing",partition="NobodyCanTrade"}', eval_time: 1m }
       - { expr: 'ALERTS{alertstate="firing",partition="RecoveryLasts"}', eval_time: 119s }
       - { expr: 'ALERTS{alertstate="firing",partition="RecoveryLasts"}', eval_time: 3m,

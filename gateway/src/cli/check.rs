@@ -77,8 +77,7 @@ fn print_valid(
         |home: Option<u8>| !has_siblings || config.venue.partition == u32::from(home.unwrap_or(1));
     let instruments = config.instrument.iter().filter(|it| is_own(it.partition)).count();
     let sessions = config.session.len();
-    let is_first_start = !config.host.data.join("journal").exists();
-    let mut warnings = config.warnings(utc_now_ns(), is_first_start);
+    let mut warnings = Vec::from_iter(config.fixed_epoch_warning());
     warnings.extend(config.passed_expiries(utc_now_ns()));
     warnings.extend(config.certificates().ok().flatten().and_then(|loaded| loaded.warning()));
     // Only a warning: the file may be meant for another host.

@@ -15,7 +15,6 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 use storage::journal::Durability;
 use sys::tcp::encrypted::SharedKey;
-use sys::threads::clock::utc_now_ns;
 
 pub use ::config::{
     Change, ConfigError, Cores, DEMO, FeedTransport, Placement, ReceiveTimestamps, Timetables,
@@ -233,7 +232,7 @@ impl Config {
     }
 
     pub fn warnings(&self) -> Vec<String> {
-        self.to_working().warnings(utc_now_ns(), false)
+        Vec::from_iter(self.to_working().fixed_epoch_warning())
     }
 
     forward! {

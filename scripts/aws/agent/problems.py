@@ -9,7 +9,6 @@ DELAYS_S: dict[str, int | None] = {
     "CertificateExpiresSoon": 0,
     "ReloadFails": 300,
     "SetupIsLimited": None,
-    "SetupIsDoubtful": None,
     "NobodyCanTrade": None,  # The alarm NobodyCanTrade.
     "RecoveryLasts": 120,
     "AuctionExtended": 0,

@@ -30,6 +30,7 @@ use net::TransportLimits;
 pub use price_max::default_price_max;
 use sbe_schemas::internal::NS_PER_MS;
 pub use stated_keys::StatedKeys;
+pub use warnings::listed;
 
 pub use admin::reference::{
     Account, Allocation, Asset, BandAction, Condition, FeeTier, Firm, Hours, Instrument,
@@ -56,7 +57,6 @@ mod price_max;
 mod reading;
 mod reference_data;
 mod required_keys;
-pub mod review;
 mod stated_keys;
 mod terms;
 pub(crate) mod warnings;

@@ -455,6 +455,11 @@ impl Config {
         }
     }
 
+    pub fn define_auction_fees(&self) -> j::AuctionFeesDefine {
+        let pays_rebates = boolean(self.venue.auction_rebates == Some(true)).into();
+        j::AuctionFeesDefine { pays_rebates, ..Message::ZERO }
+    }
+
     /// An account can only join a plan that exists. It keeps the name if the plan ends.
     pub(crate) fn check_fee_plan(
         &self,

@@ -1,17 +1,20 @@
-//! Settings of a file that are valid, but probably not meant. `review/` has those that commands can
-//! cause too.
+//! Settings of a file that are valid, but probably not meant.
 
-use crate::review::listed;
 use crate::{Config, Instrument};
 use admin::reference::Status;
+use std::fmt::Display;
+
+/// Names in one message.
+const NAMES_MAX: usize = 10;
+
+/// The first names, and the number of the others.
+pub fn listed(names: impl ExactSizeIterator<Item = impl Display>) -> String {
+    let others = names.len().saturating_sub(NAMES_MAX);
+    let first = Vec::from_iter(names.take(NAMES_MAX).map(|name| name.to_string())).join(", ");
+    if others == 0 { first } else { format!("{first} and {others} more") }
+}
 
 impl Config {
-    /// The review of this file, and the warning about its feed.
-    pub fn warnings(&self, now_ns: u64, is_first_start: bool) -> Vec<String> {
-        let review = self.review(now_ns, is_first_start).into_iter().map(|finding| finding.text);
-        review.chain(self.fixed_epoch_warning()).collect()
-    }
-
     /// A warning if the feed's epoch cannot rise by itself.
     pub fn fixed_epoch_warning(&self) -> Option<String> {
         (self.feed.epoch != 0).then(|| {

@@ -88,13 +88,8 @@ impl Core {
             warnings.extend(crate::recovery::describe_delay(engine, &selected));
             warnings
         };
-        let earlier_review = self.view().review;
-        let Ok(mut warnings) = self.on_engine(describe).await else {
-            return vec!["an auction may have been extended; see `show instruments`".into()];
-        };
-        // If this fails, `status` has the warnings after the next review.
-        warnings.extend(self.review_again(&earlier_review).await.into_iter().flatten());
-        warnings
+        let unknown = |_| vec!["an auction may have been extended; see `show instruments`".into()];
+        self.on_engine(describe).await.unwrap_or_else(unknown)
     }
 }
 

@@ -9,7 +9,6 @@ use crate::commands::Header;
 use crate::host::Host;
 use crate::link::{MERGE_TICKET, head};
 use crate::partitions::backlog::Backlog;
-use crate::review::Review;
 use acceptors::reference::Reference;
 use admin::entity::status_of;
 use admin::reference::{AdminKey, Status};
@@ -88,7 +87,6 @@ pub(crate) struct View {
     /// Digest of the last file in the log.
     pub(crate) applied_digest: Option<String>,
     pub(crate) lacks_keys: bool,
-    pub(crate) review: Review,
 }
 
 impl View {
@@ -122,7 +120,6 @@ pub struct Catalog {
     pub(crate) rules: Rules,
     /// In partition 1: what each other partition lacks.
     pub(crate) backlogs: BTreeMap<u8, Backlog>,
-    pub(crate) review: Review,
     /// Copies of parts of the store, for views.
     names: Arc<Names>,
     admin_keys: Arc<[AdminKey]>,
@@ -143,7 +140,6 @@ impl Catalog {
             withheld: BTreeSet::new(),
             rules: Rules::FIRST,
             backlogs: BTreeMap::new(),
-            review: Review::default(),
             names: Arc::default(),
             admin_keys: Arc::default(),
             views: 0,
@@ -168,7 +164,7 @@ impl Catalog {
         now: u64,
     ) -> anyhow::Result<Term> {
         let engine = partition.engine();
-        self.follow_without_review(engine);
+        self.follow(engine);
         self.rules = self.rules.max(rules);
         // A further partition takes only the first settings from its file.
         let is_copy = self.fixed.config.is_further_partition() && self.store.file_digest.is_some();
@@ -177,7 +173,6 @@ impl Catalog {
         // No client gets in before these runs have been applied, so their result is published now.
         let uses_file = !runs.is_empty() || self.store.file_digest.is_none();
         let merged = uses_file.then(|| self.publish_file(&Arc::clone(&self.file), engine));
-        self.review_term(merged.as_ref(), engine, now);
         let merged = merged.as_ref().unwrap_or(&self.store);
         let (calendar, lines) = self.fixed.timetable(merged)?;
         let symbols = merged.listed_symbols();
@@ -194,7 +189,6 @@ impl Catalog {
 
         partition.set_calendar(calendar, &lines);
         partition.begin_term(now, runs);
-        self.keep_review_until(partition.term_start_seq());
         Ok(Term {
             symbols,
             auctions_wait_for_operator,
@@ -240,12 +234,6 @@ impl Catalog {
 
     /// Catches up with an engine. One that is behind changes nothing.
     pub(crate) fn follow(&mut self, engine: &Engine) {
-        let has_paused = engine.seq() == self.followed_seq;
-        self.follow_without_review(engine);
-        self.review_if_due(engine, has_paused);
-    }
-
-    fn follow_without_review(&mut self, engine: &Engine) {
         self.rules = self.rules.max(engine.active_rules());
         self.followed_seq = self.followed_seq.max(engine.seq());
         if !self.store.is_current(engine) {
@@ -291,7 +279,6 @@ impl Catalog {
             file: Arc::clone(&self.file),
             applied_digest: self.store.file_digest.clone(),
             lacks_keys: !self.without_key.is_empty(),
-            review: self.review.clone(),
         }
     }
 }

@@ -93,7 +93,6 @@ impl Core {
             Ok((plan, trial, needs_all))
         });
         let (mut plan, trial, needs_all) = plan.await??;
-        let earlier_review = self.view().review;
         self.check_hosts(&mut plan).await;
         let is_tried = self.try_in_partitions(trial, &mut plan, dry_run).await;
         if needs_all && !is_tried && plan.problems.is_empty() {
@@ -127,7 +126,6 @@ impl Core {
             (response, _) => self.with_details(response).await?,
         };
         self.restore().await;
-        plan.warnings.extend(self.view().review.warnings_since(&earlier_review));
         Ok(Response { warnings: plan.warnings, ..response })
     }
 

@@ -130,7 +130,8 @@ fn plan_resume(
     }
     let settings = store.settings(host);
     let only = only.and_then(|symbol| store.instruments.get(symbol));
-    let phase = Scheduled::new(&settings, engine).phase(only).unwrap_or(Phase::Continuous);
+    let phase =
+        Scheduled::at(&settings, engine, engine.now()).phase(only).unwrap_or(Phase::Continuous);
     let update = j::PhaseUpdate {
         instrument: number.into(),
         phase: phase.into(),

@@ -60,8 +60,7 @@ impl Core {
                 problem.text = format!("the reference data is not current: {why}");
             }
             let is_shared =
-                matches!(problem.kind.alerting(), Alerting::AnyHost | Alerting::FromOutside)
-                    || problem.kind == ProblemKind::SetupIsDoubtful;
+                matches!(problem.kind.alerting(), Alerting::AnyHost | Alerting::FromOutside);
             let mut located = CurrentProblem::from(problem);
             if !is_shared && self.fixed.host.cluster().is_some() {
                 located.host = Some(self.fixed.name().into());

@@ -9,10 +9,10 @@ use crate::catalog::{Catalog, Fixed};
 use crate::commands::Header;
 use crate::{Core, Handled};
 use admin::{Fields, Key, Kind, Outcome, Response};
+use config::listed;
 use config::planning::draft::Draft;
 use config::planning::funding::{is_earlier_account, sessions_without_account, undecided_accounts};
 use config::planning::store::{fields, name_of};
-use config::review::listed;
 use engine::log::admin_request::Change;
 use engine::state::indices::SessionIndex;
 use engine::state::recovery::{IsolationRule, isolation_rule_of, reopen_ms_of};
@@ -55,6 +55,9 @@ impl Catalog {
         let recovery = settings.define_recovery();
         if recovery.reopen_ms.get() != reopen_ms_of(engine) {
             step.push(&recovery);
+        }
+        if engine.pays_auction_rebates() && settings.venue.auction_rebates != Some(true) {
+            step.push(&settings.define_auction_fees());
         }
         let isolation = IsolationRule::of_key(settings.venue.halt_without_first_partition);
         if settings.is_further_partition() && isolation != isolation_rule_of(engine) {

@@ -42,8 +42,6 @@ pub trait Host: Send + Sync {
     fn consumer_problems(&self) -> Vec<ConsumerProblem> {
         Vec::new()
     }
-    /// Replaces the warnings about the setup in the process's list. It does not block.
-    fn show_review(&self, _findings: &[config::review::Finding]) {}
     /// Why this host could not listen if it became the leader.
     fn unusable_addresses(&self) -> Vec<String>;
     fn consumers(&self) -> io::Result<Vec<ConsumerStatus>>;

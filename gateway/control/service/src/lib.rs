@@ -94,7 +94,6 @@ mod reconcile;
 mod recovery;
 mod reply;
 mod request;
-mod review;
 mod revocations;
 mod routing;
 mod search;

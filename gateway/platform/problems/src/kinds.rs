@@ -99,9 +99,6 @@ kinds! {
     SetupIsLimited: Advice, Never after 0, [],
         meaning "A setting or the host limits speed or a feature.",
         remedy "Change what the text names and restart, unless it is intended.";
-    SetupIsDoubtful: Advice, Never after 0, [],
-        meaning "The setup is valid, but probably does something else than was meant.",
-        remedy "Apply the fix in the text, unless the setup is intended.";
 
     // The venue: trading.
     NobodyCanTrade: Page, FromOutside after 15, [],

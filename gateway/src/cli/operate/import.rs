@@ -8,7 +8,6 @@ use admin::import::{FILE_BYTES_MAX, Fault, File, Import, Row};
 use admin::response::Change;
 use admin::{Kind, Problem};
 use anyhow::{bail, ensure};
-use config::review::Topic;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -79,10 +78,7 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> ExitCode {
         response["applied"] = (*applied).into();
         println!("{response}");
     } else if faults.is_empty() {
-        for note in notes {
-            let label = if Topic::of_warning(note).is_some() { "warning: " } else { "" };
-            println!("{label}{note}");
-        }
+        notes.iter().for_each(|note| println!("{note}"));
         changes.iter().take(LINES_SHOWN).for_each(|change| println!("{change}"));
         if changes.len() > LINES_SHOWN {
             println!("… and {} more; --json lists them", changes.len() - LINES_SHOWN);
@@ -254,13 +250,7 @@ impl<'a> Pass<'a> {
         self.summary.unchanged += rows.len() - tally.created - tally.changes.len();
         self.summary.affected += response["affected"].as_u64().unwrap_or(0);
         let warnings = Option::<Vec<String>>::deserialize(&response["warnings"])?;
-        for warning in warnings.into_iter().flatten() {
-            // The review of a later part covers the earlier ones.
-            if let Some(topic) = Topic::of_warning(&warning) {
-                self.summary.notes.retain(|note| Topic::of_warning(note) != Some(topic));
-            }
-            self.summary.notes.insert(warning);
-        }
+        self.summary.notes.extend(warnings.into_iter().flatten());
         self.tally.append(tally);
         Ok(Ok((added, shared)))
     }

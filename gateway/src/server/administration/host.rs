@@ -3,9 +3,7 @@
 use crate::server::monitoring::log::set_level;
 use acceptors::message_log::file_in;
 use config::planning::memory::Bytes;
-use config::review::{Finding, Topic};
 use config::{Config, ConfigError};
-use problems::ProblemKind;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -73,13 +71,6 @@ impl service::Host for ThisHost {
 
     fn consumer_problems(&self) -> Vec<ConsumerProblem> {
         self.reports.problems()
-    }
-
-    fn show_review(&self, findings: &[Finding]) {
-        for topic in Topic::ALL {
-            let finding = findings.iter().find(|finding| finding.topic == topic);
-            ProblemKind::SetupIsDoubtful.set(topic.name(), finding.map(|it| &it.text));
-        }
     }
 
     fn unusable_addresses(&self) -> Vec<String> {

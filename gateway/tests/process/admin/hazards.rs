@@ -15,7 +15,11 @@ fn without_assets() -> Setup {
 
 /// The file with this edit does not start, and the file without it still does.
 #[track_caller]
-fn assert_edit_is_refused(venue: &mut Venue, edit: impl FnOnce(Config) -> Config, cause: &str) {
+pub(super) fn assert_edit_is_refused(
+    venue: &mut Venue,
+    edit: impl FnOnce(Config) -> Config,
+    cause: &str,
+) {
     let before = venue.config();
     venue.stop();
     venue.configure(edit);

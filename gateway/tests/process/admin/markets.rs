@@ -224,3 +224,37 @@ fn expired_messages_free_their_space_and_are_resent_as_a_gap() {
     venue.kill_9();
     assert!(venue.journal("replay", &["--check-outboxes"]).status.success());
 }
+
+#[test]
+fn the_default_of_price_max_is_shown_and_stays_a_default() {
+    let venue = start();
+    let created = done(&venue, "create instrument GOLD tick=0.0001 lot=1 quantity_max=9");
+    assert!(created["changes"].to_string().contains("takes prices up to 1677.7216"), "{created}");
+    rejected(&venue, "set instrument GOLD reference_price=2480", "above 1677.7216");
+    let mut client = venue.log_on("CLIENT1");
+    client.send("D", "11=a|55=GOLD|54=1|60=NOW|38=1|40=2|44=2480|");
+    client.expect("35=8 150=8 58=a price is above the highest allowed, price_max 1677.7216");
+
+    assert_eq!(get(&venue, "instrument GOLD")["price_max"], "1677.7216");
+    done(&venue, "set instrument GOLD symbol=GOLD status=active tick=0.01 price_max=1677.7216");
+    assert_eq!(get(&venue, "instrument GOLD")["price_max"], "167772.16");
+}
+
+#[test]
+fn an_auction_pays_a_rebate_only_if_the_venue_states_that() {
+    let venue = start();
+    done(&venue, "set fees tiers=[{maker_ppm=-100,taker_ppm=500}]");
+    let mut client = venue.log_on("CLIENT1");
+    for (setting, fee) in [("", "12!"), ("true", "12=-0.01"), ("", "12!")] {
+        done(&venue, &format!("set venue auction_rebates={setting}"));
+        done(&venue, "phase BTC-USD opening-auction");
+        for side in [1, 2] {
+            let id = testkit::fix::now_ns();
+            client.send("D", &format!("11={id}|55=BTC-USD|54={side}|60=NOW|38=1|40=2|44=100|"));
+            client.expect("35=8 150=0");
+        }
+        done(&venue, "phase BTC-USD continuous");
+        client.expect(&format!("35=8 150=F {fee}"));
+        client.expect(&format!("35=8 150=F {fee}"));
+    }
+}

@@ -22,8 +22,7 @@ mod outdated_fields;
 mod outlook;
 mod renames;
 mod restrictions;
-mod review;
-mod review_fixes;
+mod schedule;
 mod session_accounts;
 
 use crate::kill::venue::small;

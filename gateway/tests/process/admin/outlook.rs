@@ -1,6 +1,6 @@
 //! `status` and `check --calendar` say what the schedule does next.
 
-use super::review::hours_from_now;
+use super::schedule::hours_from_now;
 use super::*;
 use serde_json::json;
 

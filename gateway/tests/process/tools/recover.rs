@@ -54,6 +54,7 @@ fn a_recovered_member_is_served_alone_on_a_new_timeline() {
         client = venue.reconnect(&client);
         client.send("F", &format!("41=kept{n}|11=c{n}|55=ACME|54=1|60=NOW|"));
         client.expect_skipping("35=8 150=4");
+        venue.operate_ok("reopen");
         venue.await_healthy();
     }
 }

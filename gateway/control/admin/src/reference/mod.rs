@@ -171,7 +171,8 @@ table! {
         /// Default: no limit.
         /// See docs/markets.md#rates-and-limits.
         pub position_max: Option<String> = [Decimal, Since(12), Operational, Term, OutsideDefinition],
-        /// First market price, and centre of the static band until an auction has set a price.
+        /// First market price, and centre of the static band until an auction has set a price. Without
+        /// it, that is the first trade.
         ///
         /// Type: a decimal.
         /// Default: none.
@@ -192,11 +193,11 @@ table! {
         /// Default: 0 (any distance).
         #[serde(default)]
         pub collar_bps: u32,
-        /// How far a market order trades through the best opposite price; without a static band, also
-        /// the first price range of auctions.
+        /// How far a market order trades through the best opposite price, or a stop through its StopPx;
+        /// without a static band, also the first price range of auctions.
         ///
-        /// Default: 0 (any distance).
-        /// See docs/rulebook.md#43-the-uncross.
+        /// Default: 0 (10 %, and no range).
+        /// See docs/rulebook.md#1-orders and docs/rulebook.md#43-the-uncross.
         #[serde(default)]
         pub protection_bps: u32,
         /// Length of a volatility auction, and of an extension, which with 0 is 30 s.
@@ -406,7 +407,7 @@ table! {
         pub firm: u32 = [Grant, SessionAccount],
         /// The action when an order meets one of the same owner, unless the order names its own.
         ///
-        /// Default: `allow`.
+        /// Default: `allow`, or `cancel-oldest` for customers.
         /// See docs/rulebook.md#6-self-trade-prevention.
         #[serde(default)]
         pub self_trade: SelfTrade,
@@ -733,10 +734,10 @@ table! {
         pub time: String,
         /// Name in the IANA time zone database.
         ///
-        /// Default: UTC.
+        /// Default: UTC, unless the venue has another zone; then it is required.
         /// Example: `America/New_York`.
         pub time_zone: Option<String>,
-        /// Days of the week on which it acts, except for `venue.holidays`.
+        /// Days of the week on which it acts. Only a close also acts on `venue.holidays`.
         ///
         /// Default: every day, or only `dates`.
         pub days: Option<Vec<Weekday>>,

@@ -63,7 +63,7 @@ table! {
         ///
         /// Default: always open.
         pub hours: Option<String>,
-        /// Dates on which `[[schedule]]` lines with `days` do not act.
+        /// Dates on which `[[schedule]]` lines with `days` open nothing.
         ///
         /// Default: none.
         /// Example: `["2026-12-25"]`.
@@ -113,7 +113,7 @@ table! {
         /// An uncross pays rebates, to both sides, also if they are the same member. Otherwise a
         /// negative `maker_ppm` counts as 0 there.
         ///
-        /// Default: true.
+        /// Default: false.
         /// See docs/markets.md#fees.
         pub auction_rebates: Option<bool> = [Since(21)],
         /// After `outage_ms` without partition 1, a further partition takes only cancels, even if a

@@ -4,6 +4,7 @@
 //! without these keys act every day at a time in UTC, and the engine repeats them on its own.
 
 use crate::hours::{date_of, plus, time_of_day, utc_ns};
+use crate::planning::phases::overlap;
 use crate::{Config, ConfigError};
 use admin::reference::{Phase, ScheduleLine};
 use jiff::Timestamp;
@@ -91,29 +92,44 @@ impl Config {
         };
         let dates = line.dates.iter().map(|date| self.date(key("dates"), date));
         let dates = dates.collect::<Result<_, _>>()?;
-        let holidays = match line.days {
-            Some(_) => self.holidays()?,
-            None => Vec::new(),
-        };
+        let holidays = self.days_off(line)?;
         Ok(LocalLine { time, zone, days, dates, holidays })
     }
 
-    /// The same; `None`: the line is invalid.
-    pub(crate) fn clock_of_line(&self, line: &ScheduleLine) -> Option<LocalLine> {
-        self.clock_of(line, 0).ok()
+    /// The holidays on which a line does not act. A market can be open on a holiday, because it has
+    /// opened the evening before, or before the holiday was added. So a close acts, unless the day
+    /// has a timetable of its own.
+    fn days_off(&self, line: &ScheduleLine) -> Result<Vec<Date>, ConfigError> {
+        if line.days.is_none() {
+            return Ok(Vec::new());
+        }
+        let mut holidays = self.holidays()?;
+        if line.phase == Phase::Closed {
+            let closes =
+                self.schedule.iter().filter(|it| it.phase == Phase::Closed && overlap(it, line));
+            let dates = closes.flat_map(|other| &other.dates).filter_map(|date| date.parse().ok());
+            let with_own_close = Vec::<Date>::from_iter(dates);
+            holidays.retain(|holiday| with_own_close.contains(holiday));
+        }
+        Ok(holidays)
     }
 
-    /// `venue.day_end` as a daily line.
-    pub(crate) fn day_end_clock(&self) -> Option<LocalLine> {
-        self.clock_of_line(&ScheduleLine {
-            time: self.venue.day_end.clone(),
-            time_zone: self.venue.time_zone.clone(),
-            days: None,
-            dates: Vec::new(),
-            phase: Phase::Closed,
-            instrument: None,
-            group: None,
-        })
+    /// Whether this is the close of a later holiday, on which the market is closed already.
+    fn is_idle_close(&self, line: &ScheduleLine, clock: &LocalLine, at: u64, now: u64) -> bool {
+        let date = date_of(at, &clock.zone);
+        let is_later_holiday = date != date_of(now, &clock.zone)
+            && self.holidays().is_ok_and(|all| date.is_some_and(|date| all.contains(&date)));
+        let previous = || self.past_lines(at - 1).into_iter().rfind(|other| overlap(other, line));
+        line.phase == Phase::Closed
+            && line.days.is_some()
+            && is_later_holiday
+            && previous().is_none_or(|previous| previous.phase == Phase::Closed)
+    }
+
+    /// The valid lines that act after `now`.
+    pub(crate) fn coming_lines(&self, now: u64) -> impl Iterator<Item = &ScheduleLine> {
+        let acts = move |clock: LocalLine| clock.after(now).is_some();
+        self.schedule.iter().filter(move |line| self.clock_of(line, 0).is_ok_and(acts))
     }
 
     /// The valid lines whose time has come by `now`, in the order in which they were last due.
@@ -146,7 +162,9 @@ impl Config {
             let clock = self.clock_of(line, n)?;
             let mut time = clock.after(now);
             while let Some(at) = time.filter(|at| *at <= end) {
-                all.push((at, n, clock.zone.clone()));
+                if !self.is_idle_close(line, &clock, at, now) {
+                    all.push((at, n, clock.zone.clone()));
+                }
                 time = clock.after(at);
             }
         }
@@ -229,6 +247,7 @@ phase = "pre-open"
         assert_eq!(
             changes(&config, "2026-11-26T05:00:00Z", 2),
             [
+                "2026-11-26T21:00:00Z closed",
                 "2026-11-27T05:00:00Z pre-open",
                 "2026-11-27T14:30:00Z continuous",
                 "2026-11-27T18:00:00Z closed",
@@ -248,6 +267,22 @@ phase = "pre-open"
                 "2026-11-02T21:00:00Z closed",
                 "2026-11-03T05:00:00Z pre-open",
             ]
+        );
+    }
+
+    #[test]
+    fn a_holiday_keeps_the_close_of_a_market_that_may_be_open() {
+        let line = |time: &str, phase: &str| {
+            let days = r#"["sunday", "monday", "tuesday", "wednesday", "thursday", "friday"]"#;
+            format!("[[schedule]]\ntime = '{time}'\ndays = {days}\nphase = '{phase}'\n")
+        };
+        // The holiday may have been added after today's opening. Tomorrow nothing happens.
+        let by_day = config(&(line("06:00", "continuous") + &line("16:00", "closed")));
+        assert_eq!(changes(&by_day, "2026-11-26T10:00:00Z", 2), ["2026-11-26T16:00:00Z closed"]);
+        let overnight = config(&(line("18:00", "continuous") + &line("17:00", "closed")));
+        assert_eq!(
+            changes(&overnight, "2026-11-25T17:30:00Z", 3),
+            ["2026-11-25T18:00:00Z continuous", "2026-11-26T17:00:00Z closed"]
         );
     }
 

@@ -8,6 +8,7 @@ use super::funding::is_funded_implicit;
 use super::import::Place;
 use super::rename::Rename;
 use super::store::{Document, Store};
+use crate::StatedKeys;
 use admin::balance::Balance;
 use admin::entity::{CREDENTIALS, REDACTED, status_of};
 use admin::properties::Property;
@@ -127,6 +128,8 @@ pub struct Draft {
     pub baseline: Vec<(Key, Document)>,
     /// Set if it applies a whole host file.
     pub file_digest: Option<String>,
+    /// The keys that the tables of that file state.
+    pub(super) stated: StatedKeys,
     /// Edits of that file which cannot be applied now.
     pub warnings: Vec<String>,
     /// The old symbols of that file.
@@ -275,6 +278,10 @@ impl Draft {
             for (name, value) in defaults(key.kind) {
                 fields.entry(name).or_insert(value);
             }
+        }
+        if key.kind == Kind::Session && fields.get("customers") == Some(&Value::Bool(true)) {
+            // As at Binance, a customer trades with itself only if it asks to.
+            fields.entry("self_trade").or_insert("cancel-oldest".into());
         }
         if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed
         {

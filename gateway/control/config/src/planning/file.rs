@@ -80,10 +80,6 @@ impl HostFile {
         Self::new(entities[..count].concat(), config.stated.clone())
     }
 
-    pub const fn stated(&self) -> &StatedKeys {
-        &self.stated
-    }
-
     /// The tables of a kind, for [`Self::reloaded`]. Instruments have only their stated keys.
     pub fn tables_to_reload(&self, kind: Kind) -> Vec<Fields> {
         let table = |(key, document): &(Key, Document)| match kind {
@@ -143,6 +139,7 @@ impl HostFile {
         let mut draft = Draft::default();
         draft.origin = Origin::File;
         draft.file_digest = Some(self.digest.clone());
+        draft.stated = self.stated.clone();
         draft.file_symbols = FileSymbols::of(&self.entities, store);
         let has_old_symbols = !draft.file_symbols.renames.is_empty();
         let translated = has_old_symbols.then(|| draft.file_symbols.translate(&self.entities));
@@ -164,6 +161,11 @@ impl HostFile {
                 wanted.retain(|name, _| stated.contains_key(name) || was_set(name));
                 earlier.map_or(stated, |earlier| difference(&earlier, &wanted))
             } else {
+                // A customer session has a default of its own.
+                let is_stated = |name| self.stated.select(key, &wanted).contains_key(name);
+                if wanted.contains_key("customers") && !is_stated("self_trade") {
+                    wanted.remove("self_trade");
+                }
                 wanted.clone()
             };
             merge_entity(&mut draft, store, key, &wanted, patch);

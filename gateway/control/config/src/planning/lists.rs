@@ -87,12 +87,6 @@ fn replaces(new: &Value, old: &Value) -> bool {
     new.is_object() && PURPOSE.into_iter().all(is_same) && (is_same("dates") || is_same("time"))
 }
 
-/// Whether both lists have an entry with the same id.
-pub(crate) fn share_an_entry(one: &Value, other: &Value) -> bool {
-    let known = BTreeMap::from_iter(entries(one));
-    entries(other).iter().any(|(id, _)| known.contains_key(id))
-}
-
 fn entries(value: &Value) -> Entries {
     let id = |entry: &Value| match entry {
         Value::Object(_) => Value::from_iter(IDENTITY.map(|name| entry[name].clone())).to_string(),

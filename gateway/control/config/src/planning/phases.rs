@@ -10,19 +10,33 @@ use engine::state::inspection::has_expired;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Phase};
 
-/// The schedule up to the engine's time.
-#[derive(Default)]
+/// The schedule at one time.
 pub struct Scheduled<'a> {
-    /// Oldest first.
+    /// Those that have acted, oldest first.
     lines: Vec<&'a ScheduleLine>,
+    /// Those that will begin a phase in which orders are accepted.
+    openings: Vec<&'a ScheduleLine>,
     /// The phase of the whole market, if the engine knows it.
     market: Option<Phase>,
 }
 
 impl<'a> Scheduled<'a> {
-    pub fn new(settings: &'a Config, engine: &Engine) -> Self {
-        let market = engine.admin().phase_facts(None).scheduled;
-        Self { lines: settings.past_lines(engine.now()), market }
+    pub fn at(settings: &'a Config, engine: &Engine, now: u64) -> Self {
+        Self {
+            lines: settings.past_lines(now),
+            openings: settings.coming_lines(now).filter(|line| opens(line)).collect(),
+            market: engine.admin().phase_facts(None).scheduled,
+        }
+    }
+
+    /// The phase of an instrument that gets its first lines. `None`: none has acted, or none would
+    /// open it again.
+    pub(super) fn first_phase(&self, instrument: &Instrument) -> Option<Phase> {
+        if !self.openings.iter().any(|line| concerns(line, instrument)) {
+            return None;
+        }
+        let last = self.lines.iter().rfind(|line| concerns(line, instrument))?;
+        Some(lasting(last.phase.known()))
     }
 
     /// The current phase of an instrument, or of the market; `None`: nothing has set one.
@@ -35,8 +49,7 @@ impl<'a> Scheduled<'a> {
             own if last.is_some_and(|line| !is_for_all(line)) => own,
             common => self.market.or(common),
         };
-        // A volatility auction ends by itself.
-        phase.map(|it| if it == Phase::VolatilityAuction { Phase::Continuous } else { it })
+        phase.map(lasting)
     }
 
     /// Whether the engine would give a new instrument this phase by itself.
@@ -47,6 +60,22 @@ impl<'a> Scheduled<'a> {
     pub fn has_own_lines(&self, instrument: &Instrument) -> bool {
         self.lines.iter().any(|line| names(line, instrument))
     }
+}
+
+/// A volatility auction ends by itself.
+fn lasting(phase: Phase) -> Phase {
+    if phase == Phase::VolatilityAuction { Phase::Continuous } else { phase }
+}
+
+/// Whether orders are accepted after this line.
+pub(crate) fn opens(line: &ScheduleLine) -> bool {
+    !matches!(line.phase.known(), Phase::Closed | Phase::Halted)
+}
+
+/// Whether two lines have the same target, or one is for all instruments.
+pub(crate) fn overlap(one: &ScheduleLine, other: &ScheduleLine) -> bool {
+    let has_same_target = one.instrument == other.instrument && one.group == other.group;
+    has_same_target || is_for_all(one) || is_for_all(other)
 }
 
 /// Whether a line acts on an instrument.

@@ -36,6 +36,9 @@ impl Venue {
             }
             printed.as_array().is_some_and(|all| all.iter().all(is_harmless))
         });
+        // The list follows a start by a moment.
+        let status = self.operate("status");
+        assert_eq!(status["rows"][0]["recovery"], Value::Null, "{status}");
     }
 
     /// As `operate status` has them.

@@ -8,8 +8,7 @@ use super::super::funding::{find, undecided_accounts};
 use super::super::member_index::NamedAccount;
 use super::super::store::{entity, name_of, typed};
 use super::{Checked, Planner};
-use crate::Instrument;
-use crate::review::listed;
+use crate::{Instrument, listed};
 use admin::entity::status_of;
 use admin::properties::Property;
 use admin::reference::{Fees, Status};
@@ -31,8 +30,14 @@ impl Planner<'_> {
             return;
         }
         let rebuilds_venue = is_export && takes_opening_balances(self.engine);
-        let checks =
-            [Self::check_credit, Self::check_rates, Self::check_fees, Self::check_fee_plans];
+        let checks = [
+            Self::check_credit,
+            Self::check_rates,
+            Self::check_fees,
+            Self::check_fee_plans,
+            Self::check_zones,
+            Self::check_holidays,
+        ];
         for check in checks {
             match check(self, edits) {
                 Err(error) if rebuilds_venue => {
@@ -46,7 +51,7 @@ impl Planner<'_> {
     }
 
     /// The instruments that are not closed after the edits.
-    fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> {
+    pub(super) fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> {
         self.instruments.values().copied().filter(|it| it.status != Some(Status::Closed))
     }
 

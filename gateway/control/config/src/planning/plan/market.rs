@@ -41,16 +41,12 @@ impl Planner<'_> {
             self.push(&j::ApprovalExpirySet { hours, ..Message::ZERO })?;
         }
         if let Some(venue) = edit(Kind::Venue) {
-            self.plan_recovery(venue)?;
+            self.plan_new_defaults(venue)?;
         }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("auctions_wait_for_operator")) {
             let waits_for_operator =
                 boolean(settings.venue.auctions_wait_for_operator == Some(true)).into();
             self.push(&j::AuctionRulesDefine { waits_for_operator, ..Message::ZERO })?;
-        }
-        if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("auction_rebates")) {
-            let pays_rebates = boolean(settings.venue.auction_rebates != Some(false)).into();
-            self.push(&j::AuctionFeesDefine { pays_rebates, ..Message::ZERO })?;
         }
         if edit(Kind::Venue).is_some_and(|venue| venue.sets_field("bust_approval")) {
             let needs_approval = boolean(settings.venue.bust_approval == Some(true)).into();
@@ -79,13 +75,18 @@ impl Planner<'_> {
     }
 
     /// The defaults of these keys are not those of an engine, so a new venue logs them too.
-    fn plan_recovery(&mut self, edit: &Edit) -> Checked {
+    fn plan_new_defaults(&mut self, edit: &Edit) -> Checked {
         let is_new = edit.before.is_none();
         if edit.sets_field("outage_ms")
             || edit.sets_field("reopen_ms")
             || is_new && self.rules.has_recovery()
         {
             self.push(&self.settings.define_recovery())?;
+        }
+        if edit.sets_field("auction_rebates")
+            || is_new && self.rules.lets_auctions_withhold_rebates()
+        {
+            self.push(&self.settings.define_auction_fees())?;
         }
         let is_new_partition = is_new && self.settings.is_further_partition();
         if edit.sets_field("halt_without_first_partition")
@@ -108,7 +109,8 @@ impl Planner<'_> {
         }
         let tiers = &self.settings.fee_tier;
         if tiers.iter().any(|a| tiers.iter().any(|b| a.maker_ppm.saturating_add(b.taker_ppm) < 0)) {
-            self.effects
+            self.plan
+                .warnings
                 .push("a rebate exceeds a fee, so the venue can lose money on a trade".into());
         }
         let defines = self.settings.define_fees()?;
@@ -249,6 +251,17 @@ impl Planner<'_> {
         Ok(())
     }
 
+    /// The phase that the schedule has for an instrument which enters the market.
+    fn scheduled_phase(&self, table: &Instrument) -> Option<Phase> {
+        if self.store.file_digest.is_some() {
+            return self.scheduled.phase(Some(table));
+        }
+        // The first file of an earlier version's log describes a market that exists.
+        let is_new_venue = self.engine.instruments().is_empty();
+        let states_phase = self.stated.has(&Key::new(Kind::Instrument, &table.symbol), "phase");
+        if is_new_venue && !states_phase { self.scheduled.first_phase(table) } else { None }
+    }
+
     /// The phase in the definition of an active instrument.
     fn first_phase(&self, table: &Instrument) -> Phase {
         let own = table.phase.known();
@@ -256,13 +269,13 @@ impl Planner<'_> {
         let is_needed = |phase: &Phase| {
             !self.rules.derives_trading_state() || !self.scheduled.is_of_market(*phase)
         };
-        let scheduled = self.scheduled.phase(Some(table)).filter(is_needed);
+        let scheduled = self.scheduled_phase(table).filter(is_needed);
         scheduled.filter(|_| own == Phase::Continuous).unwrap_or(own)
     }
 
     /// A new instrument follows its own lines of the schedule before those of the market.
     fn plan_listing(&mut self, table: &Instrument, at: usize) -> Checked {
-        let scheduled = self.scheduled.phase(Some(table));
+        let scheduled = self.scheduled_phase(table);
         let Some(phase) = scheduled.filter(|_| table.phase.known() == Phase::Continuous) else {
             return Ok(());
         };
@@ -286,7 +299,7 @@ impl Planner<'_> {
         } else if is_active {
             let table = self.instruments[symbol];
             let own = table.phase.known();
-            let scheduled = self.scheduled.phase(Some(table));
+            let scheduled = self.scheduled_phase(table);
             let is_named =
                 own != Phase::Continuous && (edit.changes(&["phase"]) || scheduled.is_none());
             let wanted = scheduled.filter(|_| !is_named).unwrap_or(own);

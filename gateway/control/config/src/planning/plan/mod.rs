@@ -8,6 +8,7 @@
 //! `calendar.rs`, `deposits.rs`, `balances.rs`, `loosening.rs`, `partitions.rs`,
 //! `rebalancing.rs`, `session_account.rs` and `hazards.rs`.
 
+mod ambiguous_lines;
 mod balances;
 mod calendar;
 mod deposits;
@@ -35,7 +36,7 @@ use super::store::{
     BASELINE, Document, FILE_DIGEST, FILE_SYMBOLS, Store, document, firm_of, is_drop_copy,
     set_setting, stored, typed,
 };
-use crate::{Config, ConfigError, Instrument, TableIndex};
+use crate::{Config, ConfigError, Instrument, StatedKeys, TableIndex};
 use admin::audit::Note;
 use admin::entity::{FIRST_ORDERS_MAX, status_of};
 use admin::import::parts::PartResult;
@@ -99,6 +100,7 @@ impl Plan {
             is_trial,
             baseline,
             file_digest,
+            stated,
             file_symbols,
             balances,
             is_export,
@@ -106,6 +108,7 @@ impl Plan {
             now,
             ..
         } = draft;
+        let now = now.max(engine.now());
         let mut settings = store.settings(host);
         edits.iter().for_each(|edit| set_setting(&mut settings, &edit.key, &edit.after));
         let instruments = edits.iter().filter(|edit| edit.key.kind == Kind::Instrument);
@@ -119,11 +122,8 @@ impl Plan {
             place,
             is_dry_run,
             is_trial,
-            // The instruments of a first file begin as it says.
-            scheduled: match store.file_digest {
-                Some(_) => Scheduled::new(&settings, engine),
-                None => Scheduled::default(),
-            },
+            scheduled: Scheduled::at(&settings, engine, now),
+            stated,
             hosts_lack_customers,
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
@@ -138,7 +138,7 @@ impl Plan {
             asset_spellings: BTreeMap::new(),
             deposit_gates: BTreeMap::new(),
             balances: BTreeSet::new(),
-            now: now.max(engine.now()),
+            now,
             statuses: RefCell::default(),
             noted: 0,
             validator: Validator::new(engine),
@@ -246,6 +246,8 @@ struct Planner<'a> {
     is_dry_run: bool,
     is_trial: bool,
     scheduled: Scheduled<'a>,
+    /// Of a host's file.
+    stated: StatedKeys,
     hosts_lack_customers: bool,
     /// The rules that all hosts know.
     rules: Rules,
@@ -368,7 +370,7 @@ impl<'a> Planner<'a> {
             Kind::Account => self.plan_account(edit),
             Kind::Session => self.plan_session(edit),
             Kind::Fees => self.plan_fees(edit),
-            Kind::Schedule => self.plan_schedule(),
+            Kind::Schedule => self.plan_schedule(edit),
             Kind::ApiKey => self.plan_api_key(edit),
             Kind::AdminKey => self.plan_admin_key(edit),
             Kind::Venue | Kind::Limits | Kind::Hours => unreachable!("they are planned together"),
