@@ -245,7 +245,7 @@ fn an_auction_pays_a_rebate_only_if_the_venue_states_that() {
     let venue = start();
     done(&venue, "set fees tiers=[{maker_ppm=-100,taker_ppm=500}]");
     let mut client = venue.log_on("CLIENT1");
-    for (setting, fee) in [("", "12!"), ("true", "12=-0.01"), ("", "12!")] {
+    for (setting, is_paid) in [("", false), ("true", true), ("", false)] {
         done(&venue, &format!("set venue auction_rebates={setting}"));
         done(&venue, "phase BTC-USD opening-auction");
         for side in [1, 2] {
@@ -254,7 +254,8 @@ fn an_auction_pays_a_rebate_only_if_the_venue_states_that() {
             client.expect("35=8 150=0");
         }
         done(&venue, "phase BTC-USD continuous");
-        client.expect(&format!("35=8 150=F {fee}"));
-        client.expect(&format!("35=8 150=F {fee}"));
+        for _ in 0..2 {
+            assert_eq!(client.expect("35=8 150=F").has("12=-0.01"), is_paid, "{setting}");
+        }
     }
 }
