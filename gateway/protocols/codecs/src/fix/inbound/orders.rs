@@ -101,6 +101,9 @@ pub(super) fn replace_order(request: &Request<'_>, slot: &mut Slot) -> Result<()
     if order.conditions.has(Conditions::BY_AMOUNT) {
         details.objection = objection(tag::CASH_ORDER_QTY, FieldFault::Unsupported);
     }
+    if reader.get(TAG_CANCEL_RESTRICTIONS).is_some() {
+        details.objection = objection(TAG_CANCEL_RESTRICTIONS, FieldFault::Unsupported);
+    }
     if order.conditions.has(Conditions::TRAILING) {
         request.needs_extensions(tag::PEG_OFFSET_VALUE)?;
     }
