@@ -51,7 +51,7 @@ class Audits(unittest.TestCase):
             self.assertEqual(check(unknown, ORDER, OTHER_ORDER), ["doubled"])
 
     def test_rejected_and_unsent_orders_must_not_exist(self) -> None:
-        self.assertEqual(check(Outcome("order", "a", 0, status=400), ORDER), ["rejected, but executed"])
+        self.assertEqual(check(Outcome("order", "a", 0, status=400), ORDER), ["refused but executed"])
         self.assertEqual(check(Outcome("order", "b", 0), ORDER), ["recorded, but never sent"])
 
     def test_an_acknowledged_cancel_must_end_its_order(self) -> None:

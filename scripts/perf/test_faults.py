@@ -9,9 +9,20 @@ from collections.abc import Callable
 
 from .availability.audit import Evidence, RecordedOrder, find_violations
 from .availability.load import Outcome
+from .availability.mix import Mix
 from .faults import report
 from .faults.fix_client import FixOrder
-from .faults.pauses import Order, Pause, Sighting, Window, find_copy_waits, find_order_waits, measure_pause
+from .faults.pauses import (
+    Order,
+    Pause,
+    Sighting,
+    Window,
+    find_copy_waits,
+    find_order_waits,
+    measure_pause,
+    measure_slowdown,
+)
+from .faults.rest_client import RestClient
 from .faults.trial import Result
 
 # The fault is at 10 s. There is an order, or a command in the log, every 0.1 s.
@@ -95,11 +106,46 @@ class Pauses(unittest.TestCase):
         self.check(measure_pause(find_copy_waits(sightings, WINDOW), WINDOW), 20, has_recovered=False)
 
 
+class Slowdowns(unittest.TestCase):
+    def measure(self, serve: Service) -> Pause:
+        orders = [Order("a", due_s, serve(due_s)) for due_s in TIMES_S]
+        return measure_slowdown(find_order_waits(orders, WINDOW), WINDOW)
+
+    def test_orders_are_slow_until_the_last_slow_second(self) -> None:
+        self.assertEqual(self.measure(lambda due_s: due_s + 0.6 * (12 <= due_s < 15.3)), Pause(6, True))
+
+    def test_one_slow_order_is_no_slowdown(self) -> None:
+        self.assertEqual(self.measure(lambda due_s: due_s + 0.6 * (due_s == 20)), Pause(0, True))
+
+    def test_orders_that_stay_slow_or_fail_are_no_recovery(self) -> None:
+        self.assertEqual(self.measure(lambda due_s: due_s + 0.6), Pause(20, False))
+        self.assertEqual(self.measure(failing_until(NEVER)), Pause(20, False))
+
+
+class Requests(unittest.TestCase):
+    def test_only_the_benchmark_of_faults_uses_the_default_recv_window(self) -> None:
+        self.assertNotIn(b"recvWindow", RestClient(0, 100).generator.mix.create_next_request().message)
+        self.assertIn(b"recvWindow=60000", Mix().create_next_request().message)
+
+
 class Reports(unittest.TestCase):
+    def test_an_executed_order_with_any_4xx_is_counted_and_is_a_defect(self) -> None:
+        outcomes = [Outcome("order", str(status), 0, status=status) for status in (400, 408, 429, 503)]
+        evidence = Evidence([], {outcome.cl_ord_id: [RecordedOrder(1, "New")] for outcome in outcomes})
+        result = Result({}, [], outcomes, find_violations(outcomes, evidence))
+        counts = dict(zip(report.COUNTS, report.render_cells(result)[1:], strict=True))
+        self.assertEqual(counts["refused but executed"], "3")
+        self.assertEqual(report.list_defects(result), ["refused but executed: 3, such as 400, 408, 429"])
+
+    def test_orders_that_stay_slow_are_a_defect(self) -> None:
+        result = Result({}, [], [], {}, slowdowns={"FIX": Pause(5, True), "REST": Pause(44, False)})
+        self.assertEqual(report.describe_slowdowns(result)[0], "FIX orders are fast again after 5 s")
+        self.assertEqual(report.list_defects(result), ["REST orders are still slow after 40 s"])
+
     def test_failed_requests_are_counted_but_are_no_defect(self) -> None:
         rest = [Outcome(kind, "", 0, failure="503") for kind in ("order", "history")]
         result = Result({"REST": Pause(2.34, True)}, [FixOrder("f", 0).to_outcome()], rest, {})
-        self.assertEqual(report.render_cells(result), ["2.3", "2", "0", "0", "2"])
+        self.assertEqual(report.render_cells(result), ["2.3", "0.00", "2", "0", "0", "0", "2", "0"])
         self.assertEqual(report.list_defects(result), [])
 
     def test_no_recovery_is_never_shown_as_a_number(self) -> None:
@@ -112,5 +158,5 @@ class Reports(unittest.TestCase):
         order = RecordedOrder(1, "New")
         evidence = Evidence([], {"kept": [order], "doubled": [order, order]})
         result = Result({}, outcomes, [], find_violations(outcomes, evidence))
-        self.assertEqual(report.render_cells(result), ["0", "1", "1", "0"])
+        self.assertEqual(report.render_cells(result), ["0.00", "0", "1", "1", "0", "0", "0"])
         self.assertEqual(len(report.list_defects(result)), 2)

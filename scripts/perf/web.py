@@ -24,7 +24,8 @@ from .http_loop import Request, run_open_loop
 from .postgres import Postgres
 from .processes import Servers, allow_all_files, fail, wait_for
 
-ORDER = "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow=60000"
+RECV_WINDOW_MS_MAX = 60_000
+ORDER = f"symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow={RECV_WINDOW_MS_MAX}"
 ORDERS = 10_000
 # Orders are signed in advance, this many at a time.
 SIGNED_ORDERS = 2500
@@ -262,9 +263,18 @@ def instruments(bench: Bench, durability: str) -> str:
     return tables.table(["further instruments", "CPU µs per order"], rows)
 
 
-def signed(method: str, path: str, query: str, key: str = "CLIENT1", secret: str | None = None) -> bytes:
-    """By default with the key's secret in the demo."""
-    query += f"&recvWindow=60000&timestamp={time.time_ns() // 1000}"
+def signed(
+    method: str,
+    path: str,
+    query: str,
+    key: str = "CLIENT1",
+    secret: str | None = None,
+    recv_window_ms: int | None = RECV_WINDOW_MS_MAX,
+) -> bytes:
+    """By default with the key's secret in the demo. Without `recv_window_ms`, the web gateway's default applies."""
+    if recv_window_ms is not None:
+        query += f"&recvWindow={recv_window_ms}"
+    query += f"&timestamp={time.time_ns() // 1000}"
     signature = hmac.new((secret or key.lower()).encode(), query.encode(), "sha256").hexdigest()
     return f"{method} /api/v3/{path}?{query}&signature={signature} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
 

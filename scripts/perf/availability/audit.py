@@ -13,6 +13,7 @@ from ..processes import fail, run
 from .deployment import Deployment
 from .load import Outcome
 
+REFUSED_BUT_EXECUTED = "refused but executed"
 # `orders` has only the latest client order id, which a cancel replaces.
 ENTERED_ORDERS = """
     SELECT executions.cl_ord_id, orders.web_order_id, orders.status
@@ -78,4 +79,4 @@ def check_outcome(outcome: Outcome, evidence: Evidence) -> Iterator[str]:
         if not any(outcome.web_order_id in (None, order.web_order_id) for order in recorded):
             yield "lost from the records"
     elif recorded and outcome.status in range(400, 500):
-        yield "rejected, but executed"
+        yield REFUSED_BUT_EXECUTED

@@ -63,9 +63,9 @@ class Run:
 class Generator:
     """Each run continues the requests of the previous run, so no client order id repeats."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, mix: Mix | None = None) -> None:
         self.port = port
-        self.mix = Mix()
+        self.mix = mix or Mix()
         # The time of `time.monotonic` from which the times of the latest run count.
         self.start_s = time.monotonic()
         self.run = Run()

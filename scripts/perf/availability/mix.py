@@ -10,8 +10,11 @@ KEYS = [f"CLIENT{number}" for number in range(1, 9)]
 # Of every session and API key. The demo's secrets work neither between machines nor behind a proxy.
 SECRET = "only-for-this-measurement"
 SYMBOL = "symbol=BTCUSD"
+LIMIT_ORDER = f"{SYMBOL}&type=LIMIT&timeInForce=GTC&quantity=0.001"
 RESTING_PRICE, TRADING_PRICE = 40_000, 50_000
 RESTING_ORDERS = 100
+# Of all requests.
+HISTORY_SHARE = 0.1
 PUBLIC = {4: "depth?limit=20", 7: "trades?limit=100", 14: "klines?interval=1m", 17: "ticker/24hr?type=FULL"}
 
 
@@ -28,7 +31,8 @@ class Request:
 class Mix:
     """Cancels only acknowledged orders that cannot trade, so every request should get 200."""
 
-    def __init__(self) -> None:
+    def __init__(self, recv_window_ms: int | None = web.RECV_WINDOW_MS_MAX) -> None:
+        self.recv_window_ms = recv_window_ms
         self.resting: deque[Request] = deque()
         self.numbers = itertools.count()
 
@@ -42,18 +46,18 @@ class Mix:
         key = KEYS[(2 * turn + is_seller) % len(KEYS)]
         match step % 10:
             case 1 if len(self.resting) >= RESTING_ORDERS:
-                return cancel(self.resting.popleft())
+                return self.create_cancel(self.resting.popleft())
             case 0 | 1:
-                return order(number, key, "BUY", RESTING_PRICE)
+                return self.create_order(number, key, "BUY", RESTING_PRICE)
             case 2 | 5 | 8:
-                return order(number, key, "SELL" if is_seller else "BUY", TRADING_PRICE)
+                return self.create_order(number, key, "SELL" if is_seller else "BUY", TRADING_PRICE)
             case 3:
-                return Request("account", signed("GET", "account", "omitZeroBalances=false", key))
+                return Request("account", self.sign("GET", "account", "omitZeroBalances=false", key))
             case 6:
-                return Request("account", signed("GET", "openOrders", SYMBOL, key))
+                return Request("account", self.sign("GET", "openOrders", SYMBOL, key))
             case 9:
                 path = "allOrders" if is_seller else "myTrades"
-                return Request("history", signed("GET", path, f"{SYMBOL}&limit=500", key))
+                return Request("history", self.sign("GET", path, f"{SYMBOL}&limit=500", key))
             case _:
                 return Request("public", f"GET /api/v3/{PUBLIC[step]}&{SYMBOL} HTTP/1.1\r\n\r\n".encode())
 
@@ -61,17 +65,14 @@ class Mix:
         if request.rests:
             self.resting.append(request)
 
+    def create_order(self, number: int, key: str, side: str, price: int) -> Request:
+        cl_ord_id = f"o{number}"
+        query = f"{LIMIT_ORDER}&side={side}&price={price}&newClientOrderId={cl_ord_id}"
+        return Request("order", self.sign("POST", "order", query, key), key, cl_ord_id, rests=price == RESTING_PRICE)
 
-def signed(method: str, path: str, query: str, key: str) -> bytes:
-    return web.signed(method, path, query, key, SECRET)
+    def create_cancel(self, resting: Request) -> Request:
+        message = self.sign("DELETE", "order", f"{SYMBOL}&origClientOrderId={resting.cl_ord_id}", resting.key)
+        return Request("cancel", message, resting.key, resting.cl_ord_id)
 
-
-def order(number: int, key: str, side: str, price: int) -> Request:
-    cl_ord_id = f"o{number}"
-    query = f"{SYMBOL}&type=LIMIT&timeInForce=GTC&quantity=0.001&side={side}&price={price}&newClientOrderId={cl_ord_id}"
-    return Request("order", signed("POST", "order", query, key), key, cl_ord_id, rests=price == RESTING_PRICE)
-
-
-def cancel(resting: Request) -> Request:
-    message = signed("DELETE", "order", f"{SYMBOL}&origClientOrderId={resting.cl_ord_id}", resting.key)
-    return Request("cancel", message, resting.key, resting.cl_ord_id)
+    def sign(self, method: str, path: str, query: str, key: str) -> bytes:
+        return web.signed(method, path, query, key, SECRET, self.recv_window_ms)

@@ -1,10 +1,12 @@
-"""Fails one machine of a whole deployment in each row, and measures how long each kind of client pauses.
+"""Injects one fault into a whole deployment in each row, and measures how long each kind of client pauses.
 
 The deployment is that of `availability`, with a network namespace for each host and web gateway. Prints a Markdown
-table after about five minutes. The exit status is 1 if an order is lost or doubled, or a client does not recover.
+table after about nine minutes. The exit status is 1 if an order is lost, doubled, or refused but executed, if a
+client does not recover, or if a healthy host exits.
 
-Needs root, loop devices, and the Debian packages haproxy, pgbouncer, postgresql, iproute2 and e2fsprogs; without them,
-the exit status is 75. Writes to $TMPDIR. docs/performance-services.md has the method.
+Needs root, loop devices, the Debian packages haproxy, pgbouncer, postgresql, iproute2, nftables and e2fsprogs, and for
+the slow disk the cgroup controller `io` or `blkio`; without them, the exit status is 75. Writes to $TMPDIR.
+docs/performance-services.md has the method.
 """
 
 import argparse
@@ -28,7 +30,7 @@ ROW_ESTIMATE_S = 20
 
 def main() -> None:
     args = parse_arguments()
-    if obstacle := find_obstacle():
+    if obstacle := find_obstacle(throttles_disk=any(ROWS[name].throttles_disk for name in args.only)):
         warn(f"cannot run here: {obstacle}")
         sys.exit(os.EX_TEMPFAIL)
     if is_in_memory(Path(tempfile.gettempdir())):
@@ -42,13 +44,16 @@ def main() -> None:
         isolate_mounts()
         for name in args.only:
             row = ROWS[name]
-            with timed_progress(name, ROW_ESTIMATE_S):
+            with timed_progress(name, ROW_ESTIMATE_S + (row.duration_s or 0)):
                 results[row.title] = run_row(row, Settings(bench.programs, args.rate, args.log))
             print_details(name, results[row.title])
 
     machine = f"{bench.cores} cores ({read_cpu_name()})"
     print(f"The longest pause in seconds, at {args.rate} REST requests a second on {machine}:\n")
     print(report.render_table(results), flush=True)
+    for title, result in results.items():
+        if result.slowdowns:
+            print(f"\n{title}: {'; '.join(report.describe_slowdowns(result))}.", flush=True)
     defects = [f"{title}: {defect}" for title, result in results.items() for defect in report.list_defects(result)]
     for defect in defects:
         warn(defect)
@@ -58,8 +63,8 @@ def main() -> None:
 def print_details(name: str, result: Result) -> None:
     """At once, so that a run that ends early keeps its rows."""
     print(f"{name}: {' | '.join(report.render_cells(result))}", file=sys.stderr)
-    for cause in report.list_failure_causes(result):
-        print(f"  {cause}", file=sys.stderr)
+    for line in report.describe_slowdowns(result) + report.list_failure_causes(result):
+        print(f"  {line}", file=sys.stderr)
 
 
 def parse_arguments() -> argparse.Namespace:

@@ -6,7 +6,7 @@ from contextlib import ExitStack
 
 from ..availability.deployment import Deployment
 from .fix_client import FixClient
-from .pauses import Pause, Window, find_copy_waits, find_order_waits, measure_pause
+from .pauses import Pause, Window, find_copy_waits, find_order_waits, measure_pause, measure_slowdown
 from .rest_client import RestClient
 from .watchers import FeedWatcher, RecordsWatcher
 
@@ -34,6 +34,10 @@ class Clients:
             "records": find_copy_waits(self.records.sightings, window),
         }
         return {client: measure_pause(waits[client], window) for client in waits}
+
+    def measure_slowdowns(self, window: Window) -> dict[str, Pause]:
+        orders = {"FIX": self.fix.list_orders(), "REST": self.rest.list_orders()}
+        return {client: measure_slowdown(find_order_waits(orders[client], window), window) for client in orders}
 
     def raise_errors(self) -> None:
         for trader in self.traders:

@@ -68,6 +68,18 @@ class Namespaces:
         run_batch("ip", f"link set {bridge_port(machine)} master {BRIDGE}")
         run_batch("tc", f"qdisc replace dev {bridge_port(machine)} root pfifo")
 
+    @contextmanager
+    def dropping(self, machine: str, *matches: str) -> Iterator[None]:
+        """The machine drops each arriving packet that one of these nftables expressions matches."""
+        rules = "".join(f"{match} drop; " for match in matches)
+        with self.enter(machine):
+            run(["nft", f"table ip fault {{ chain input {{ type filter hook input priority 0; {rules}}}; }}"])
+        try:
+            yield
+        finally:
+            with self.enter(machine):
+                run(["nft", "delete table ip fault"])
+
     def add_machine(self, machine: str) -> None:
         with self.enter(SERVICES):
             call_libc("unshare", CLONE_NEWNET)

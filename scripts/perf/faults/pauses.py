@@ -5,12 +5,15 @@ that never ends cannot look short.
 """
 
 import math
+import statistics
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 # A client has recovered once no wait has been this long for SETTLE_S.
 DISTURBED_WAIT_S = 1.0
 SETTLE_S = 4.0
+# Orders are slow during a second if the median of its waits reaches this.
+SLOW_WAIT_S = 0.2
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,3 +102,18 @@ def measure_pause(waits: Iterable[Wait], window: Window) -> Pause:
     )
     longest_s = max(wait.duration_s for wait in after_fault)
     return Pause(longest_s, has_recovered=window.end_s - disturbed_until_s >= SETTLE_S)
+
+
+def measure_slowdown(waits: Iterable[Wait], window: Window) -> Pause:
+    """From the fault to the end of the last whole second with slow orders. A wait counts in each second of its span."""
+    durations_s: list[list[float]] = [[] for _ in range(int(window.end_s - window.start_s))]
+    for wait in waits:
+        first = max(math.floor(wait.start_s - window.start_s), 0)
+        last = min(math.floor(wait.end_s - window.start_s), len(durations_s) - 1)
+        for second in range(first, last + 1):
+            durations_s[second].append(wait.duration_s)
+    slow_until_s = 0
+    for second, durations in enumerate(durations_s):
+        if not durations or statistics.median(durations) >= SLOW_WAIT_S:
+            slow_until_s = second + 1
+    return Pause(slow_until_s, has_recovered=len(durations_s) - slow_until_s >= SETTLE_S)

@@ -7,11 +7,14 @@ from pathlib import Path
 
 from scripts.rig.postgres import installed_programs
 
+from .throttle import find_controller
+
 # The Debian package of each program.
 PACKAGES = {
     "ip": "iproute2",
     "tc": "iproute2",
     "ss": "iproute2",
+    "nft": "nftables",
     "mkfs.ext4": "e2fsprogs",
     "mount": "mount",
     "fsfreeze": "util-linux",
@@ -21,7 +24,7 @@ PACKAGES = {
 }
 
 
-def find_obstacle() -> str | None:
+def find_obstacle(*, throttles_disk: bool) -> str | None:
     if os.geteuid() != 0:
         return "network namespaces, loop devices and fsfreeze need root"
     missing = {package for program, package in PACKAGES.items() if shutil.which(program) is None}
@@ -34,4 +37,6 @@ def find_obstacle() -> str | None:
         return f"root may not create namespaces here ({probe.stderr.strip()})"
     if not Path("/dev/loop-control").exists():
         return "there are no loop devices here"
+    if throttles_disk and not find_controller():
+        return "a slow disk needs the cgroup controller `io` or `blkio`; select the other rows with --only"
     return None

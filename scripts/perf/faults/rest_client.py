@@ -12,8 +12,10 @@ SECONDS_MAX = 3600
 
 
 class RestClient:
+    """With the default `recvWindow`, so a request can expire while haproxy repeats it."""
+
     def __init__(self, port: int, rate: int) -> None:
-        self.generator = Generator(port)
+        self.generator = Generator(port, Mix(recv_window_ms=None))
         self.rate = rate
         # The API key of each request so far, which its outcome lacks.
         self.keys: list[str] = []

@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from enum import Enum, auto
 
 from ..availability.deployment import HOST_NAMES, Server
@@ -11,6 +11,8 @@ from .testbed import Testbed
 FIRST_HOST, SECOND_HOST, THIRD_HOST = HOST_NAMES
 # From switching a host off to the hand-over.
 HAND_OVER_DELAY_S = 2
+SLOW_DISK_WRITES_PER_S = 3
+PACKET_LOSS_PERCENT = 20
 
 
 class Victim(Enum):
@@ -27,6 +29,13 @@ class Row:
     title: str
     victim: Victim
     inject: Callable[[Testbed, Server], None]
+    _: KW_ONLY
+    # Only for a fault that no deployment can mask. Any other fault lasts until the row ends.
+    duration_s: float | None = None
+    # Such a row also measures the time until orders are fast again.
+    throttles_disk: bool = False
+    # Replaces the web gateways' default. The fault then waits until the history comes from the database.
+    history_orders: int | None = None
 
     @property
     def leader(self) -> str:
@@ -49,12 +58,30 @@ def hand_over_while_a_host_is_off(testbed: Testbed, leader: Server) -> None:
     testbed.hand_over(leader, THIRD_HOST)
 
 
+def stall_quorum(testbed: Testbed, leader: Server) -> None:
+    testbed.kill(testbed.find_host(THIRD_HOST))
+    testbed.freeze_disk(testbed.find_host(SECOND_HOST))
+
+
+def throttle_disk(testbed: Testbed, leader: Server) -> None:
+    testbed.throttle_disk(leader, SLOW_DISK_WRITES_PER_S)
+
+
+def lose_packets(testbed: Testbed, leader: Server) -> None:
+    testbed.lose_packets_between_hosts(PACKET_LOSS_PERCENT)
+
+
+def lose_database(testbed: Testbed, leader: Server) -> None:
+    testbed.cut_database()
+
+
 ROWS = {
     "none": Row("No fault", Victim.LEADER, do_nothing),
     "leader-kill": Row("Leader: killed", Victim.LEADER, Testbed.kill),
     "leader-pause": Row("Leader: process paused", Victim.LEADER, Testbed.pause),
     "leader-cut": Row("Leader: network cut", Victim.LEADER, Testbed.cut_network),
     "leader-freeze": Row("Leader: disk frozen", Victim.LEADER, Testbed.freeze_disk),
+    "leader-slow-disk": Row("Leader: slow disk", Victim.LEADER, throttle_disk, throttles_disk=True),
     "follower-kill": Row("Followed follower: killed", Victim.FOLLOWER, Testbed.kill),
     "follower-pause": Row("Followed follower: process paused", Victim.FOLLOWER, Testbed.pause),
     "follower-cut": Row("Followed follower: network cut", Victim.FOLLOWER, Testbed.cut_network),
@@ -64,4 +91,7 @@ ROWS = {
     "gateway-pause": Row("Web gateway: process paused", Victim.GATEWAY, Testbed.pause),
     "gateway-cut": Row("Web gateway: network cut", Victim.GATEWAY, Testbed.cut_network),
     "hand-over": Row("Hand-over while one host is off", Victim.LEADER, hand_over_while_a_host_is_off),
+    "quorum-stall": Row("Quorum stalled for 8 s", Victim.LEADER, stall_quorum, duration_s=8),
+    "packet-loss": Row("20 % packet loss for 40 s", Victim.LEADER, lose_packets, duration_s=40),
+    "postgres-cut": Row("PostgreSQL lost for 20 s", Victim.LEADER, lose_database, duration_s=20, history_orders=100),
 }

@@ -1,5 +1,6 @@
 """The deployment on machines that can fail one by one."""
 
+import re
 import signal
 import time
 from contextlib import ExitStack
@@ -7,25 +8,29 @@ from pathlib import Path
 
 from ..availability.deployment import GATEWAY_NAMES, HOST_NAMES, Deployment, Server, wait_until_ready
 from ..availability.machines import SERVICES
-from ..processes import Servers, run
+from ..processes import Servers, fail, run
 from .disk import Disk
 from .followed import find_followed_host
 from .namespaces import Namespaces
+from .throttle import throttled
 
 # The link of a slow follower, for each REST request. Replication needs about 280 bytes without headers.
 NARROW_LINK_BYTES_PER_REQUEST = 100
 # After a repair, for a web gateway to send the orders that it had accepted before its fault.
 LATE_ORDERS_S = 1
+# A host logs this line when it has won an election.
+ELECTED = re.compile(r"cluster: Leader in term (\d+)")
+WATCHER_PORT = "SELECT client_port FROM pg_stat_activity WHERE application_name = 'psql' AND pid <> pg_backend_pid()"
 
 
 class Testbed:
     """A host with a fault leaves `deployment.hosts`, so the audit reads only the journals of the others."""
 
-    def __init__(self, servers: Servers, programs: Path, founder: str, rate: int) -> None:
+    def __init__(self, servers: Servers, programs: Path, founder: str, rate: int, history_orders: int | None) -> None:
         self.rate = rate
         self.network = Namespaces(servers, [*HOST_NAMES, *GATEWAY_NAMES])
         self.disks = {name: Disk(servers, servers.directory / name) for name in HOST_NAMES}
-        self.deployment = Deployment(servers, programs, machines=self.network, founder=founder)
+        self.deployment = Deployment(servers, programs, history_orders, machines=self.network, founder=founder)
         # It ends before the servers are stopped, because a process on a frozen disk cannot end.
         self.repairs = servers.enter_context(ExitStack())
 
@@ -38,6 +43,13 @@ class Testbed:
         followed = {it.name: find_followed_host(deployment, it, it.name) for it in deployment.gateways}
         followed[deployment.recorder.name] = find_followed_host(deployment, deployment.recorder, SERVICES)
         return followed
+
+    def count_leaders(self) -> int:
+        """The terms that have had a leader so far."""
+        terms = set(ELECTED.findall(self.deployment.servers.output()))
+        if not terms:
+            fail("no host has logged its election", "adapt ELECTED to the hosts' log, or unset RUST_LOG")
+        return len(terms)
 
     def kill(self, victim: Server) -> None:
         victim.process.send_signal(signal.SIGKILL)
@@ -59,6 +71,24 @@ class Testbed:
         self.repairs.enter_context(self.disks[victim.name].frozen())
         self.exclude_host(victim)
 
+    def throttle_disk(self, victim: Server, writes_per_s: int) -> None:
+        self.repairs.enter_context(throttled(victim.process.pid, self.disks[victim.name].directory, writes_per_s))
+        self.exclude_host(victim)
+
+    def lose_packets_between_hosts(self, percent: int) -> None:
+        for receiver in HOST_NAMES:
+            senders = ", ".join(self.network.address(name) for name in HOST_NAMES if name != receiver)
+            match = f"ip saddr {{ {senders} }} numgen random mod 100 < {percent}"
+            self.repairs.enter_context(self.network.dropping(receiver, match))
+
+    def cut_database(self) -> None:
+        """The watcher of the records keeps its connection, or its retransmission timeout would count as a pause."""
+        postgres = self.deployment.postgres
+        spared = ", ".join(postgres.execute(WATCHER_PORT))
+        requests = f"tcp dport {postgres.port} tcp sport != {{ {spared} }}"
+        responses = f"tcp sport {postgres.port} tcp dport != {{ {spared} }}"
+        self.repairs.enter_context(self.network.dropping(SERVICES, f"iif lo {requests}", f"iif lo {responses}"))
+
     def narrow_link(self, victim: Server) -> None:
         others = [name for name in HOST_NAMES if name != victim.name]
         self.repairs.callback(self.network.repair_link, victim.name)
@@ -73,12 +103,23 @@ class Testbed:
     def hand_over(self, leader: Server, successor: str) -> None:
         run(self.deployment.operate_command(leader.name, "cluster", "hand-over", successor))
 
-    def repair(self) -> None:
-        """Ends all faults but kills. A web gateway then continues with its old requests, which must double nothing."""
+    def end_faults(self) -> None:
+        """All but kills."""
         self.repairs.close()
+
+    def repair(self) -> None:
+        """A web gateway then continues with its old requests, which must double nothing."""
+        self.end_faults()
         for gateway in self.deployment.gateways:
             wait_until_ready(gateway)
         time.sleep(LATE_ORDERS_S)
+
+    def exclude_exited_hosts(self) -> list[str]:
+        """Returns their names. Nothing restarts such a host, so its journal ends early."""
+        exited = [host for host in self.deployment.hosts if host.process.describe_exit()]
+        for host in exited:
+            self.exclude_host(host)
+        return [host.name for host in exited]
 
     def exclude_host(self, victim: Server) -> None:
         if victim in self.deployment.hosts:

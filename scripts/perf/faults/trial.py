@@ -2,12 +2,13 @@
 
 import time
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TextIO
 
 from ..availability import audit
 from ..availability.load import Outcome
+from ..availability.mix import HISTORY_SHARE
 from ..processes import Servers, fail, warn
 from .clients import Clients
 from .pauses import DISTURBED_WAIT_S, SETTLE_S, Pause, Window
@@ -18,7 +19,10 @@ ATTEMPTS = 3
 # Both are counted from the start of the clients.
 WARM_UP_S_MIN = 3
 WARM_UP_S_MAX = 20
-# After the fault. Some faults, such as a narrow link, take seconds to show.
+# Until the API keys have more finished orders than the web gateways keep in memory.
+HISTORY_WARM_UP_S_MAX = 90
+# After the fault has begun, or after its end if it has a duration.
+# Some faults, such as a narrow link, take seconds to show.
 OBSERVATION_S_MIN = 7
 RECOVERY_S_MAX = 40
 # A check reads all orders so far, and delays the clients meanwhile.
@@ -39,6 +43,10 @@ class Result:
     rest_outcomes: list[Outcome]
     # The client order ids for each kind of violation.
     violations: dict[str, list[str]]
+    new_leaders: int = 0
+    # The time until each client's orders are fast again. Only with a slow disk.
+    slowdowns: dict[str, Pause] = field(default_factory=dict)
+    exited_hosts: list[str] = field(default_factory=list)
 
 
 class NotSteady(Exception):
@@ -51,7 +59,8 @@ def run_row(row: Row, settings: Settings) -> Result:
         with Servers() as servers:
             servers.callback(save_log, row, servers, settings.log)
             try:
-                return run_trial(row, Testbed(servers, settings.programs, row.leader, settings.rate))
+                testbed = Testbed(servers, settings.programs, row.leader, settings.rate, row.history_orders)
+                return run_trial(row, testbed)
             except NotSteady as obstacle:
                 warn(f"{row.title}: before the fault, {obstacle}")
     fail(f"{ATTEMPTS} deployments were not steady without a fault", "use an idle machine, or lower --rate")
@@ -60,20 +69,44 @@ def run_row(row: Row, settings: Settings) -> Result:
 def run_trial(row: Row, testbed: Testbed) -> Result:
     with ExitStack() as stack:
         clients = Clients(stack, testbed.deployment, testbed.rate)
+        if row.history_orders is not None:
+            wait_for_database_queries(testbed)
         warm_up(clients)
         check_roles(row, testbed)
         victim = row.find_victim(testbed)
+        leaders_before = testbed.count_leaders()
         fault_s = time.monotonic()
         row.inject(testbed, victim)
-        pauses = wait_for_recovery(clients, fault_s)
-    clients.raise_errors()
+        if row.duration_s is None:
+            window = wait_for_recovery(row, clients, fault_s)
+            new_leaders = testbed.count_leaders() - leaders_before
+        else:
+            time.sleep(row.duration_s)
+            new_leaders = testbed.count_leaders() - leaders_before
+            testbed.end_faults()
+            window = wait_for_recovery(row, clients, fault_s)
+    pauses = clients.measure_pauses(window)
+    slowdowns = clients.measure_slowdowns(window) if row.throttles_disk else {}
 
     testbed.repair()
     fix_outcomes = clients.fix.list_outcomes()
     rest_outcomes = clients.rest.list_outcomes()
+    exited_hosts = testbed.exclude_exited_hosts()
     evidence = audit.collect_evidence(testbed.deployment)
     violations = audit.find_violations(fix_outcomes + rest_outcomes, evidence)
-    return Result(pauses, fix_outcomes, rest_outcomes, violations)
+    return Result(pauses, fix_outcomes, rest_outcomes, violations, new_leaders, slowdowns, exited_hosts)
+
+
+def wait_for_database_queries(testbed: Testbed) -> None:
+    """Until the database has had a query for at least every second history request of a check interval."""
+    queries_min = testbed.rate * HISTORY_SHARE * CHECK_INTERVAL_S / 2
+    deadline_s = time.monotonic() + HISTORY_WARM_UP_S_MAX
+    while time.monotonic() < deadline_s:
+        before = testbed.deployment.count_pooled_queries()
+        time.sleep(CHECK_INTERVAL_S)
+        if testbed.deployment.count_pooled_queries() - before >= queries_min:
+            return
+    raise NotSteady("the history does not come from the database")
 
 
 def warm_up(clients: Clients) -> None:
@@ -99,15 +132,17 @@ def check_roles(row: Row, testbed: Testbed) -> None:
             raise NotSteady(f"{consumer} follows {host or 'no host'} instead of {FIRST_HOST}")
 
 
-def wait_for_recovery(clients: Clients, fault_s: float) -> dict[str, Pause]:
-    """The fault lasts throughout."""
-    deadline_s = fault_s + RECOVERY_S_MAX + SETTLE_S
+def wait_for_recovery(row: Row, clients: Clients, fault_s: float) -> Window:
+    """Returns the time from the fault until all clients have recovered, or until the deadline."""
+    deadline_s = fault_s + (row.duration_s or 0) + RECOVERY_S_MAX + SETTLE_S
     time.sleep(OBSERVATION_S_MIN)
     while True:
         window = Window(fault_s, min(time.monotonic(), deadline_s))
-        pauses = clients.measure_pauses(window)
-        if window.end_s == deadline_s or all(pause.has_recovered for pause in pauses.values()):
-            return pauses
+        pauses = list(clients.measure_pauses(window).values())
+        if row.throttles_disk:
+            pauses += clients.measure_slowdowns(window).values()
+        if window.end_s == deadline_s or all(pause.has_recovered for pause in pauses):
+            return window
         time.sleep(CHECK_INTERVAL_S)
 
 
