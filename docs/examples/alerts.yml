@@ -209,6 +209,20 @@ groups:
             {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
             {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
           remedy: "Check that it has a core. If the log names a batch, keep a copy of the data directory and report it."
+      - alert: ThreadStalled
+        expr: >-
+          count without (kind, severity, subject) (portcullis_problem{kind="ThreadStalled"})
+        labels: { severity: page }
+        annotations:
+          summary: >-
+            A thread that serves clients, such as that of TLS handshakes, has not turned for 10 s.
+            {{- with $labels.instance }} Instance: {{ . }}.{{ end }}
+            {{- with $labels.partition }} Partition: {{ . }}.{{ end }}
+            {{- with printf "count by (subject) (portcullis_problem{kind='ThreadStalled',subject!='',job=%q,instance=%q,partition=%q})"
+            $labels.job $labels.instance $labels.partition | query | sortByLabel "subject" }} Affected: {{ range $i, $it := . }}
+            {{- if lt $i 10 }}{{ if $i }}, {{ end }}{{ $it.Labels.subject }}{{ end }}{{ end }}
+            {{- if gt (len .) 10 }}, … ({{ len . }} in all){{ end }}.{{ end }}
+          remedy: "Check the disk and the load of the host. If it lasts, restart the host and report the thread's name."
       - alert: RequestsWait
         expr: >-
           count without (kind, severity, subject) (portcullis_problem{kind="RequestsWait"})

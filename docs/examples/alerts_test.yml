@@ -353,6 +353,7 @@ tests:
       - { series: 'portcullis_problem{job="j",instance="a",partition="CapacityNearlyFull",kind="CapacityNearlyFull",severity="warning",subject="capacity 1"}', values: 1x2 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="JournalStalled",kind="JournalStalled",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="EngineStalled",kind="EngineStalled",severity="page",subject="x"}', values: 1x1 stale }
+      - { series: 'portcullis_problem{job="j",instance="a",partition="ThreadStalled",kind="ThreadStalled",severity="page",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="RequestsWait",kind="RequestsWait",severity="warning",subject="x"}', values: 1x1 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="ShadowEngineBehind",kind="ShadowEngineBehind",severity="page",subject="x"}', values: 1x4 stale }
       - { series: 'portcullis_problem{job="j",instance="a",partition="DiskLow",kind="DiskLow",severity="page",subject="x"}', values: 1x1 stale }
@@ -439,6 +440,9 @@ tests:
       - { expr: 'ALERTS{alertstate="firing",partition="EngineStalled"}', eval_time: 1m,
           exp_samples: [{ labels: 'ALERTS{alertname="EngineStalled",job="j",instance="a",partition="EngineStalled",severity="page",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="EngineStalled"}', eval_time: 2m }
+      - { expr: 'ALERTS{alertstate="firing",partition="ThreadStalled"}', eval_time: 1m,
+          exp_samples: [{ labels: 'ALERTS{alertname="ThreadStalled",job="j",instance="a",partition="ThreadStalled",severity="page",alertstate="firing"}', value: 1 }] }
+      - { expr: 'ALERTS{alertstate="firing",partition="ThreadStalled"}', eval_time: 2m }
       - { expr: 'ALERTS{alertstate="firing",partition="RequestsWait"}', eval_time: 1m,
           exp_samples: [{ labels: 'ALERTS{alertname="RequestsWait",job="j",instance="a",partition="RequestsWait",severity="warning",alertstate="firing"}', value: 1 }] }
       - { expr: 'ALERTS{alertstate="firing",partition="RequestsWait"}', eval_time: 2m }

@@ -34,7 +34,7 @@
 //! | `admin job` | One thread per job of that service: hashing passwords, reading a file, calling another host. |
 //! | `health` | Serves HTTP on `host.ready`. Responds to `/ready` and `/live` from atomics, and passes scrapes to `metrics`. |
 //! | `metrics` | Builds the response to a Prometheus scrape, which may wait for the shadow engine. |
-//! | `watchdog` | Fails `/ready` if the engine stalls, and notifies the systemd watchdog while all hot threads turn. |
+//! | `watchdog` | Fails `/ready` if the engine or a thread with a `Pulse` stalls, and notifies the systemd watchdog while all turn. |
 //! | `hang detector` | Logs the sequence number of a batch that the engine does not finish. |
 //! | `traces` | Exports sampled traces over OTLP. |
 

@@ -17,6 +17,7 @@ DELAYS_S: dict[str, int | None] = {
     "CapacityNearlyFull": 60,
     "JournalStalled": None,  # The alarm JournalStalled.
     "EngineStalled": None,  # The alarm EngineStalled.
+    "ThreadStalled": 0,
     "RequestsWait": 0,
     "ShadowEngineBehind": 180,
     "DiskLow": None,  # The alarm DiskLow.

@@ -134,6 +134,11 @@ kinds! {
         meaning "The engine's thread does not turn.",
         remedy "Check that it has a core. If the log names a batch, keep a copy of the data \
             directory and report it.";
+    ThreadStalled: Page, EachProcess after 0, [],
+        meaning "A thread that serves clients, such as that of TLS handshakes, has not turned for \
+            10 s.",
+        remedy "Check the disk and the load of the host. If it lasts, restart the host and report \
+            the thread's name.";
     RequestsWait: Warning, EachProcess after 0, [],
         meaning "For 2 s or more, requests have waited over 50 ms to be decoded, and not for their \
             session's rate limit.",

@@ -14,6 +14,7 @@ use std::sync::mpsc::{Receiver, Sender, SyncSender};
 use std::time::Duration;
 use sys::tcp::encrypted::SharedKey;
 use sys::threads::clock::monotonic_ns;
+use sys::threads::pulse::Pulse;
 use sys::threads::thread::spawn;
 use sys::{Doorbell, Sleeper};
 
@@ -64,7 +65,9 @@ impl Driver {
         let mut service = Service::new(&mut self.catalog.lock());
         service.lengthen_timeouts(sys::timeouts::timeout_slack());
         let mut callers: HashMap<Ticket, SyncSender<Reply>> = HashMap::new();
+        let pulse = Pulse::start();
         loop {
+            pulse.beat();
             // Read before the turn, which then sees every response from before the stop.
             let is_stopping = stop.load(Ordering::Acquire);
             for input in self.inputs.try_iter() {

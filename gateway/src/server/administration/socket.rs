@@ -12,6 +12,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use sys::local::LocalListener;
+use sys::threads::pulse::Pulse;
 use sys::threads::thread::spawn;
 use sys::timeouts::with_slack;
 
@@ -33,7 +34,9 @@ pub(crate) fn serve(
     respond: impl Fn(&str) -> Value + Send + Sync + 'static,
 ) {
     let respond = Arc::new(respond);
+    let pulse = Pulse::start();
     while !stop.load(Ordering::Acquire) {
+        pulse.beat();
         listener.wait(POLL_INTERVAL);
         let has_room = Arc::strong_count(&respond) <= CONNECTIONS_MAX;
         let Some(mut stream) =

@@ -52,6 +52,8 @@ pub(crate) struct Known {
     pub(crate) disk: Mutex<Option<DiskSpace>>,
     /// Set by `watchdog.rs`.
     pub(crate) is_engine_stalled: AtomicBool,
+    /// A thread off the order path that serves clients does not turn.
+    pub(crate) is_thread_stalled: AtomicBool,
     /// Clients may log on.
     pub(crate) venue: OnceLock<Metrics>,
 }

@@ -74,6 +74,7 @@ impl Readiness {
             _ if is_set(&self.stop) => Some("stopping"),
             (_, Some(cluster)) if is_set(&cluster.has_lost_lead) => Some("leadership lost"),
             _ if is_set(&self.known.is_engine_stalled) => Some("engine stalled"),
+            _ if is_set(&self.known.is_thread_stalled) => Some("thread stalled"),
             _ if net::stream::xdp::status::xdp_outage().is_some() => Some("order interface down"),
             (Some(venue), _) => venue.health.is_stalled().then_some("journal stalled"),
             (None, Some(_)) => Some("not the leader"),
@@ -98,6 +99,7 @@ mod tests {
         let cluster = readiness.known.cluster.get_or_init(Arc::default);
         check("not the leader");
         for (flag, reason) in [
+            (&readiness.known.is_thread_stalled, "thread stalled"),
             (&readiness.known.is_engine_stalled, "engine stalled"),
             (&cluster.has_lost_lead, "leadership lost"),
             (&*readiness.stop, "stopping"),

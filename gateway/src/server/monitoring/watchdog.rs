@@ -1,19 +1,24 @@
-//! Checks on its own thread that the hot threads still turn.
+//! Checks on its own thread that the hot threads, and all others that serve clients, still turn.
 //!
-//! A stalled engine fails `/ready`. systemd is notified while all hot threads turn, and restarts the
+//! A stalled thread fails `/ready`. systemd is notified while all threads turn, and restarts the
 //! service after `WatchdogSec=` without a notification.
 
 use crate::server::monitoring::metrics::Known;
 use acceptors::back_pressure::Health;
+use problems::ProblemKind;
 use sd_notify::NotifyState;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use sys::threads::pulse::silent_threads;
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(50);
 /// An idle engine sleeps between turns, so a shorter silence is no stall, whatever `stall_ms` is.
 const STALL_MIN: Duration = Duration::from_millis(100);
+/// A thread off the order path is stalled after this time, since it may wait for a core or the disk.
+const COLD_STALL: Duration = Duration::from_secs(10);
 
 /// Watches until `ends` is set. The engine is stalled when it has not turned for `stall`.
 pub(crate) fn start(
@@ -26,11 +31,15 @@ pub(crate) fn start(
     spawn("watchdog", move || {
         let mut turns = Turns::default();
         let mut next_notification = Instant::now();
+        let cold_samples = with_slack(COLD_STALL).div_duration_f32(SAMPLE_INTERVAL) as u32;
         while !ends.load(Ordering::Acquire) {
             let now = Instant::now();
             let silences = turns.silences(&health, now);
             known.is_engine_stalled.store(silences[0] > stall.max(STALL_MIN), Ordering::Release);
+            let stalled = silent_threads(cold_samples);
+            report_stalled(&stalled, &known);
             if let Some(timeout) = timeout
+                && stalled.is_empty()
                 && now >= next_notification
                 && silences.iter().all(|silence| *silence < timeout / 2)
             {
@@ -41,6 +50,17 @@ pub(crate) fn start(
             std::thread::sleep(SAMPLE_INTERVAL);
         }
     });
+}
+
+fn report_stalled(threads: &[String], known: &Known) {
+    let is_stalled = !threads.is_empty();
+    let was_stalled = known.is_thread_stalled.swap(is_stalled, Ordering::AcqRel);
+    if is_stalled {
+        let text = format!("these threads do not turn: {}", threads.join(", "));
+        ProblemKind::ThreadStalled.raise("", text);
+    } else if was_stalled {
+        ProblemKind::ThreadStalled.clear("");
+    }
 }
 
 /// The last turn of each hot thread, and when it was first seen.

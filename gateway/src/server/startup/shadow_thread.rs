@@ -20,6 +20,7 @@ use storage::journal::{Durability, JournalReader};
 use sys::threads::background::Bursts;
 use sys::threads::clock::{monotonic_ns, thread_cpu_ns};
 use sys::threads::lag::LagMeter;
+use sys::threads::pulse::Pulse;
 use sys::threads::thread::{give_way, spawn};
 use sys::{Doorbell, Sleeper};
 
@@ -230,7 +231,9 @@ fn spawn_resends(
     stop: Arc<AtomicBool>,
 ) {
     spawn("resends", move || {
+        let pulse = Pulse::start();
         while !stop.load(Ordering::Acquire) {
+            pulse.beat();
             let served = resender.serve().unwrap_or_else(|error| fail(&Stop::Io(error)));
             // The shadow engine may have served the request just before a snapshot.
             gateways.iter().for_each(Doorbell::ring);

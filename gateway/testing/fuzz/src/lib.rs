@@ -6,12 +6,13 @@
 //! (`venue.rs`) a logged-on client and the engine, [`sbe_connection`] (`sbe.rs`) the same for a
 //! binary client, and `versions.rs` for FIX 4.2 and 5.0 SP2. `message_log.rs` checks what is
 //! logged, and `shapes.rs` compares learned shapes with the general decoder. `link.rs` checks the
-//! frames between partitions.
+//! frames between partitions, and `tls.rs` a TLS session.
 
 pub mod link;
 pub mod message_log;
 pub mod sbe;
 pub mod shapes;
+pub mod tls;
 pub mod venue;
 pub mod versions;
 

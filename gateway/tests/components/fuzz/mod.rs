@@ -12,6 +12,7 @@ mod link;
 #[path = "../../../testing/fuzz/src/lib.rs"]
 pub(crate) mod properties;
 mod shapes;
+mod tls;
 
 use generate::Generator;
 use properties::venue::Responses;

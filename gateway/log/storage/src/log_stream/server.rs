@@ -28,6 +28,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use sys::tcp::encrypted::{EncryptedListener, Sender, SharedKey, Unproven};
 use sys::tcp::handshakes::Handshakes;
+use sys::threads::pulse::Pulse;
 use sys::threads::{clock, thread};
 use sys::timeouts::with_slack;
 use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
@@ -196,7 +197,9 @@ impl LogStreamServer {
     pub fn run(self, stop: &Arc<AtomicBool>) {
         let shared = Arc::new(self.shared);
         let mut handshakes = Handshakes::of(self.listener);
+        let pulse = Pulse::start();
         while !stop.load(Ordering::Acquire) {
+            pulse.beat();
             for (peer, address) in handshakes.poll(LOOK_FOR_STOP) {
                 let proved = prove(peer, &shared).inspect_err(|error| log_end(address, error));
                 let Ok(peer) = proved else { continue };
@@ -209,6 +212,7 @@ impl LogStreamServer {
                 });
             }
         }
+        drop(pulse);
         let since = Instant::now();
         while !shared.followers.lock().is_empty() && since.elapsed() < with_slack(STOP_GRACE) {
             std::thread::sleep(POLL);

@@ -10,6 +10,7 @@ pub mod idle;
 pub mod lag;
 pub mod neighbours;
 pub mod poll;
+pub mod pulse;
 pub mod quota;
 pub mod signal;
 pub mod stopwatch;

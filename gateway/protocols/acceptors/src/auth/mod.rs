@@ -23,9 +23,11 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
+use std::time::Duration;
 use sys::Doorbell;
 use sys::threads::clock::monotonic_ns;
+use sys::threads::pulse::Pulse;
 use waiting::{Check, Waiting, network};
 
 /// Logons that may wait for their check.
@@ -232,9 +234,16 @@ pub fn auth_ways_of(reference: Arc<Reference>, gateways: usize) -> (Vec<AuthClie
 impl Checker {
     /// Checks secrets until the gateways have ended, and rings their doorbells after each result.
     pub fn run(mut self, gateways: &[Doorbell]) {
-        while let Ok(request) = self.requests.recv() {
-            self.accept_request(request);
+        let pulse = Pulse::start();
+        loop {
+            pulse.beat();
+            match self.requests.recv_timeout(Duration::from_secs(1)) {
+                Ok(request) => self.accept_request(request),
+                Err(RecvTimeoutError::Timeout) => continue,
+                Err(RecvTimeoutError::Disconnected) => return,
+            }
             while self.turn() {
+                pulse.beat();
                 gateways.iter().for_each(Doorbell::ring);
             }
         }

@@ -56,6 +56,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
+use sys::threads::pulse::Pulse;
 
 /// A turn reads no further event after so many messages of the feed. The more it reads, the more
 /// changes share a FIX message, but no client may be overtaken by a ring of changes.
@@ -220,7 +221,9 @@ impl FixFeed {
     /// Serves until `stop` is set and every client has got its Logout. `clock` returns the time and
     /// how far it is ahead of UTC.
     pub fn run(mut self, stop: &AtomicBool, grace_ns: u64, mut clock: impl FnMut() -> (u64, i64)) {
+        let pulse = Pulse::start();
         loop {
+            pulse.beat();
             let now;
             (now, self.ahead_ns) = clock();
             let done = self.turn(now);

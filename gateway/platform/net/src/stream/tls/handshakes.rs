@@ -11,6 +11,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::time::Duration;
 use sys::threads::clock::monotonic_ns;
 use sys::threads::doorbell::Doorbell;
+use sys::threads::pulse::Pulse;
 use sys::threads::thread::spawn;
 
 /// Interval at which changed certificate files are noticed.
@@ -71,7 +72,9 @@ struct Thread {
 
 impl Thread {
     fn run(mut self, jobs: &Receiver<Job>) {
+        let pulse = Pulse::start();
         loop {
+            pulse.beat();
             let (conn, session) = match jobs.recv_timeout(WATCH_EVERY) {
                 Ok(Job::Begin { conn, peer }) => {
                     self.certificates.look();

@@ -10,6 +10,7 @@
 //! where it fits. Contract: `stream/transport.rs`. Next: `session.rs`, `certificates.rs`.
 
 pub mod certificates;
+mod cipher_suites;
 mod handshakes;
 mod session;
 

@@ -103,6 +103,8 @@ impl Session {
         let mut rest = self.wire.as_slice();
         while !rest.is_empty() && result.is_ok() {
             result = match (self.tls.read_tls(&mut rest), self.tls.process_new_packets()) {
+                // After a close_notify, rustls reads nothing more. `decrypt` reports the end.
+                (Ok(0), Ok(_)) => break,
                 (Ok(_), Ok(_)) => Ok(()),
                 (Err(error), _) => Err(error.to_string()),
                 (_, Err(error)) => Err(error.to_string()),
@@ -177,7 +179,7 @@ impl Session {
             let used = wire.len() - rest.len();
             wire_bytes -= used;
             inner.consume(conn, used);
-            if read.is_err() || self.tls.process_new_packets().is_err() {
+            if used == 0 || read.is_err() || self.tls.process_new_packets().is_err() {
                 self.fail();
             }
         }
