@@ -4,11 +4,13 @@
 //! | --- | --- |
 //! | `endpoints/` | the table of endpoints, and the OpenAPI document |
 //! | `parameters.rs`, `fields.rs` | from a query string to a typed request |
+//! | `arrival.rs` | requests that a load balancer may have sent twice |
 //! | `limits.rs` | rate limits |
 //! | `error.rs`, `rejections.rs` | errors, and those that a repeated request must get again |
 //! | `general.rs`, `market_data.rs`, `tickers.rs` | public requests |
 //! | `private/` | requests that need an API key |
 
+pub(crate) mod arrival;
 pub mod endpoints;
 pub mod error;
 pub(crate) mod fields;
@@ -26,6 +28,7 @@ use crate::history::Unavailable;
 use crate::json::TimeUnit;
 use crate::monitoring::{Api, Handled};
 use crate::{App, dispatch};
+use arrival::Arrival;
 use axum::body::{Body, to_bytes};
 use axum::extract::{ConnectInfo, Path, RawQuery, State};
 use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode, header};
@@ -65,6 +68,7 @@ pub(crate) struct Origin<'a> {
     pub(crate) connection: Option<&'a Connection>,
     pub(crate) unit: TimeUnit,
     pub(crate) turn: Turn,
+    pub(crate) arrival: Arrival,
 }
 
 /// A response, and what its client has used of the rate limits.
@@ -110,7 +114,9 @@ pub async fn serve(
     let address = app.proxies.client(peer.ip(), &headers);
     let connection = dispatch::origin().connection;
     let unit = unit.unwrap_or_default();
-    let origin = Origin { address, connection: Some(&connection), unit, turn: Turn::default() };
+    let arrival = Arrival::of(&headers);
+    let origin =
+        Origin { address, connection: Some(&connection), unit, turn: Turn::default(), arrival };
     let Reply { result, weight, orders, handled, age } = reply(&app, origin, call).await;
     let retry_after = result.as_ref().err().and_then(ApiError::retry_after_s);
     let mut response = match result {
@@ -153,8 +159,8 @@ pub async fn respond_with_weight(
     peer: IpAddr,
     call: Call<'_>,
 ) -> (Result<Value, ApiError>, u32) {
-    let (connection, unit, turn) = Default::default();
-    let origin = Origin { address: peer, connection, unit, turn };
+    let (connection, unit, turn, arrival) = Default::default();
+    let origin = Origin { address: peer, connection, unit, turn, arrival };
     let Reply { result, weight, .. } = reply(app, origin, call).await;
     (result.and_then(|body| serde_json::from_str(&body).map_err(|_| ApiError::json())), weight)
 }
@@ -164,7 +170,7 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
     let fault = crate::sandbox::fault_of(&call);
     crate::sandbox::wait(fault.before).await;
     let Call { method, path, credentials, parameters } = call;
-    let Origin { address, connection, unit, turn } = origin;
+    let Origin { address, connection, unit, turn, arrival } = origin;
     let endpoint = endpoints::at(method, path);
     let lead = app.lead();
     let peek = |name| parameters.as_ref().ok()?.peek(name);
@@ -184,7 +190,7 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
         if let Some(app) = concerned().find(|it| endpoint.needs_records() && !it.is_complete()) {
             return Err(app.health.records_failure().unwrap_or(Unavailable::Loading).into());
         }
-        let admit = || private::admit(app, &credentials, address, &mut parameters, turn);
+        let admit = || private::admit(app, &credentials, address, &mut parameters, turn, arrival);
         Ok((endpoint, endpoint.is_private().then(admit).transpose()?, parameters))
     })();
     let key =
@@ -228,7 +234,8 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
         let error = if may_exist { ApiError::not_ready() } else { error };
         let is_of_partition =
             home.is_some() && app.has_siblings() && error == ApiError::not_ready();
-        if is_of_partition { ApiError::partition_down(app.number) } else { error }
+        let error = if is_of_partition { ApiError::partition_down(app.number) } else { error };
+        if method == Method::GET { error } else { arrival.qualify(error) }
     });
     reply.handled.code = result.as_ref().err().map(|error| error.code);
     Reply { result: result.map(|(body, _)| body), ..reply }

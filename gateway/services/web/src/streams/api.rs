@@ -8,6 +8,7 @@ use super::user_subscription::UserSubscription;
 use crate::admission::Payer;
 use crate::json::Time;
 use crate::monitoring::Handled;
+use crate::rest::arrival::Arrival;
 use crate::rest::error::ApiError;
 use crate::rest::parameters::Parameters;
 use crate::rest::private::turn::Sequence;
@@ -184,8 +185,13 @@ impl Protocol for Connection {
             let Peer { app, client, address, .. } = &*responder.peer;
             let respond = async {
                 let connection = Some(&*client.connection);
-                let origin =
-                    Origin { address: *address, connection, unit: client.unit, turn: turn.await };
+                let origin = Origin {
+                    address: *address,
+                    connection,
+                    unit: client.unit,
+                    turn: turn.await,
+                    arrival: Arrival::default(),
+                };
                 let method = &endpoint.method;
                 let path = endpoint.path;
                 let call = Call { method, path, credentials, parameters: Ok(parameters) };
@@ -279,7 +285,7 @@ impl Connection {
     fn who(&self, parameters: Parameters) -> Result<(Caller, bool), ApiError> {
         let trading = self.app.lead().trading.as_ref().ok_or_else(ApiError::no_trading)?;
         let (credentials, mut parameters) = self.credentials(parameters);
-        let (caller, ..) = private::check(trading, &credentials, &mut parameters)?;
+        let caller = private::check(trading, &credentials, &mut parameters)?;
         let needs_logon = matches!(credentials, Credentials::LoggedOn(_));
         if !needs_logon {
             // With further parameters, the signature was made for another request.

@@ -1,7 +1,7 @@
 //! One signed request has one effect, however often it is sent and to whichever instance.
 
 use crate::recorded::Recorded;
-use crate::request::{now_ms, signed, signed_at};
+use crate::request::{RECV_WINDOW_MS, Request, now_ms, signature, signed, signed_at};
 use crate::trading::LIMIT;
 use crate::web::{Web, venue};
 use crate::workload::{UNLIMITED, catch_up, rows};
@@ -75,6 +75,53 @@ fn copies_of_a_request_get_one_response_and_have_one_effect() {
         assert_eq!(request.send(&web.address), response, "{request:?}");
     }
     assert_eq!(orders(&web), before);
+}
+
+#[test]
+fn a_copy_from_a_load_balancer_gets_no_4xx_that_an_earlier_copy_could_belie() {
+    let venue = venue(URING);
+    let web = Web::start(&venue);
+    let send = |request: &Request, received_ms: u64| {
+        let stamped = request.clone().header("X-Received-Ms", &received_ms.to_string());
+        let (status, body) = stamped.send(&web.address);
+        (status, body["code"].as_i64())
+    };
+    let buy = format!("{LIMIT}&side=BUY&quantity=1&price=100");
+    // Its window has ended 5 s ago. A stamp in the future is never old.
+    let signed_ms = now_ms() - RECV_WINDOW_MS - 5000;
+    let expired = signed_at(signed_ms, "POST", "CLIENT1", "order", &buy);
+    assert_eq!(send(&expired, signed_ms), (504, Some(-1007)));
+    assert_eq!(send(&expired, now_ms() + 60_000), (400, Some(-1021)));
+    let query = signed_at(signed_ms, "GET", "CLIENT1", "openOrders", "");
+    assert_eq!(send(&query, signed_ms), (503, Some(-1001)));
+
+    let cancel = signed("DELETE", "CLIENT1", "order", "symbol=BTCUSD&origClientOrderId=none");
+    assert_eq!(send(&cancel, now_ms() + 60_000), (400, Some(-2011)));
+    assert_eq!(send(&cancel, now_ms() - 3000), (504, Some(-1007)));
+    assert_eq!(orders(&web).len(), 0);
+    assert_eq!(send(&signed("POST", "CLIENT1", "order", &buy), now_ms() - 3000), (200, None));
+}
+
+#[test]
+fn an_expired_copy_gets_the_first_response() {
+    let venue = venue(URING);
+    let web = Web::start(&venue);
+    // A busy machine may need a longer window.
+    for window_ms in [500, 2000, 8000] {
+        let signed_ms = now_ms();
+        let query = format!(
+            "{LIMIT}&side=BUY&quantity=1&price=100&recvWindow={window_ms}&timestamp={signed_ms}"
+        );
+        let target = format!("/api/v3/order?{query}&signature={}", signature("CLIENT1", &query));
+        let request = Request::new("POST", &target).key("CLIENT1");
+        let first = request.send(&web.address);
+        if first.0 == 200 {
+            testkit::wait_until("the end of the window", || now_ms() > signed_ms + window_ms);
+            assert_eq!(request.send(&web.address), first);
+            return;
+        }
+    }
+    panic!("no order was in time");
 }
 
 #[test]

@@ -105,12 +105,18 @@ impl PrivateRequest<'_> {
     fn tag(&self, step: usize) -> Option<Tag> {
         self.identity
             .is_signed
-            .then(|| Tag { id: self.identity.of_step(step), expires: self.valid.1 })
+            .then(|| Tag { id: self.identity.of_step(step), expires: self.validity.expires_ms })
     }
 
     /// What a copy of this request has done in this step.
     pub(super) fn remembered(&self, exchange: &Exchange, step: usize) -> Option<Arc<Outcome>> {
         exchange.outcome(self.tag(step)?)
+    }
+
+    /// Whether a copy of this request has the outcome of any step.
+    pub(super) fn is_remembered(&self) -> bool {
+        let exchange = self.app.exchange();
+        (0..=BEFORE_STEPS).any(|step| self.remembered(&exchange, step).is_some())
     }
 
     /// Runs the handler of a request that changes orders, unless a copy was rejected before its
@@ -127,6 +133,10 @@ impl PrivateRequest<'_> {
         earlier.map(|outcome| checked(self.repeated(outcome))).transpose()?;
         match handler.await {
             Err(error) if !self.has_begun.load(Ordering::Relaxed) => {
+                // A copy has passed these checks, in an earlier state.
+                if self.validity.is_expired {
+                    return Err(ApiError::unknown_result());
+                }
                 let step = Step { number: BEFORE_STEPS, ..Step::only(b"") };
                 Err(self.reject(step, error).await.err().unwrap_or_else(ApiError::unknown_result))
             }
@@ -154,7 +164,7 @@ impl PrivateRequest<'_> {
         let is_stale = || self.app.health.staleness().is_some();
         // With partitions, a request waits only for a failover: it holds up those to the others.
         while is_stale() || self.app.has_siblings() && !self.trading.entry.is_ready() {
-            if Instant::now() >= self.until || self.app.has_siblings() && is_stale() {
+            if Instant::now() >= self.validity.until || self.app.has_siblings() && is_stale() {
                 return Err(ApiError::not_ready());
             }
             sleep(POLL_INTERVAL).await;
@@ -165,7 +175,11 @@ impl PrivateRequest<'_> {
             if let Some(outcome) = earlier.or_else(|| self.remembered(&exchange, BEFORE_STEPS)) {
                 return checked(self.noted(self.repeated(outcome)));
             }
-            if self.identity.is_signed && self.valid.0 - AHEAD_MS <= exchange.outcomes_from() {
+            if self.validity.is_expired {
+                return Err(ApiError::unknown_result());
+            }
+            let earliest_ms = self.validity.signed_ms - AHEAD_MS;
+            if self.identity.is_signed && earliest_ms <= exchange.outcomes_from() {
                 return Err(ApiError::possibly_repeated());
             }
             fields(&exchange)
@@ -176,7 +190,7 @@ impl PrivateRequest<'_> {
             Err(error) => return self.reject(step, error).await,
         };
         let session = unpadded(&owner.unwrap_or(self.caller.session));
-        let request = Request { kind: step.msg_type, session, fields, until: self.until };
+        let request = Request { kind: step.msg_type, session, fields, until: self.validity.until };
         checked(self.noted(self.send_cancels_first(step, request).await?))
     }
 
@@ -195,7 +209,7 @@ impl PrivateRequest<'_> {
     ) -> Result<Arc<Outcome>, ApiError> {
         let pause = &self.trading.cancels_first_until;
         if !is_cancel(step.msg_type) {
-            while now_ms() < pause.load(Ordering::Relaxed) && Instant::now() < self.until {
+            while now_ms() < pause.load(Ordering::Relaxed) && Instant::now() < self.validity.until {
                 sleep(POLL_INTERVAL).await;
             }
             // The rate limit does not count the Heartbeat that moves funds.
@@ -206,7 +220,8 @@ impl PrivateRequest<'_> {
         }
         loop {
             let outcome = self.send(step, request.clone()).await?;
-            if !outcome.is_throttled() || Instant::now() + 2 * RETRY_INTERVAL >= self.until {
+            if !outcome.is_throttled() || Instant::now() + 2 * RETRY_INTERVAL >= self.validity.until
+            {
                 return Ok(outcome);
             }
             pause.fetch_max(now_ms() + PAUSE_MS, Ordering::Relaxed);
@@ -278,7 +293,8 @@ impl PrivateRequest<'_> {
         if self.trading.rejections.add(self.caller.key.clone(), 1) > ORDERS_MAX {
             return Err(ApiError::too_many_orders(ORDERS_MAX));
         }
-        let logged = self.trading.entry.announce(Notice::Rejection(reason), tag, self.until);
+        let logged =
+            self.trading.entry.announce(Notice::Rejection(reason), tag, self.validity.until);
         if step.is_last {
             self.turn.pass();
         }
@@ -290,7 +306,7 @@ impl PrivateRequest<'_> {
     async fn claim(&self, step: Step) -> Result<Option<Arc<Outcome>>, ApiError> {
         let Some(tag) = self.tag(step.number) else { return Ok(None) };
         let copy = RandomState::new().hash_one(tag.id) as u32;
-        let logged = self.trading.entry.announce(Notice::Claim(copy), tag, self.until);
+        let logged = self.trading.entry.announce(Notice::Claim(copy), tag, self.validity.until);
         async { logged?.await }.await.map_err(|_| ApiError::not_ready())?;
         self.outcome_of_other(tag, Some(copy)).await
     }

@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | `orders.rs`, `lists.rs`, `cancels.rs`, `amend.rs` | requests that change orders |
 //! | `terms.rs` | checks an order and translates it to FIX |
+//! | `validity.rs` | `timestamp` and `recvWindow` |
 //! | `execution.rs` | sends a request to the venue, at most once |
 //! | `rate_limit.rs` | shares the venue's rate limit among the keys |
 //! | `turn.rs` | keeps the order of the requests of one WebSocket |
@@ -26,11 +27,13 @@ mod rate_limit;
 pub(crate) mod terms;
 pub(crate) mod transfer;
 pub(crate) mod turn;
+mod validity;
 pub(crate) mod wallet;
 
+use super::arrival::Arrival;
 use super::endpoints::{Endpoint, Work};
 use super::error::ApiError;
-use super::fields::{Field, Scalar, requests};
+use super::fields::requests;
 use super::parameters::Parameters;
 use super::{ORDERS_MAX, Reply};
 use crate::accounts::keyring::KeyError;
@@ -41,37 +44,14 @@ use crate::{App, Trading, now_ms, sandbox};
 use axum::http::Method;
 use engine::state::indices::SessionIndex;
 use execution::{Effects, Identity};
-use serde_json::{Value, json};
 use std::net::IpAddr;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 use tokio::time::Instant;
 use turn::Turn;
+use validity::{RecvWindow, Validity};
 
-/// `recvWindow` of a request that has none, and the longest one.
-const WINDOW_MS: (f64, f64) = (5000.0, 60_000.0);
-/// How far a client's clock may be ahead.
-pub(crate) const AHEAD_MS: i64 = 1000;
-/// Times from here on are in microseconds.
-const MICROSECONDS: i64 = 100_000_000_000_000;
-
-/// In milliseconds.
-pub(crate) struct RecvWindow(f64);
-
-impl Scalar for RecvWindow {
-    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
-        match text.parse::<f64>().ok().filter(|ms| ms.is_finite() && *ms >= 0.0) {
-            Some(ms) if ms <= WINDOW_MS.1 => Ok(Self(ms)),
-            Some(_) => Err(ApiError::recv_window()),
-            None => Err(ApiError::illegal(name, "a number of milliseconds up to 60000")),
-        }
-    }
-
-    fn schema() -> Value {
-        json!({"type": "number", "minimum": 0, "maximum": WINDOW_MS.1, "default": WINDOW_MS.0})
-    }
-}
+pub(crate) use validity::AHEAD_MS;
 
 requests! {
     #[expect(dead_code, reason = "only described: after a logon, `verify` needs none of them")]
@@ -150,10 +130,9 @@ pub(crate) struct PrivateRequest<'a> {
     caller: Caller,
     /// The caller's session or customer. Has no meaning for an operator.
     client: SessionIndex,
-    /// `timestamp` and the end of `recvWindow`, in milliseconds.
-    valid: (i64, i64),
+    validity: Validity,
+    arrival: Arrival,
     admitted_at: Instant,
-    until: Instant,
     identity: Identity,
     /// It has reached its first step (`execution.rs`).
     has_begun: AtomicBool,
@@ -188,28 +167,28 @@ pub(crate) fn client_of(app: &App, exchange: &Exchange, key: &str) -> Option<Ses
     Some(exchange.history(&app.trading.as_ref()?.keys.get(key).ok()?.session?)?.0)
 }
 
-/// Checks key, signature and time of a request. Returns the caller, when the request was sent, and
-/// until when it may be executed.
-///
-/// # Errors
-/// One of them is wrong.
-pub fn check(
+/// Checks key, signature and time of a request.
+pub(crate) fn check(
     trading: &Trading,
     credentials: &Credentials,
     parameters: &mut Parameters,
-) -> Result<(Caller, i64, Instant), ApiError> {
-    verify(trading, credentials, parameters).map(|(caller, (sent, _), until)| (caller, sent, until))
+) -> Result<Caller, ApiError> {
+    let caller = verify(trading, credentials, parameters)?;
+    if Validity::read(credentials, parameters)?.is_expired {
+        return Err(ApiError::wrong_time(false));
+    }
+    Ok(caller)
 }
 
-/// The same, with the end of `recvWindow` beside `timestamp`.
+/// Checks key and signature.
 fn verify(
     trading: &Trading,
     credentials: &Credentials,
     parameters: &mut Parameters,
-) -> Result<(Caller, (i64, i64), Instant), ApiError> {
+) -> Result<Caller, ApiError> {
     let signature = parameters.text("signature").map(str::to_owned);
-    let caller = match credentials {
-        Credentials::LoggedOn(caller) => caller.clone(),
+    match credentials {
+        Credentials::LoggedOn(caller) => Ok(caller.clone()),
         Credentials::Signed { key, message } => {
             let name = key.clone().ok_or_else(ApiError::no_key)?;
             let key = sandbox::key(&trading.keys, &name).map_err(|error| match error {
@@ -223,23 +202,9 @@ fn verify(
             let read_only = key.read_only;
             let is_operator = key.session.is_none();
             let session = key.session.unwrap_or_default();
-            Caller { key: name, session, read_only, is_operator, verified: key }
+            Ok(Caller { key: name, session, read_only, is_operator, verified: key })
         }
-    };
-    let window =
-        Option::<RecvWindow>::read(parameters, "recvWindow")?.map_or(WINDOW_MS.0, |it| it.0);
-    let sent = match parameters.number("timestamp")? {
-        None if matches!(credentials, Credentials::LoggedOn(_)) => now_ms(),
-        None => return Err(ApiError::missing("timestamp")),
-        Some(time) if time >= MICROSECONDS => time / 1000,
-        Some(time) => time,
-    };
-    let age = now_ms() - sent;
-    if age < -AHEAD_MS || age as f64 > window {
-        return Err(ApiError::wrong_time(age < 0));
     }
-    let left = Duration::from_secs_f64((window - age as f64) / 1000.0);
-    Ok((caller, (sent, sent + window.ceil() as i64), Instant::now() + left))
 }
 
 /// Authenticates a private request.
@@ -249,12 +214,14 @@ pub(super) fn admit<'a>(
     address: IpAddr,
     parameters: &mut Parameters,
     turn: Turn,
+    arrival: Arrival,
 ) -> Result<PrivateRequest<'a>, ApiError> {
     let lead = app.lead();
     let [trading, of_lead] =
         [app, lead].map(|it| it.trading.as_ref().ok_or_else(ApiError::no_trading));
     let trading = trading?;
-    let (mut caller, valid, until) = verify(of_lead?, credentials, parameters)?;
+    let mut caller = verify(of_lead?, credentials, parameters)?;
+    let validity = Validity::read(credentials, parameters)?;
     caller.check(lead, address)?;
     if lead.number != app.number && !caller.is_operator {
         // The partition may not have copied a new key yet.
@@ -271,9 +238,9 @@ pub(super) fn admit<'a>(
         trading,
         caller,
         client,
-        valid,
+        validity,
+        arrival,
         admitted_at: Instant::now(),
-        until,
         identity,
         has_begun,
         effects,
@@ -299,11 +266,19 @@ pub(super) async fn respond(
     if !is_read && is_unsigned && !request.caller.may_trade_after_logon(request.app) {
         return Err(ApiError::hmac_logon());
     }
+    if !is_read {
+        request.identity = Identity::of(&request.caller.key, endpoint, credentials);
+    }
+    if request.validity.is_expired && !request.is_remembered() {
+        return Err(match request.arrival.was_by(request.validity.expires_ms) {
+            true if is_read => ApiError::not_ready(),
+            true => ApiError::unknown_result(),
+            false => ApiError::wrong_time(false),
+        });
+    }
     if is_read {
         request.turn.await_earlier().await;
         request.turn.pass();
-    } else {
-        request.identity = Identity::of(&request.caller.key, endpoint, credentials);
     }
     let result = match endpoint.work {
         Work::Public(handler) => handler(request.app, parameters, unit).await,
@@ -311,7 +286,7 @@ pub(super) async fn respond(
         Work::Change(handler) => request.once(handler(&request, parameters, unit)).await,
         Work::Order(handler) => {
             let count = request.trading.orders.add(request.caller.key.clone(), 1);
-            if *reply.orders.insert(count) > ORDERS_MAX {
+            if *reply.orders.insert(count) > ORDERS_MAX && !request.is_remembered() {
                 return Err(ApiError::too_many_orders(ORDERS_MAX));
             }
             request.once(handler(&request, parameters, unit)).await

@@ -58,7 +58,8 @@ impl PrivateRequest<'_> {
             let gives_way = is_heavy() || self.turn.is_passed() || pause > PAUSE_MAX;
             pause = pause.min(PAUSE_MAX);
             let next_attempt = Instant::now() + pause;
-            if gives_way && !is_replacement || next_attempt + HOLD >= self.until.into_std() {
+            if gives_way && !is_replacement || next_attempt + HOLD >= self.validity.until.into_std()
+            {
                 return Err(ApiError::over_shared_rate());
             }
             // A key with many such requests becomes heavy, which bounds their number.
