@@ -235,7 +235,7 @@ impl<'a> Copying<'a> {
             copy.turn(subscription, WAIT)?;
             self.watch.after_message(subscription);
             let is_behind = self.watch.verdict() == Verdict::Behind;
-            if !is_behind {
+            if self.watch.verdict() == Verdict::Current {
                 self.heartbeat.beat();
             }
             let has_all_of_host = copy.lag() == Some(0);

@@ -1,7 +1,7 @@
 //! The committed batches of a venue, one after the other, however often the connection is lost.
 
 use crate::derived::snapshots;
-use crate::log_stream::currency::{HostWatch, Verdict, subscribe_to_current_host};
+use crate::log_stream::currency::{HostWatch, subscribe_to_current_host};
 use crate::log_stream::messages::{Committed, Message, Rejection, StartAt};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use engine::Engine;
@@ -67,13 +67,13 @@ impl Batches {
     }
 
     /// Committed commands that have not come yet, as far as is known; `None`: there is no
-    /// connection, or its host is known to lack commands.
+    /// connection, or its host lacks commands or a leader.
     pub fn lag(&self) -> Option<u64> {
         let tail = self.tail?;
         let committed = self.committed?;
         self.subscription.as_ref()?;
         let lag = (committed.seq + 1).saturating_sub(tail.next_seq);
-        (self.watch.verdict() != Verdict::Behind).then_some(lag)
+        self.watch.is_proven_current().then_some(lag)
     }
 
     /// The id of the venue's log; `None`: there is no connection, or the venue does not send it.

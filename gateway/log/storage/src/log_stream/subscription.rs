@@ -19,6 +19,8 @@ const BEGIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long the hosts of a cluster may lack what a follower has already. After a change of the
 /// leader each learns again how far the log is committed, and one that was away has less.
 const CATCH_UP_MAX: Duration = Duration::from_secs(10);
+/// A leader that has not committed a batch in this time has lost its quorum.
+const FIRST_COMMIT_MAX: Duration = Duration::from_millis(500);
 /// A venue that sends nothing for so long has gone: it reports its position four times a second.
 const SILENCE_MAX: Duration = Duration::from_secs(3);
 
@@ -117,23 +119,22 @@ impl StreamError {
     }
 
     /// A member of a cluster whose log ends before the consumer's has not diverged from it, unless
-    /// that is the leader's log. Behind a load balancer, any member may respond to the probe.
-    fn unless_lagging(self, host: &str, key: &SharedKey, start: &StartAt) -> Self {
+    /// that is the leader's log.
+    fn unless_lagging(self, source: &Source, start: &StartAt) -> Self {
         let (
-            Self::Refused { refusal: Rejection::OtherLog { seq }, .. },
+            Self::Refused { host, refusal: Rejection::OtherLog { seq } },
             StartAt::Position(position),
         ) = (&self, start)
         else {
             return self;
         };
-        let may_be_lagging =
-            |status: Status| status.leader != status.id || status.chain.0 + 1 >= position.next_seq;
-        if !self.lacks(start) || !status_of(host, key).ok().flatten().is_some_and(may_be_lagging) {
+        let own_seq = position.next_seq.saturating_sub(1);
+        let is_proof = |host: &String| leads_shorter_log(host, &source.key, own_seq);
+        if !self.lacks(start) || source.hosts.iter().any(is_proof) {
             return self;
         }
-        let own_seq = position.next_seq - 1;
         let cause = format!("this host lags: its log ends at sequence {seq}, before {own_seq}");
-        Self::Io { host: host.to_owned(), error: io::Error::other(cause) }
+        Self::Io { host: host.clone(), error: io::Error::other(cause) }
     }
 
     /// An error for something that a venue should not have sent.
@@ -160,6 +161,22 @@ impl std::error::Error for StreamError {}
 /// The host cannot be reached.
 pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
     internal::status_and_disk_of(host, key).map(|(status, _)| status)
+}
+
+/// Whether the host is a venue by itself, or has led for a while without committing `seq`. A new
+/// leader learns only with its first batch how far the log is committed.
+fn leads_shorter_log(host: &str, key: &SharedKey, seq: u64) -> bool {
+    let is_shorter = |it: &Status| it.leader != 0 && it.leader == it.id && it.chain.0 < seq;
+    match status_of(host, key) {
+        Ok(None) => true,
+        Ok(Some(first)) if is_shorter(&first) => {
+            std::thread::sleep(with_slack(FIRST_COMMIT_MAX));
+            // Behind a load balancer, another member may respond.
+            let later = status_of(host, key).ok().flatten();
+            later.is_some_and(|later| later.term == first.term && later.chain.0 < seq)
+        }
+        Ok(Some(_)) | Err(_) => false,
+    }
 }
 
 fn probe_timeouts() -> Timeouts {
@@ -248,11 +265,9 @@ impl Subscription {
                 }
             }
             let failed = StreamError::most_relevant(errors);
-            if let [host] = source.hosts.as_slice() {
-                return Err(failed.unless_lagging(host, &source.key, &request.start));
-            }
-            if !failed.lacks(&request.start) || begun.elapsed() > CATCH_UP_MAX {
-                return Err(failed);
+            let may_wait = source.hosts.len() > 1 && begun.elapsed() <= CATCH_UP_MAX;
+            if !may_wait || !failed.lacks(&request.start) {
+                return Err(failed.unless_lagging(source, &request.start));
             }
             std::thread::sleep(CATCH_UP_MAX / 200);
         }

@@ -43,6 +43,14 @@ pub enum Verdict {
     Behind,
 }
 
+/// The latest evidence of whether the followed host has a leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Leadership {
+    Unknown,
+    Led,
+    Leaderless,
+}
+
 /// What a check demands of its caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
@@ -69,6 +77,7 @@ pub struct Detector {
     due_seq: u64,
     /// Consecutive probes in which the followed host has known no leader.
     leaderless_probes: u32,
+    leadership: Leadership,
     /// When the consumer last had to leave a host.
     left_at: Option<Duration>,
 }
@@ -77,6 +86,7 @@ pub struct Detector {
 struct Connection {
     /// The position of the followed host among all.
     host: usize,
+    has_reported: bool,
     checks: u32,
     /// Checks since its log has last advanced.
     standing_checks: u32,
@@ -104,6 +114,7 @@ impl Detector {
             pending: VecDeque::new(),
             due_seq: 0,
             leaderless_probes: 0,
+            leadership: Leadership::Unknown,
             left_at: None,
         }
     }
@@ -125,6 +136,13 @@ impl Detector {
             if let Some(connection) = &mut self.connection {
                 connection.standing_checks = 0;
             }
+        }
+        if let Some(connection) = &mut self.connection {
+            // A log grows only under a leader. The first report may just be that of another host.
+            if connection.has_reported && served_seq > self.served_seq {
+                self.leadership = Leadership::Led;
+            }
+            connection.has_reported = true;
         }
         self.served_seq = served_seq;
         self.own_seq = own_seq;
@@ -151,7 +169,7 @@ impl Detector {
         }
 
         let is_alone = self.responses.of(connection.host) == Some(Response::Alone);
-        let is_doubtful = age > RECENT_AGE_MAX || self.verdict() != Verdict::Current;
+        let is_doubtful = age > RECENT_AGE_MAX || !self.is_proven_current();
         let mut after = AfterCheck::Continue;
         if is_doubtful && !is_alone && has_passed(PROBE_INTERVAL, connection.probed_at, now) {
             connection.probed_at = Some(now);
@@ -203,6 +221,12 @@ impl Detector {
         if self.followed() == Some(host) {
             let is_leaderless = probe.is_some_and(|probe| !probe.has_leader);
             self.leaderless_probes = if is_leaderless { self.leaderless_probes + 1 } else { 0 };
+            // A host that serves the log but no probes must not keep a new consumer waiting.
+            if is_leaderless {
+                self.leadership = Leadership::Leaderless;
+            } else if probe.is_some() || self.leadership == Leadership::Unknown {
+                self.leadership = Leadership::Led;
+            }
         }
         let Some(probe) = probe else { return };
         let expected_at = now + DELIVERY_PROBES * now.saturating_sub(asked_at);
@@ -221,6 +245,12 @@ impl Detector {
         } else {
             Verdict::Current
         }
+    }
+
+    /// Whether the host has a leader now, and is not behind. A host without a leader proves nothing.
+    /// Unlike the verdict, this also fails for a moment during an election.
+    pub fn is_proven_current(&self) -> bool {
+        self.verdict() == Verdict::Current && self.leadership == Leadership::Led
     }
 
     /// The consumer must end its connection, and make a new one.

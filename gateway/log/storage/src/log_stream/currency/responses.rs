@@ -76,6 +76,10 @@ impl Responses {
         self.0[host]
     }
 
+    pub(super) fn is_silent(&self, host: usize) -> bool {
+        matches!(self.0[host], None | Some(Response::Silent))
+    }
+
     fn except(&self, host: usize) -> impl Iterator<Item = Option<Response>> {
         (0..self.0.len()).filter(move |other| *other != host).map(|other| self.0[other])
     }

@@ -63,6 +63,9 @@ impl HostWatch {
             state.detector = Detector::new(hosts.len());
         }
         state.detector.on_connected(host, subscription.received().seq);
+        if !state.detector.is_proven_current() {
+            self.probe_hosts(&mut state);
+        }
     }
 
     /// The consumer has taken a message of the subscription.
@@ -85,6 +88,20 @@ impl HostWatch {
     /// See [`Detector::verdict`].
     pub fn verdict(&self) -> Verdict {
         self.0.lock().detector.verdict()
+    }
+
+    /// See [`Detector::is_proven_current`].
+    pub fn is_proven_current(&self) -> bool {
+        self.0.lock().detector.is_proven_current()
+    }
+
+    /// Whether the last [`Self::search`] has probed this host without a response.
+    pub fn is_silent(&self, host: &str) -> bool {
+        let hosts = &self.0.source.hosts;
+        let detector = &self.0.lock().detector;
+        let has_searched = hosts.len() > 1 && detector.followed().is_some();
+        let position = hosts.iter().position(|other| other == host);
+        has_searched && position.is_some_and(|host| detector.responses().is_silent(host))
     }
 
     /// See [`Detector::must_leave`].

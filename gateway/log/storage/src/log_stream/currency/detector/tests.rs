@@ -274,3 +274,27 @@ fn a_search_waits_for_a_host_that_restarts_rather_than_for_one_that_is_off() {
     assert!(has_choice([good, Response::Failed, Response::Silent]));
     assert!(has_choice([Response::Failed; 3]), "the connection reports their errors");
 }
+
+#[test]
+fn a_host_without_a_leader_proves_nothing() {
+    let leaderless = Probe { has_leader: false, ..at(10) };
+    let mut consumer = Consumer::of(1);
+    // Neither its first report nor a recent batch shows that it has one.
+    let recent = Scene { age: Duration::ZERO, ..Scene::standing(&[leaderless]) };
+    for _ in 0..20 {
+        consumer.follow(REPORT_INTERVAL, |_| recent.clone());
+        assert!(!consumer.detector.is_proven_current());
+    }
+    consumer.follow(2 * SECOND, |_| Scene::standing(&[at(10)]));
+    assert!(consumer.detector.is_proven_current());
+
+    // A new connection keeps the proof, and the next probe ends it.
+    consumer.connect(0);
+    assert!(consumer.detector.is_proven_current());
+    consumer.follow(SECOND, |_| Scene::standing(&[leaderless]));
+    assert!(!consumer.detector.is_proven_current());
+
+    // The first batch of a new leader restores it, without a probe.
+    consumer.detector.on_report(11, 11);
+    assert!(consumer.detector.is_proven_current());
+}
