@@ -28,15 +28,20 @@ impl<D: Disk> Replica<D> {
             self.repeat_vote_requests();
             let was = self.node.raft.state;
             self.node.tick();
+            self.slow_election_timer();
             self.elections += u64::from(was != self.node.raft.state);
             self.next_tick += self.settings.tick_ns;
             ticks += 1;
             self.ticks += 1;
             self.check_progress();
+            self.compare_disks();
             if self.ticks.is_multiple_of(MEMBERS_TICKS) {
                 self.administrate();
                 self.report();
             }
+        }
+        if ticks > 0 {
+            self.patience.tick(is_leader, &self.settings);
         }
         if self.next_tick <= now {
             self.next_tick = now + self.settings.tick_ns;
@@ -57,11 +62,12 @@ impl<D: Disk> Replica<D> {
 
     /// If the leader's process has died, all others see its connections end at once and need not
     /// wait for its silence. If only the connection is lost, the others still hear from the leader
-    /// and reject an election.
+    /// and reject an election. Under heavy packet loss, connections end too often to mean anything.
     pub(super) fn on_end(&mut self, host: u64) {
         self.last_contact.entry(host).and_modify(|received| received.is_connected = false);
         let raft = &mut self.node.raft;
-        if raft.state == StateRole::Follower && raft.leader_id == host {
+        if raft.state == StateRole::Follower && raft.leader_id == host && !self.patience.is_patient
+        {
             let term = raft.term;
             raft.become_follower(term, 0);
             self.fast_election_ticks = self.fast_election_ticks_max();

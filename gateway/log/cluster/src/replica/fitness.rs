@@ -141,18 +141,21 @@ impl<D: Disk> Replica<D> {
             return self.shared.request(MembershipRequest::HandOver(self.name_of(successor)));
         }
         // If the other disks are as slow, an election gains nothing.
-        let ahead =
-            self.voters().filter(|id| self.is_alive(*id) && self.matched(*id) > self.written);
-        if ahead.count() >= self.quorum() {
+        if self.have_others_written(self.written + 1) {
             // In an ordinary hand-over this host would have to write its vote.
-            let mut message = Message::default();
-            message.set_msg_type(MessageType::MsgTimeoutNow);
-            message.from = self.id();
-            message.to = successor;
-            message.term = self.term();
-            self.network.send(message);
+            self.start_election_at(successor);
             self.step_down();
         }
+    }
+
+    /// As leader: lets a host campaign at once.
+    pub(super) fn start_election_at(&mut self, host: u64) {
+        let mut message = Message::default();
+        message.set_msg_type(MessageType::MsgTimeoutNow);
+        message.from = self.id();
+        message.to = host;
+        message.term = self.term();
+        self.network.send(message);
     }
 
     /// Changes nothing that must be written.

@@ -217,18 +217,33 @@ impl<D: Disk> Replica<D> {
 
     /// Lets the changes count that are on the device.
     pub(super) fn finish_changes(&mut self) {
-        while let Some((number, change)) = self.changing.front()
-            && *number <= self.vote.saved()
+        while let Some(&(number, change)) = self.changing.front()
+            && number <= self.vote.saved()
         {
-            let applied = self.node.apply_conf_change(&conf_change(change));
+            let is_removed = self.vote.state.removed.contains(&self.id());
+            if is_removed && self.node.raft.state == StateRole::Leader {
+                self.retire();
+            }
+            let applied = self.node.apply_conf_change(&conf_change(&change));
             applied.expect("a change that was committed can be applied");
-            members::apply(&mut self.node.mut_store().members, change);
+            members::apply(&mut self.node.mut_store().members, &change);
             let members = &self.node.store().members;
             self.host_names.learn(members);
             tracing::info!("cluster: the members are now {}", describe(members));
             self.changing.pop_front();
             self.report_applied();
         }
+    }
+
+    /// Ends the term of a leader that is removed. Raft would leave it in office, and then panic
+    /// because it has no progress.
+    fn retire(&mut self) {
+        self.node.raft.bcast_append();
+        self.take_ready();
+        if let Some(successor) = self.successor() {
+            self.start_election_at(successor);
+        }
+        self.fail(Fault::Removed);
     }
 }
 

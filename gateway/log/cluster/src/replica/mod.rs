@@ -7,9 +7,11 @@
 //! Messages of other hosts come and go through a [`Network`], which tests simulate. The journal is
 //! written as on a single host.
 //!
-//! Here are entries and messages; `membership.rs` has who takes part, `elections.rs` the time,
+//! Here are entries; `messages.rs` has the network, `membership.rs` who takes part,
+//! `elections.rs` the time,
 //! `loading.rs` the start, `catching_up.rs` a host that was away, `history.rs` the checks of
-//! its log, `fitness.rs` whether it may lead, and `requests.rs` what the operator requests.
+//! its log, `fitness.rs` and `slow_disk.rs` whether it may lead, `patience.rs` a lossy
+//! network, and `requests.rs` what the operator requests.
 
 mod catching_up;
 pub mod contact;
@@ -18,12 +20,15 @@ mod fitness;
 mod history;
 mod loading;
 mod membership;
+mod messages;
+mod patience;
 mod requests;
+mod slow_disk;
 
 pub use fitness::FitnessLimits;
 
 use crate::entries::Entries;
-use crate::network::{Arrived, Network};
+use crate::network::Network;
 use crate::old_batches::OldBatches;
 use crate::raft_log;
 use anyhow::Context;
@@ -32,12 +37,11 @@ use engine::snapshot::Header;
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use loading::{Loaded, load};
 use raft::eraftpb::{Entry, HardState, Message, MessageType};
-use raft::{Config, RawNode, SnapshotStatus, StateRole, Storage};
+use raft::{Config, RawNode, StateRole, Storage};
 use sbe_schemas::journal::HostChange;
 use std::collections::{HashMap, VecDeque};
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use storage::journal::{CopyError, Journal};
 use storage::membership::members::Member;
 use storage::membership::status::Shared;
@@ -52,9 +56,6 @@ const MESSAGE_BYTES: u64 = 1 << 20;
 const MESSAGES_IN_FLIGHT: usize = 64;
 /// A leader sends a heartbeat after this many ticks.
 const HEARTBEAT_TICKS: usize = 2;
-/// The other hosts learn with the next batch which ones are committed. If none follows for so long,
-/// the leader tells them.
-const COMMIT_BROADCAST_DELAY_NS: u64 = 500_000;
 
 /// Time as Raft counts it, and memory.
 #[derive(Clone, Copy, Debug)]
@@ -115,6 +116,8 @@ pub struct Replica<D: Disk = RealDisk> {
     /// As leader: the hosts whose log differs, and a batch at which it does.
     disputed: HashMap<u64, u64>,
     fitness: fitness::Fitness,
+    slow_disk: slow_disk::SlowDisk,
+    patience: patience::Patience,
     pending: Option<requests::Pending>,
     /// About the tick in which this host began to lead.
     leads_since: u64,
@@ -206,6 +209,8 @@ impl<D: Disk> Replica<D> {
             leader_contact: contact::LeaderContact::default(),
             disputed: HashMap::new(),
             fitness: fitness::Fitness::default(),
+            slow_disk: slow_disk::SlowDisk::default(),
+            patience: patience::Patience::default(),
             pending: None,
             leads_since: 0,
             lost_leader: 0,
@@ -328,114 +333,6 @@ impl<D: Disk> Replica<D> {
     /// except the vote file by a copy of another host's, and start again.
     pub fn needs_snapshot(&self) -> bool {
         self.needs_snapshot
-    }
-
-    // ----- time and messages -----
-
-    fn receive(&mut self) -> usize {
-        let mut done = 0;
-        while let Some(arrived) = self.network.receive() {
-            done += 1;
-            let message = match arrived {
-                Arrived::Message(message) => message,
-                Arrived::End(host) => {
-                    self.on_end(host);
-                    continue;
-                }
-            };
-            if message.to != self.vote.state.id {
-                continue; // For the host that had this address before.
-            }
-            let is_declined = message.get_msg_type() == MessageType::MsgTimeoutNow
-                && self.fitness.unfit.is_some();
-            if is_declined || self.fault().is_some() || !self.verify_history(&message) {
-                self.count_dropped();
-                continue;
-            }
-            self.note_contact(&message);
-            let snapshot = message.get_snapshot().get_metadata();
-            let until = snapshot.index;
-            let term = snapshot.term;
-            // If this host has that batch, Raft acknowledges it.
-            let has_it =
-                until < self.committed || self.node.store().term(until).is_ok_and(|t| t == term);
-            if message.get_msg_type() == MessageType::MsgSnapshot && !has_it {
-                // The leader no longer has what follows here. It is read from the log stream.
-                self.behind.get_or_insert((until, self.committed)).0 = until;
-                continue;
-            }
-            let has_entries = !message.get_entries().is_empty();
-            let store = self.node.store();
-            if has_entries && self.written < store.last() && store.is_full() {
-                self.count_dropped();
-                continue; // The disk is too slow. The leader sends it again.
-            }
-            // An error means that the message is of no use to this host, which Raft allows.
-            if self.node.step(message).is_err() {
-                self.count_dropped();
-            }
-            self.take_ready();
-        }
-        done
-    }
-
-    fn note_contact(&mut self, message: &Message) {
-        self.hears_leader |=
-            matches!(message.get_msg_type(), MessageType::MsgAppend | MessageType::MsgHeartbeat);
-        // A host that queries the leader for its vote does not receive from it, so it is of no use.
-        if self.node.raft.state == StateRole::Leader
-            && message.get_msg_type() == MessageType::MsgRequestPreVote
-        {
-            return;
-        }
-        self.last_contact
-            .insert(message.from, LastContact { tick: self.ticks, is_connected: true });
-        if let Some(pending) =
-            self.pending.as_mut().filter(|p| !p.responsive.contains(&message.from))
-        {
-            pending.responsive.push(message.from);
-        }
-    }
-
-    fn count_dropped(&self) {
-        self.shared.dropped_messages.fetch_add(1, Ordering::Relaxed);
-    }
-
-    fn send(&mut self, messages: Vec<Message>) {
-        for mut message in messages {
-            if self.fault().is_some()
-                || message.get_msg_type() == MessageType::MsgRequestPreVote && self.abstains()
-            {
-                continue;
-            }
-            self.add_chain(&mut message);
-            if message.get_msg_type() == MessageType::MsgRequestVote {
-                self.vote_requests.push(message.clone());
-            }
-            if message.get_msg_type() == MessageType::MsgSnapshot {
-                // Otherwise Raft waits for ever if it is lost. So it retries after a heartbeat.
-                self.node.report_snapshot(message.to, SnapshotStatus::Failure);
-            }
-            self.network.send(message);
-        }
-    }
-
-    /// As leader: tells the others which batches are committed, if no batch does.
-    fn broadcast_commit_index(&mut self, now: u64) -> usize {
-        if self.commit_index_sent >= self.committed || self.node.raft.state != StateRole::Leader {
-            self.commit_broadcast_due_ns = 0;
-            return 0;
-        }
-        if self.commit_broadcast_due_ns == 0 {
-            self.commit_broadcast_due_ns = now + COMMIT_BROADCAST_DELAY_NS;
-        }
-        if now < self.commit_broadcast_due_ns {
-            return 0;
-        }
-        self.node.raft.bcast_append();
-        self.commit_index_sent = self.committed;
-        self.commit_broadcast_due_ns = 0;
-        1
     }
 
     // ----- entries -----
@@ -602,6 +499,7 @@ impl<D: Disk> Log for Replica<D> {
         let proposed = self.node.propose(Vec::new(), batch);
         self.commit_index_sent = self.committed;
         self.take_ready();
+        self.sample_write();
         proposed.map_err(|_| AppendError::Full)
     }
 

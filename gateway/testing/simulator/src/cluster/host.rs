@@ -215,6 +215,8 @@ pub struct Life {
     pub shared: Arc<Shared>,
     /// No write of the journal completes.
     pub is_hung: bool,
+    /// Each write takes so many turns more.
+    pub throttle_turns: u64,
 }
 
 /// Replaces everything except the vote file by what another host has.
@@ -357,6 +359,7 @@ impl Life {
             released,
             _outbox: message_store,
             is_hung: false,
+            throttle_turns: 0,
             shared,
         })
     }
@@ -392,7 +395,8 @@ impl Life {
             Some((write, turns)) => self.writing = Some((write, turns - 1)),
             None => {
                 if let Some(write) = journal.next_write() {
-                    self.writing = Some((self.disk.begin(write), dice.below(2 * turns_max - 1)));
+                    let turns = self.throttle_turns + dice.below(2 * turns_max - 1);
+                    self.writing = Some((self.disk.begin(write), turns));
                 }
             }
         }

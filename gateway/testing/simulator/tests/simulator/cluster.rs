@@ -1,6 +1,7 @@
 //! Three simulated hosts with one replicated log. Seeds decide what the network, the disks and the
 //! clocks do, so a failure can be repeated: `CLUSTER_SEED=n CLUSTER_RUNS=1`.
 
+use simulator::cluster::network::Faults;
 use simulator::cluster::world::{ConsumerPlan, Ended, HostFault, Incident, Plan, Planted, World};
 use storage::journal::Durability;
 use testkit::tier::cases;
@@ -137,6 +138,27 @@ fn quiet_with(incident: Incident, seed: u64) -> Plan {
 #[test]
 fn a_leader_whose_disk_hangs_is_replaced() {
     run(|seed| quiet_with(Incident::HungDisk, seed), cases(10));
+}
+
+#[test]
+fn a_leader_with_a_slow_disk_hands_over_unless_all_are_as_slow() {
+    let runs = setting("CLUSTER_RUNS", 3);
+    let with = |incident| run(|seed| Plan { steps: 9000, ..quiet_with(incident, seed) }, runs);
+    assert_eq!(with(Incident::SlowDisk).leaders, 2 * runs);
+    assert_eq!(with(Incident::SlowDisks).leaders, runs);
+}
+
+#[test]
+fn packet_loss_between_all_hosts_causes_few_elections() {
+    let runs = setting("CLUSTER_RUNS", 3);
+    let all = run(|seed| Plan { steps: 20_000, ..quiet_with(Incident::PacketLoss, seed) }, runs);
+    assert!(all.leaders <= 5 * runs && all.answered > 500 * runs, "{all:?}");
+}
+
+#[test]
+fn a_leader_can_be_removed_while_commands_flow() {
+    let delayed = Faults { delay_max: 4, ..Faults::default() };
+    run(|seed| Plan { network: delayed, ..quiet_with(Incident::RemovedLeader, seed) }, cases(20));
 }
 
 #[test]

@@ -21,6 +21,14 @@ pub enum Incident {
     SkewedClock,
     /// The leader's disk hangs. Commands must succeed again within the stall limit plus a second.
     HungDisk,
+    /// The leader's disk does three writes a second. Another host must lead within 6 s.
+    SlowDisk,
+    /// All disks do that.
+    SlowDisks,
+    /// Each way between two hosts stalls about twice a second, as TCP does under heavy loss.
+    PacketLoss,
+    /// The operator removes the leader. It returns as a new member.
+    RemovedLeader,
     /// One follower dies, and the operator removes the other. That must be rejected.
     WrongRemoval,
     /// A follower's log is restored from a backup. It must rejoin as a new member.
@@ -33,6 +41,8 @@ pub(super) struct Course {
     leader: usize,
     answered: u64,
     backup: Option<SimDisk>,
+    /// By sender and receiver.
+    stalled_until: [[u64; HOSTS]; HOSTS],
 }
 
 impl World {
@@ -71,6 +81,20 @@ impl World {
                 return Err("a hung disk has stopped the cluster".into());
             }
             (Incident::HungDisk, 2000) => self.life(leader).is_hung = false,
+            (Incident::SlowDisk, 0) => self.life(leader).throttle_turns = 333,
+            (Incident::SlowDisk, 6000) if self.life(leader).partition.is_live() => {
+                return Err("a host with a slow disk still leads".into());
+            }
+            (Incident::SlowDisks, 0) => (0..HOSTS).for_each(|n| self.life(n).throttle_turns = 333),
+            (Incident::PacketLoss, _) => self.stall_links(),
+            (Incident::RemovedLeader, 0) => {
+                self.life(leader)
+                    .shared
+                    .request(MembershipRequest::Remove(format!("host{}", leader + 1)));
+            }
+            (Incident::RemovedLeader, 1000) if self.ended.replaced == 0 => {
+                return Err("the leader was not removed".into());
+            }
             (Incident::WrongRemoval, 0) => self.hosts[follower].resumes = self.now + 1000,
             (Incident::WrongRemoval, 30) => self.life(leader).shared.request(removal()),
             (Incident::WrongRemoval, 900) => {
@@ -98,8 +122,25 @@ impl World {
         Ok(())
     }
 
+    /// A retransmission takes 200 ms, and twice that if it is lost too.
+    fn stall_links(&mut self) {
+        for (from, links) in (1..).zip(&mut self.incident.stalled_until) {
+            for (to, until) in (1..).zip(links) {
+                if self.now < *until {
+                    self.network.cuts.push((from, to));
+                } else if self.dice.hits(2) {
+                    *until = self.now + if self.dice.hits(200) { 600 } else { 200 };
+                }
+            }
+        }
+    }
+
     /// What the server does when its replica stops taking part.
     pub(super) fn on_fault(&mut self, n: usize, fault: Fault) -> Result<(), String> {
+        if fault == Fault::Removed && self.plan.incident == Some(Incident::RemovedLeader) {
+            self.lose_disk(n);
+            return Ok(());
+        }
         if fault != Fault::RolledBack || self.incident.backup.is_none() && self.ended.damaged == 0 {
             return Err(format!("host {}: {fault}", n + 1));
         }

@@ -264,6 +264,10 @@ impl World {
             self.continue_incident()?;
             self.continue_fault_of_followed_host()?;
             self.trading = !self.plan.begun_by_one || self.now > 800;
+            if self.plan.incident == Some(Incident::PacketLoss) {
+                // The logs here are so short that a stall at the full rate would cost a host its data.
+                self.trading = self.now.is_multiple_of(20);
+            }
             self.step(admin)?;
             // Three times in the second half.
             if self.now > self.plan.steps / 2 && self.now.is_multiple_of(self.plan.steps / 8) {
@@ -579,6 +583,7 @@ impl World {
             host.resumes = 0;
         }
         let responded = self.truth.answered;
+        self.trading = true;
         for _ in 0..20_000 {
             self.step(admin)?;
             // A command must succeed before they all come to rest.
