@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use storage::log_stream::Source;
 use storage::log_stream::consumers::Consumers;
+use sys::bounded_read::{SMALL_FILE_BYTES_MAX, read_text_at_most};
 
 /// What runs without a file: the demo venue into a file of SQLite.
 pub const DEMO: &str = include_str!("demo.toml");
@@ -155,7 +156,7 @@ impl Config {
     /// # Errors
     /// What is wrong, with its fix.
     pub fn read(path: &Path) -> anyhow::Result<Self> {
-        let text = std::fs::read_to_string(path)
+        let text = read_text_at_most(path, SMALL_FILE_BYTES_MAX)
             .with_context(|| format!("{}: cannot be read", path.display()))?;
         Self::parse(&text).with_context(|| path.display().to_string())
     }

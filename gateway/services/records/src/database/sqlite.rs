@@ -7,7 +7,7 @@ use crate::facts::{Row, Value};
 use crate::failure::Failure;
 use rusqlite::functions::{Aggregate, Context, FunctionFlags};
 use rusqlite::types::{Assign, ValueRef};
-use rusqlite::{Connection, ErrorCode, OpenFlags, ToSql, params_from_iter};
+use rusqlite::{Connection, ErrorCode, FileControl, OpenFlags, ToSql, params_from_iter};
 use std::path::Path;
 use std::time::Duration;
 
@@ -23,6 +23,8 @@ impl Sqlite {
         // Readers and this writer do not wait for each other.
         database.0.pragma_update(None, "journal_mode", "WAL")?;
         database.0.pragma_update(None, "synchronous", "NORMAL")?;
+        // In a folder that is read-only to it, a reader needs the -wal and -shm files to exist.
+        database.0.file_control(Some("main"), FileControl::PersistWal(&mut 1))?;
         Ok(database)
     }
 
@@ -181,5 +183,19 @@ impl Database for Sqlite {
         arrival: Arrival,
     ) -> Result<(), Failure> {
         self.insert_each(table, rows.iter().map(|it| it.row()), arrival)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_files_that_a_reader_cannot_create_outlast_the_writer() {
+        let path = std::env::temp_dir().join(format!("wal-{}.db", std::process::id()));
+        Sqlite::create(&path).unwrap().execute("CREATE TABLE t (a)").unwrap();
+        for extension in ["db", "db-wal", "db-shm"] {
+            std::fs::remove_file(path.with_extension(extension)).expect(extension);
+        }
     }
 }

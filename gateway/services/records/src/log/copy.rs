@@ -21,6 +21,9 @@ use sys::RealDisk;
 /// Longest wait for the next batch.
 const WAIT: Duration = Duration::from_millis(100);
 const RETRY_MAX: Duration = Duration::from_secs(2);
+/// A host that responds may need this time to continue the copy, as after a hand-over. An attempt
+/// at a silent host would take longer.
+const FAILOVER_MAX: Duration = Duration::from_secs(2);
 /// Interval at which the size of the copy is checked.
 const TRIM_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -40,12 +43,14 @@ pub(crate) struct Copier<'a> {
     mirror: Option<Mirror>,
     /// The newest snapshot when the copy was last synced.
     synced: Option<Tail>,
+    /// When a connection was last in use.
+    followed_at: Instant,
 }
 
 impl<'a> Copier<'a> {
     /// Opens the copy, if there is one.
     pub(crate) fn open(log: &'a Log) -> anyhow::Result<Self> {
-        let mut copier = Self { log, mirror: None, synced: None };
+        let mut copier = Self { log, mirror: None, synced: None, followed_at: Instant::now() };
         let opened = existing(&log.data).and_then(|it| it.map_or(Ok(()), |it| copier.adopt(it)));
         opened.map(|()| copier).map_err(|error| anyhow!("{error:#}\n  fix: {}", cache_fix(log)))
     }
@@ -89,6 +94,7 @@ impl<'a> Copier<'a> {
         let mut trimmed = Instant::now();
         let mut received = self.mirror().committed();
         while !is_done(self.mirror()) {
+            self.followed_at = Instant::now();
             self.mirror().turn(&mut subscription, WAIT)?;
             let committed = self.mirror().committed();
             if let Some(committed) = committed.filter(|_| committed != received) {
@@ -126,6 +132,10 @@ impl<'a> Copier<'a> {
         }
         let mut failure = None;
         for (oldest_seq, host) in hosts {
+            let is_failing_over = failure.is_some() && self.followed_at.elapsed() < FAILOVER_MAX;
+            if is_failing_over && venue.watch.is_silent(&host) {
+                continue;
+            }
             let source = Source { hosts: vec![host], key: venue.source.key.clone() };
             let subscribed = match &self.mirror {
                 Some(mirror) => mirror.resume(&log.data, &source),

@@ -1,7 +1,7 @@
 //! A server of Redis.
 
 use crate::recorder::{Members, Recorder, venue};
-use crate::servers::{certificate, redis, redis_with};
+use crate::servers::{Server, certificate, redis, redis_with};
 use ::redis::{Client, ConnectionLike, cmd};
 use serde_json::{Value, json};
 use std::process::Command;
@@ -180,22 +180,57 @@ fn a_flush_or_a_bust_brings_back_the_current_state_and_no_older_one() {
     wait_until("an evicted key is back", || get(&mut connection, ticker)["day"]["trades"] == 2);
 }
 
+/// Three primaries, each with so many replicas.
+fn cluster(replicas: usize) -> Option<Vec<Server>> {
+    let node = || {
+        let port = free_port();
+        let options = format!(
+            "--cluster-enabled yes --cluster-port {port} --cluster-node-timeout 2000 \
+             --repl-diskless-sync-delay 0"
+        );
+        redis_with(options.split(' ').map(String::from).collect())
+    };
+    let nodes = (0..3 * (1 + replicas)).map(|_| node()).collect::<Option<Vec<_>>>()?;
+    let addresses = nodes.iter().map(|node| format!("127.0.0.1:{}", node.port));
+    let mut create = Command::new("redis-cli");
+    create.args(["--cluster", "create"]).args(addresses);
+    create.args(["--cluster-replicas", &replicas.to_string(), "--cluster-yes"]);
+    assert!(create.output().unwrap().status.success());
+    Some(nodes)
+}
+
+#[test]
+#[ignore = "full tier: Redis"]
+fn a_cluster_is_followed_without_the_node_of_the_address() {
+    let Some(mut nodes) = cluster(1) else { return };
+    let url = |node: &Server| format!("redis://127.0.0.1:{}", node.port);
+    testkit::wait_until("replicas", || {
+        let has_synced = |node: &&Server| {
+            let mut server = ::redis::Client::open(url(node)).unwrap();
+            let info: String = ::redis::cmd("INFO").query(&mut server).unwrap();
+            info.contains("master_link_status:up")
+        };
+        nodes.iter().filter(has_synced).count() == 3
+    });
+    let venue = venue(URING);
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, &format!("redis = \"{}\"", url(&nodes[0])));
+    recorder.start();
+    members.trade("a");
+    recorder.await_current(&venue);
+    drop(nodes.remove(0));
+    members.trade("b");
+    recorder.await_current(&venue);
+    let client = ::redis::cluster::ClusterClient::new([url(&nodes[0])]).unwrap();
+    let ticker = get(&mut client.get_connection().unwrap(), "portcullis:ticker:BTC-USD");
+    assert_eq!(ticker["day"]["trades"], 2);
+}
+
 #[test]
 #[ignore = "full tier: Redis"]
 fn a_cluster_has_the_same_keys() {
-    let node = || {
-        redis_with(
-            ["--cluster-enabled", "yes", "--cluster-port", &free_port().to_string()]
-                .map(String::from)
-                .into(),
-        )
-    };
-    let Some(nodes) = (0..3).map(|_| node()).collect::<Option<Vec<_>>>() else { return };
-    let addresses: Vec<_> = nodes.iter().map(|node| format!("127.0.0.1:{}", node.port)).collect();
-    let mut create = Command::new("redis-cli");
-    create.args(["--cluster", "create"]).args(&addresses).arg("--cluster-yes");
-    assert!(create.output().unwrap().status.success());
-    let (venue, url) = (venue(URING), format!("redis://{}", addresses[0]));
+    let Some(nodes) = cluster(0) else { return };
+    let (venue, url) = (venue(URING), format!("redis://127.0.0.1:{}", nodes[0].port));
     let (mut members, mut recorder) =
         (Members::of(&venue), Recorder::new(&venue, &format!("redis = \"{url}\"")));
     for name in ["a", "b"] {

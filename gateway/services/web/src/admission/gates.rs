@@ -10,6 +10,10 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Lane {
     Query,
+    /// Pages of orders, trades or candles, which may wait for the database.
+    History,
+    /// The query of one order or list, which waits for the database if that is not in memory.
+    Lookup,
     Order,
     /// It can only reduce what a client has in the market.
     Cancel,
@@ -22,7 +26,7 @@ pub(crate) enum Lane {
 impl Lane {
     const fn requests_max(self) -> usize {
         match self {
-            Self::Query => 16,
+            Self::Query | Self::History | Self::Lookup => 16,
             Self::Order | Self::Cancel => 1024,
             Self::AdminQuery | Self::AdminCommand | Self::AdminUrgent => 2,
         }

@@ -4,6 +4,7 @@
 //! The asynchronous client runs on the calling thread, because the blocking one has no timeout for
 //! a server that stops responding. `tls.rs` and `options.rs` read an address as libpq does.
 
+mod hosts;
 mod literals;
 mod options;
 mod tls;
@@ -35,7 +36,6 @@ const ROW_BYTES: usize = 320;
 /// Signature, flags and the length of an extension.
 const BINARY_HEADER: &[u8] = b"PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0";
 const BINARY_TRAILER: &[u8] = &[0xFF; 2];
-const KEEPALIVE_IDLE: Duration = Duration::from_secs(10);
 const LOCKED: &str = "another transaction holds a lock, such as a backup or a long query";
 
 pub(crate) struct Postgres {
@@ -59,32 +59,13 @@ struct Destination {
 impl Postgres {
     /// `address`: a URL or `key=value` pairs, as for psql.
     pub(crate) fn connect(address: &str, timeout: Duration) -> Result<Self, Failure> {
-        let mut address = Address::parse(address).map_err(Failure::away)?;
+        let address = Address::parse(address).map_err(Failure::away)?;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let config = &mut address.config;
-        // For each host, so that a dead one does not use up the time of the others.
-        let hosts = config.get_hosts().len().max(1) as u32;
-        let per_host = config.get_connect_timeout().copied().unwrap_or(timeout / hosts);
-        config.connect_timeout(per_host).keepalives_idle(KEEPALIVE_IDLE);
-        if config.get_application_name().is_none() {
-            config.application_name("portcullis");
-        }
-        let mut first_failure = None;
-        for mode in address.attempts {
-            let connecting = config.ssl_mode(*mode).connect(address.tls.clone());
-            match runtime.block_on(within(per_host * hosts + GRACE, connecting)) {
-                Some(Ok((client, connection))) => {
-                    runtime.spawn(connection);
-                    let (staging, staged) = Default::default();
-                    let is_lost = false;
-                    let mut database = Self { client, runtime, timeout, is_lost, staging, staged };
-                    return database.set_timeout(timeout).map(|()| database);
-                }
-                Some(Err(error)) => drop(first_failure.get_or_insert(error.into())),
-                None => return Err(no_response(per_host * hosts)),
-            }
-        }
-        Err(first_failure.expect("every sslmode makes an attempt"))
+        let client = runtime.block_on(hosts::connect(&address, timeout))?;
+        let (staging, staged) = Default::default();
+        let mut database = Self { client, runtime, timeout, is_lost: false, staging, staged };
+        database.set_timeout(timeout)?;
+        Ok(database)
     }
 
     fn wait<T>(

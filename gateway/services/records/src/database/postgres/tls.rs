@@ -13,6 +13,7 @@ use rustls::server::ParsedCertificate;
 use rustls::{ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use sys::bounded_read::{SMALL_FILE_BYTES_MAX, read_at_most};
 use tokio_postgres::Config;
 use tokio_postgres::config::SslMode;
 use tokio_postgres_rustls::MakeRustlsConnect;
@@ -84,8 +85,12 @@ fn existing(given: Option<String>, default: &str) -> Result<PathBuf, PathBuf> {
     if path.exists() { Ok(path) } else { Err(path) }
 }
 
+fn read_pem(file: &Path) -> anyhow::Result<Vec<u8>> {
+    read_at_most(file, SMALL_FILE_BYTES_MAX).with_context(|| file.display().to_string())
+}
+
 fn certificates(file: &Path) -> anyhow::Result<Vec<CertificateDer<'static>>> {
-    let read = CertificateDer::pem_file_iter(file).and_then(Iterator::collect::<Result<Vec<_>, _>>);
+    let read: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&read_pem(file)?).collect();
     let all = read.with_context(|| file.display().to_string())?;
     ensure!(!all.is_empty(), "{}: no certificate in PEM format", file.display());
     Ok(all)
@@ -105,7 +110,8 @@ fn client_config(
     let mut config = match identity {
         None => builder.with_no_client_auth(),
         Some((certificate, key)) => {
-            let key = PrivateKeyDer::from_pem_file(&key).with_context(|| key.display().to_string());
+            let key = PrivateKeyDer::from_pem_slice(&read_pem(&key)?)
+                .with_context(|| key.display().to_string());
             builder.with_client_auth_cert(certificates(&certificate)?, key?)?
         }
     };

@@ -6,6 +6,7 @@
 //! back otherwise.
 
 mod moved;
+mod nodes;
 mod server;
 
 #[doc(hidden)]
@@ -26,6 +27,7 @@ use engine::state::book::Kind;
 use engine::state::market::instrument::Instrument;
 use engine::state::partitions::{foreign_home, partition_of};
 use moved::{Day, is_moved};
+use nodes::KnownNodes;
 use sbe_schemas::types::Side;
 use serde_json::json;
 use server::Server;
@@ -67,12 +69,14 @@ fn venue_prefix(prefix: &str, partition: u8) -> Option<String> {
 
 pub(crate) fn connector(config: StoreTable) -> Connect {
     let busted = Arc::<Mutex<BTreeSet<u64>>>::default();
+    let mut nodes = KnownNodes::default();
     Box::new(move |_| {
         let namespace = config.namespace.as_ref().map(|name| format!("{name}:"));
         let prefix = format!("portcullis:{}", namespace.unwrap_or_default());
         let url = secret(config.redis.as_deref().unwrap_or_default())?;
+        let node = nodes.reach(&url, config.timeout())?;
         Ok(Box::new(Redis {
-            server: Server::connect(&url, &prefix, config.timeout())?,
+            server: Server::connect(node, &prefix, config.timeout())?,
             venue_prefix: None,
             prefix,
             days: HashMap::new(),

@@ -1,8 +1,9 @@
 //! A connection to one Redis server or to a cluster, and the writes that differ between them.
 
+use super::nodes::Node;
 use crate::failure::Failure;
 use redis::cluster::ClusterClient;
-use redis::{Client, ConnectionLike, RedisError, Script};
+use redis::{ConnectionLike, RedisError, Script};
 use std::time::Duration;
 
 /// Sets and publishes keys, and then the position and its history, if the position is as expected.
@@ -34,24 +35,16 @@ impl From<RedisError> for Failure {
 }
 
 impl Server {
-    /// `url`: `redis://HOST` or `rediss://…`; of a cluster, any node.
-    pub(super) fn connect(url: &str, prefix: &str, timeout: Duration) -> Result<Self, Failure> {
-        let mut node = Client::open(url)?.get_connection_with_timeout(timeout)?;
-        node.set_read_timeout(Some(timeout))?;
-        node.set_write_timeout(Some(timeout))?;
-        // Any other server responds with an error.
-        let is_cluster = match redis::cmd("CLUSTER").arg("INFO").exec(&mut node) {
-            Err(error) if error.is_io_error() => return Err(error.into()),
-            response => response.is_ok(),
-        };
+    pub(super) fn connect(node: Node, prefix: &str, timeout: Duration) -> Result<Self, Failure> {
+        let Node { info, connection, is_cluster } = node;
         let connection: Box<dyn ConnectionLike + Send> = if is_cluster {
-            let builder = ClusterClient::builder([url]).retries(2).connection_timeout(timeout);
+            let builder = ClusterClient::builder([info]).retries(2).connection_timeout(timeout);
             let cluster = builder.build()?.get_connection()?;
             cluster.set_read_timeout(Some(timeout))?;
             cluster.set_write_timeout(Some(timeout))?;
             Box::new(cluster)
         } else {
-            Box::new(node)
+            Box::new(connection)
         };
         let position_key = format!("{prefix}position");
         // The hash tag puts it into the slot of the position.

@@ -94,11 +94,12 @@ impl Writer {
 
     fn lock_schema(&mut self, database: &mut dyn Database) -> Result<(), Failure> {
         const BACKEND: &str = "pid || ' ' || EXTRACT(EPOCH FROM backend_start)";
-        // The server finds a dead recorder within half a minute. What a crash of the server loses
-        // of the last transactions is written again.
+        // The server finds a dead recorder within half a minute: by keepalives, or by the user
+        // timeout while it has unacknowledged data. What a crash of the server loses of the last
+        // transactions is written again.
         database.execute(
             "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5;
-             SET tcp_keepalives_count = 3; SET synchronous_commit = off",
+             SET tcp_keepalives_count = 3; SET tcp_user_timeout = 25000; SET synchronous_commit = off",
         )?;
         let missing: Option<(u32,)> = database.one("SELECT 1 WHERE current_schema() IS NULL")?;
         if let (Some(schema), Some(_)) = (&self.store.namespace, missing) {

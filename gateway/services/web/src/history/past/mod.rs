@@ -18,6 +18,7 @@ use records::facts::tables::{Column, Kind, Merge, Table};
 use records::facts::{Row, Value};
 use records::history::History;
 use std::fmt::{Debug, Write};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 use sys::timeouts::with_slack;
@@ -26,6 +27,8 @@ use tokio::sync::Semaphore;
 const CONNECTIONS_MAX: usize = 4;
 /// A client's query fails after this time, including its wait for a connection.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(15);
+/// After a failure, a query waits this long for proof that the database is back.
+const REPAIR_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long a query waits for the recorder to reach a log sequence.
 const LAG_TIMEOUT: Duration = Duration::from_secs(2);
 const LAG_POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -56,6 +59,8 @@ pub struct Past {
     permits: Arc<Semaphore>,
     /// The error of the last query, so that it is logged once.
     failure: Mutex<Option<String>>,
+    /// A query tests whether the database is back.
+    is_probing: AtomicBool,
 }
 
 impl Past {
@@ -69,6 +74,7 @@ impl Past {
             idle: Mutex::default(),
             permits,
             failure: Mutex::default(),
+            is_probing: AtomicBool::new(false),
         }
     }
 
@@ -88,14 +94,35 @@ impl Past {
         seq: u64,
         query: impl FnOnce(&mut Reader) -> anyhow::Result<T> + Send + 'static,
     ) -> Result<T, Unavailable> {
+        self.await_repair().await?;
         let result = tokio::time::timeout(QUERY_TIMEOUT, self.read_unhurried(seq, query)).await;
         result.unwrap_or_else(|_| {
-            tracing::warn!("--records: a query took more than {QUERY_TIMEOUT:?}");
+            self.log_change(Some(format!("a query took more than {QUERY_TIMEOUT:?}")));
             Err(Unavailable::Unreachable)
         })
     }
 
-    /// The same without a timeout.
+    /// While the last query has failed, only one probe at a time waits for the database.
+    async fn await_repair(self: &Arc<Self>) -> Result<(), Unavailable> {
+        if self.failure().is_none() {
+            return Ok(());
+        }
+        if !self.is_probing.swap(true, Ordering::AcqRel) {
+            let past = Arc::clone(self);
+            tokio::spawn(async move {
+                // Its result sets or clears the failure.
+                let _ = past.read_unhurried(0, |_| Ok(())).await;
+                past.is_probing.store(false, Ordering::Release);
+            });
+        }
+        let deadline = Instant::now() + with_slack(REPAIR_TIMEOUT);
+        while self.is_probing.load(Ordering::Acquire) && Instant::now() < deadline {
+            tokio::time::sleep(LAG_POLL_INTERVAL).await;
+        }
+        self.failure().map_or(Ok(()), |_| Err(Unavailable::Unreachable))
+    }
+
+    /// Runs a query without a timeout.
     pub(crate) async fn read_unhurried<T: Send + 'static>(
         self: &Arc<Self>,
         seq: u64,

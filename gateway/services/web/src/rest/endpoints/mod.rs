@@ -67,7 +67,14 @@ impl Endpoint {
         match self.work {
             Work::Order(_) => Lane::Order,
             Work::Change(_) | Work::Command => Lane::Cancel,
-            Work::Public(_) | Work::Member(_) | Work::Status => Lane::Query,
+            Work::Public(_) | Work::Member(_) | Work::Status => match self.path {
+                "trades" | "historicalTrades" | "aggTrades" | "klines" | "uiKlines" => {
+                    Lane::History
+                }
+                "allOrders" | "myTrades" | "allOrderList" => Lane::History,
+                "order" | "orderList" => Lane::Lookup,
+                _ => Lane::Query,
+            },
         }
     }
 
