@@ -2,6 +2,7 @@
 
 use crate::redaction::shown_place;
 use std::path::Path;
+use sys::bounded_read::{SMALL_FILE_BYTES_MAX, read_at_most};
 use sys::tcp::encrypted::SharedKey;
 
 /// The key of the log stream opens the whole exchange for reading.
@@ -13,10 +14,10 @@ const LOG_KEY_BYTES_MIN: usize = 16;
 pub fn key_at(place: &str, least: usize) -> Option<Vec<u8>> {
     let key = match place.split_once(':')? {
         ("env", name) => std::env::var_os(name).map(|key| key.into_encoded_bytes()),
-        ("file", path) => sys::fs::file::read(Path::new(path)).ok(),
+        ("file", path) => read_at_most(Path::new(path), SMALL_FILE_BYTES_MAX).ok(),
         ("credential", name) => {
             let folder = std::env::var_os("CREDENTIALS_DIRECTORY")?;
-            sys::fs::file::read(&Path::new(&folder).join(name)).ok()
+            read_at_most(&Path::new(&folder).join(name), SMALL_FILE_BYTES_MAX).ok()
         }
         ("text", key) => Some(key.as_bytes().to_vec()),
         _ => None,

@@ -9,6 +9,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::UNIX_EPOCH;
+use sys::bounded_read::{SMALL_FILE_BYTES_MAX, read_at_most};
 use tokio_rustls::TlsAcceptor;
 use x509_cert::der::Decode;
 
@@ -69,8 +70,8 @@ fn read(files @ [certificate, key]: &[PathBuf; 2]) -> anyhow::Result<Loaded> {
     let problem = || {
         format!("--tls-certificate {}: needs a certificate in PEM format", certificate.display())
     };
-    let chain =
-        CertificateDer::pem_file_iter(certificate).and_then(Iterator::collect::<Result<Vec<_>, _>>);
+    let pem = read_at_most(certificate, SMALL_FILE_BYTES_MAX).with_context(problem)?;
+    let chain: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
     let chain = chain.with_context(problem)?;
     ensure!(!chain.is_empty(), problem());
     let times =
@@ -82,7 +83,8 @@ fn read(files @ [certificate, key]: &[PathBuf; 2]) -> anyhow::Result<Loaded> {
     let problem = || {
         format!("--tls-key {}: needs the certificate's private key in PEM format", key.display())
     };
-    let key = PrivateKeyDer::from_pem_file(key).with_context(problem)?;
+    let pem = read_at_most(key, SMALL_FILE_BYTES_MAX).with_context(problem)?;
+    let key = PrivateKeyDer::from_pem_slice(&pem).with_context(problem)?;
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let builder =
         ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::path::Path;
+use sys::bounded_read::{TABLES_BYTES_MAX, read_at_most};
 use toml::{Table, Value, toml};
 
 pub(super) const READ_KEY: &str = "text:only for this demo";
@@ -275,7 +276,7 @@ fn rows<'a>(tables: &'a mut Value, name: &str) -> &'a mut Vec<Value> {
 
 /// `None`: no earlier start has left a usable file.
 fn read(path: &Path) -> Option<Table> {
-    toml::from_slice(&sys::fs::file::read(path).ok()?).ok()
+    toml::from_slice(&read_at_most(path, TABLES_BYTES_MAX).ok()?).ok()
 }
 
 fn write(path: &Path, tables: &Value) -> anyhow::Result<()> {

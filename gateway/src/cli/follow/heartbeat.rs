@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use storage::log_stream::Source;
 use storage::log_stream::consumers::Consumers;
 use storage::log_stream::reports::{Presence, Reporter, report_rejected_standby};
+use sys::bounded_read::{SMALL_FILE_BYTES_MAX, read_text_at_most};
 use sys::host::host_name;
 use sys::threads::clock::monotonic_ns;
 
@@ -71,9 +72,9 @@ pub(super) fn parse_name(text: &str) -> Result<String, &'static str> {
 }
 
 fn choose_name(file: &Path, given: Option<&str>, instance: u32) -> anyhow::Result<String> {
-    let kept = match sys::fs::file::read(file) {
+    let kept = match read_text_at_most(file, SMALL_FILE_BYTES_MAX) {
         Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
-        read => String::from_utf8(read?)?,
+        read => read?,
     };
     let name = match given.unwrap_or(kept.trim()) {
         "" => default_name(instance),

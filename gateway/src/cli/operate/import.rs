@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};
 use std::process::ExitCode;
-use sys::{Access, Disk, DiskFile, RealDisk};
+use sys::bounded_read::read_at_most;
 
 /// Rows in one request. The venue plans it in a fraction of a second.
 const fn part_rows(kind: Kind) -> usize {
@@ -120,15 +120,19 @@ fn import(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Summary> {
     };
     let kind = admin::words::kind(kind)?;
     ensure!(args.request_id.is_none(), "an import is safe to repeat, and takes no --request-id");
-    let bytes = RealDisk.open(path.as_ref(), Access::Read)?.bytes()?;
-    ensure!(bytes <= FILE_BYTES_MAX, "the file exceeds 1 GiB; split it");
+    let bytes = match read_at_most(path.as_ref(), FILE_BYTES_MAX) {
+        Err(error) if error.kind() == std::io::ErrorKind::FileTooLarge => {
+            bail!("the file exceeds 1 GiB; split it")
+        }
+        read => read?,
+    };
     let rejected = |faults| Ok(Summary { faults, ..Summary::default() });
-    let File { import, mut bad_rows, skips_bad_rows } =
-        match File::read(kind, &sys::fs::file::read(path.as_ref())?, options) {
-            Ok(file) if file.skips_bad_rows || file.bad_rows.is_empty() => file,
-            Ok(file) => return rejected(file.bad_rows),
-            Err(fault) => return rejected(vec![fault]),
-        };
+    let File { import, mut bad_rows, skips_bad_rows } = match File::read(kind, &bytes, options) {
+        Ok(file) if file.skips_bad_rows || file.bad_rows.is_empty() => file,
+        Ok(file) => return rejected(file.bad_rows),
+        Err(fault) => return rejected(vec![fault]),
+    };
+    drop(bytes);
     let mut check = Pass::new(args, &import, true)?;
     let parts = check.check(&mut bad_rows)?;
     bad_rows.sort();

@@ -15,6 +15,7 @@ use config::partitions::remove_host_tables;
 use serde_json::Value;
 use service::credentials::entities_mut;
 use std::path::Path;
+use sys::bounded_read::{TABLES_BYTES_MAX, read_at_most};
 
 /// What a request has besides its tables.
 const ENVELOPE_BYTES_MAX: usize = 512;
@@ -43,8 +44,9 @@ pub(super) fn read(arguments: &[&str]) -> anyhow::Result<Input> {
 }
 
 fn tables(file: &Path) -> anyhow::Result<Input> {
-    let text =
-        String::from_utf8(sys::fs::file::read(file)?).ok().filter(|text| !text.contains('\0'));
+    let text = String::from_utf8(read_at_most(file, TABLES_BYTES_MAX)?)
+        .ok()
+        .filter(|text| !text.contains('\0'));
     let text = text.context("the file is not UTF-8; save it with that encoding")?;
     // Comments and spaces can make a file much longer than its request.
     let tables = (text.len() <= 2 * REQUEST_BYTES_MAX).then(|| parse_tables(&text)).transpose()?;

@@ -71,9 +71,16 @@ impl TlsConnector {
     }
 }
 
+const PEM_BYTES_MAX: u64 = 16 << 20;
+
 /// Without the byte order mark that some editors add.
 fn read_pem(path: &Path) -> Result<Vec<u8>, Error> {
-    let bytes = std::fs::read(path).map_err(|error| unusable(path, error))?;
+    let mut bytes = Vec::new();
+    let file = std::fs::File::open(path).map_err(|error| unusable(path, error))?;
+    file.take(PEM_BYTES_MAX + 1).read_to_end(&mut bytes).map_err(|error| unusable(path, error))?;
+    if bytes.len() as u64 > PEM_BYTES_MAX {
+        return Err(unusable(path, "it exceeds 16 MiB"));
+    }
     Ok(bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(&bytes).to_vec())
 }
 

@@ -7,6 +7,7 @@ use crate::entity::{Fields, Kind};
 use csv::StringRecord;
 use sbe_schemas::Amount;
 use serde_json::Value;
+use std::collections::HashMap;
 
 const SEPARATORS: [u8; 4] = *b",;\t|";
 /// Rows in which the header is looked for.
@@ -239,6 +240,9 @@ fn with_firm(kind: Kind, mut fields: Fields) -> Result<Fields, String> {
     Ok(fields)
 }
 
+/// Longer than any field, however it is spelled. Under a wrong separator, a whole header is one name.
+const FIELD_BYTES_MAX: usize = 64;
+
 /// Maps the names of columns to fields.
 struct Names<'a> {
     properties: Fields,
@@ -260,12 +264,17 @@ impl Names<'_> {
     }
 
     fn field(&self, name: &str) -> Option<(String, Option<String>)> {
-        let alias = ALIASES.iter().find(|(alias, _)| plain(alias) == plain(name));
-        let known = |name: &str| self.properties.keys().find(|field| plain(field) == plain(name));
+        let known = |name: &str| {
+            let name = plain(name);
+            self.properties.keys().find(|field| plain(field) == name)
+        };
+        let plain_name = plain(name);
+        let alias = ALIASES.iter().find(|(alias, _)| plain(alias) == plain_name);
         if let Some(field) = known(name).or_else(|| known(alias?.1)) {
             return Some((field.clone(), None));
         }
-        name.match_indices(['.', '_', ' ', ':', '-']).find_map(|(at, _)| {
+        let separators = name.match_indices(['.', '_', ' ', ':', '-']);
+        separators.take_while(|(at, _)| *at <= FIELD_BYTES_MAX).find_map(|(at, _)| {
             let field =
                 known(&name[..at]).filter(|field| self.properties[*field]["type"] == "object")?;
             Some((field.clone(), Some(name[at + 1..].trim().to_owned())))
@@ -282,11 +291,11 @@ impl Names<'_> {
         }
         let mut columns = Vec::<Column>::new();
         let mut unknown = Vec::new();
+        let mut filled_by = HashMap::new();
         for (at, name) in header.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
             let before = columns.len();
             for (field, key) in self.fields_of(name) {
-                if let Some(first) = columns.iter().find(|c| c.field == field && c.key == key) {
-                    let first = &header[first.at];
+                if let Some(first) = filled_by.insert((field.clone(), key.clone()), name) {
                     return Err(format!(
                         "columns {first:?} and {name:?} both are {field}; remove one"
                     ));

@@ -15,6 +15,7 @@ use sbe_schemas::header::fill_text;
 use std::fmt;
 use std::path::Path;
 use storage::derived::message_store::MESSAGES_KEPT_MIN;
+use sys::bounded_read::{TABLES_BYTES_MAX, read_text_at_most};
 
 mod magnitudes;
 pub(super) mod secrets;
@@ -347,30 +348,24 @@ pub(super) fn first(mistakes: Vec<ConfigError>) -> ConfigError {
     mistakes.into_iter().next().expect("an error has a reason")
 }
 
-/// Parsing takes some 30 times the size of a file.
-const FILE_BYTES_MAX: u64 = 256 << 20;
-
 /// Path and text of a file.
 pub(crate) fn text_of(path: &Path) -> Result<(String, String), ConfigError> {
     let file = path.display().to_string();
-    let error = |problem: String, fix: &str| ConfigError {
-        file: file.clone(),
-        line: None,
-        key: "(the file)".into(),
-        problem,
-        fix: fix.into(),
-    };
-    let unreadable = |cause: &dyn std::error::Error| {
-        let fix = "give the path of a readable TOML file; `portcullis serve --print-config` prints \
-                   one to start from";
-        error(cause.to_string(), fix)
-    };
-    let bytes = sys::bounded_read::read_at_most(path, FILE_BYTES_MAX);
-    let bytes = bytes.map_err(|cause| unreadable(&cause))?.ok_or_else(|| {
-        let fix = "load accounts and instruments in such numbers with `portcullis operate import`";
-        error(format!("the file exceeds {} MiB", FILE_BYTES_MAX >> 20), fix)
+    let text = read_text_at_most(path, TABLES_BYTES_MAX).map_err(|cause| {
+        let fix = if cause.kind() == std::io::ErrorKind::FileTooLarge {
+            "load accounts and instruments in such numbers with `portcullis operate import`"
+        } else {
+            "give the path of a readable TOML file; `portcullis serve --print-config` prints one to \
+             start from"
+        };
+        ConfigError {
+            file: file.clone(),
+            line: None,
+            key: "(the file)".into(),
+            problem: cause.to_string(),
+            fix: fix.into(),
+        }
     })?;
-    let text = String::from_utf8(bytes).map_err(|cause| unreadable(&cause))?;
     Ok((file, text))
 }
 

@@ -33,6 +33,9 @@ pub struct MemberView {
     pub disk_low: Option<bool>,
     /// Its clock minus this host's.
     pub clock_offset_ms: Option<i64>,
+    /// How wrong that measurement may be.
+    #[serde(skip)]
+    pub clock_error_ms: u64,
     pub version: Option<String>,
     pub rules: Option<u16>,
 }
@@ -57,8 +60,7 @@ pub fn members(shared: &Shared, status: &Status) -> Vec<MemberView> {
             _ => "not replicating",
         };
         let hello = hellos.iter().chain(&status.hello).find(|hello| hello.id == id);
-        let clock =
-            own.as_ref().and_then(|_| shared.clocks().get(&id).map(|offset| offset.ns / 1_000_000));
+        let clock = own.as_ref().and_then(|_| shared.clocks().get(&id).copied());
         MemberView {
             name,
             address,
@@ -69,7 +71,8 @@ pub fn members(shared: &Shared, status: &Status) -> Vec<MemberView> {
             batches_behind,
             unfit: own.and_then(|own| own.unfit),
             disk_low: disk_of(shared, status, id).map(|disk| disk.is_low),
-            clock_offset_ms: if here { Some(0) } else { clock },
+            clock_offset_ms: if here { Some(0) } else { clock.map(|it| it.ns / 1_000_000) },
+            clock_error_ms: clock.map_or(0, |it| it.error_ns / 1_000_000),
             version: hello.map(|hello| hello.version.clone()).filter(|version| !version.is_empty()),
             rules: hello.map(|hello| hello.rules),
         }

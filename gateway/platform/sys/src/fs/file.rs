@@ -294,14 +294,6 @@ impl DiskFile for RealFile {
     }
 }
 
-/// Reads a whole file.
-///
-/// # Errors
-/// An error of the kernel.
-pub fn read(path: &Path) -> io::Result<Vec<u8>> {
-    std::fs::read(path)
-}
-
 /// Replaces a file that need not survive a crash, and creates its directory.
 ///
 /// # Errors
@@ -341,7 +333,7 @@ mod tests {
         let path = std::env::temp_dir().join(format!("prepared-{}", std::process::id()));
         for prepare in [Disk::create_written, Disk::create_clean] {
             prepare(&RealDisk, &path, BYTES).unwrap();
-            assert_eq!(read(&path).unwrap(), vec![0; BYTES as usize]);
+            assert_eq!(std::fs::read(&path).unwrap(), vec![0; BYTES as usize]);
             // The next file replaces this one, with what was written.
             let file = RealDisk.open(&path, Access::Write).unwrap();
             file.write_at(&[7; 100], BYTES - 100).unwrap();
@@ -360,7 +352,7 @@ mod tests {
         file.reserve(MIB..3 * MIB).unwrap();
         let allocated = rustix::fs::fstat(&file.file).unwrap().st_blocks as u64 * 512;
         assert!((2 * MIB..4 * MIB).contains(&allocated), "{allocated}");
-        assert_eq!(read(&path).unwrap()[MIB as usize - 1..][..2], [7, 0]);
+        assert_eq!(std::fs::read(&path).unwrap()[MIB as usize - 1..][..2], [7, 0]);
         assert_eq!(file.bytes().unwrap(), 8 * MIB);
         std::fs::remove_file(path).unwrap();
     }

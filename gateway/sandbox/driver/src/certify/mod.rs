@@ -36,6 +36,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
+use sys::bounded_read::{SMALL_FILE_BYTES_MAX, read_text_at_most};
 use verdict::{Outcome, Totals, Verdict};
 
 /// Suggested heartbeat intervals. A case that waits for a heartbeat is faster with a short one.
@@ -131,7 +132,7 @@ fn texts(args: &CertifyArgs) -> anyhow::Result<Vec<(String, String)>> {
         let problem = || format!("{name} is not one of {}, nor a text file", cases::names());
         let text = match cases::text(&name) {
             Some(text) => text.into(),
-            None => std::fs::read_to_string(case).with_context(problem)?,
+            None => read_text_at_most(case, SMALL_FILE_BYTES_MAX).with_context(problem)?,
         };
         Ok((name, text))
     };

@@ -24,6 +24,7 @@ use serde_json::Value;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, Instant};
+use sys::bounded_read::{TABLES_BYTES_MAX, read_text_at_most};
 use sys::tcp::reserved_port::ReservedPort;
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 
@@ -239,7 +240,7 @@ fn read_secrets(tables: &mut Fields) -> anyhow::Result<()> {
 }
 
 fn apply(venue: &Venue, members: &mut Members, file: &Path) -> anyhow::Result<()> {
-    let text = std::fs::read_to_string(file)?;
+    let text = read_text_at_most(file, TABLES_BYTES_MAX)?;
     let text = text.trim_start_matches('\u{feff}');
     let tables: toml::Table = toml::from_str(text).map_err(|error| {
         anyhow::anyhow!("{}", TomlError::new(text, error.span(), error.message()))

@@ -1,8 +1,12 @@
 //! Decompresses zstd, gzip and xz streams, which it recognises by their first bytes.
 
+use lzma_rust2::XzReader;
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
 use std::io::{self, BufRead, BufReader, Cursor, Read};
+
+/// For the dictionary of xz or 7z, and 1 MiB for its decoder. The highest preset of 7-Zip has 256 MiB.
+pub(super) const DECODER_KIB_MAX: u32 = 257 << 10;
 
 /// The decompressed bytes of `stream`, or its own bytes if it is not compressed.
 pub(super) fn decompress<'a>(mut stream: impl Read + 'a) -> io::Result<Box<dyn Read + 'a>> {
@@ -14,9 +18,27 @@ pub(super) fn decompress<'a>(mut stream: impl Read + 'a) -> io::Result<Box<dyn R
             Box::new(Zstd { stream: whole, frame: FrameDecoder::new(), is_in_frame: false })
         }
         [0x1F, 0x8B, ..] => Box::new(flate2::bufread::MultiGzDecoder::new(whole)),
-        [0xFD, b'7', b'z', b'X', b'Z', 0] => Box::new(lzma_rust2::XzReader::new(whole, true)),
+        [0xFD, b'7', b'z', b'X', b'Z', 0] => {
+            Box::new(Xz(XzReader::new_mem_limit(whole, true, DECODER_KIB_MAX)))
+        }
         _ => Box::new(whole),
     })
+}
+
+pub(super) fn dictionary_too_large() -> io::Error {
+    io::Error::other("its dictionary exceeds 256 MiB; decompress the file first")
+}
+
+/// Says what the library's memory limit means.
+struct Xz<R: Read>(XzReader<R>);
+
+impl<R: Read> Read for Xz<R> {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        self.0.read(bytes).map_err(|error| match error.kind() {
+            io::ErrorKind::OutOfMemory => dictionary_too_large(),
+            _ => error,
+        })
+    }
 }
 
 /// All frames of a zstd stream. The library's own reader stops after one, and checks no checksum.

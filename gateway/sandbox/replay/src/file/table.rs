@@ -4,7 +4,7 @@
 //! gives no column a meaning. Next: `cells.rs` (numbers and times).
 
 use super::input::Input;
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use std::cell::Cell;
 use std::ops::Range;
 
@@ -13,6 +13,8 @@ const BYTE_ORDER_MARK: &[u8] = b"\xEF\xBB\xBF";
 const SEPARATORS: [u8; 4] = *b"\t;|,";
 /// Enough for 200 price levels.
 const LINE_BYTES_MAX: usize = 32 << 10;
+/// In a row. A spreadsheet may save its 1 048 576 rows, although most are empty.
+const EMPTY_LINES_MAX: u32 = 2_000_000;
 const TITLE_LINES_MAX: usize = 20;
 /// A row with fewer cells is a title.
 const COLUMNS_MIN: usize = 3;
@@ -89,7 +91,7 @@ impl Table {
         if std::mem::take(&mut self.is_unread) {
             return Ok(true);
         }
-        loop {
+        for _ in 0..=EMPTY_LINES_MAX {
             input.consume(std::mem::take(&mut self.bytes));
             let bytes = input.peek(LINE_BYTES_MAX)?;
             if bytes.is_empty() {
@@ -112,6 +114,7 @@ impl Table {
                 return Ok(true);
             }
         }
+        bail!("line {}: more than {EMPTY_LINES_MAX} lines in a row have no data", self.line)
     }
 
     /// The cells of the current row and of those that the input has buffered, in lower case.

@@ -3,7 +3,7 @@
 //! The work runs on a thread of its own, a bounded number of chunks ahead of the reader. The thread
 //! ends with the file, or when [`Unpacked`] is dropped.
 
-use super::compression::decompress;
+use super::compression::{DECODER_KIB_MAX, decompress, dictionary_too_large};
 use super::table_kind::StatedKind;
 use anyhow::{Context, anyhow, bail, ensure};
 use sevenz_rust2::{ArchiveReader, Password};
@@ -171,8 +171,12 @@ impl Source {
                 Self::Zip(ZipArchive::new(file).map_err(|error| unreadable("zip", &error))?)
             }
             [b'7', b'z', 0xBC, 0xAF, 0x27, 0x1C] => {
-                let mut archive = ArchiveReader::new(file, Password::empty())
-                    .map_err(|error| unreadable("7z", &error))?;
+                let mut archive = ArchiveReader::new_with_memory_limit(
+                    file,
+                    Password::empty(),
+                    DECODER_KIB_MAX as usize,
+                )
+                .map_err(|error| unreadable("7z", &error))?;
                 archive.set_thread_count(1); // More threads would buffer whole blocks.
                 Self::SevenZip(Box::new(archive))
             }
@@ -216,7 +220,10 @@ impl Source {
                     }
                     Ok(result.is_none())
                 });
-                walked.map_err(io::Error::other)?;
+                walked.map_err(|error| match error {
+                    sevenz_rust2::Error::MaxMemLimited { .. } => dictionary_too_large(),
+                    other => io::Error::other(other),
+                })?;
                 result.unwrap_or_else(|| Err(io::ErrorKind::NotFound.into()))
             }
         }

@@ -100,6 +100,25 @@ fn days_in_an_archive_follow_each_other_in_time_and_begin_with_empty_books() {
 }
 
 #[test]
+fn a_small_file_that_claims_gigabytes_or_has_only_empty_lines_is_refused() {
+    let rows = b"time,side,price,size\n1700000001,ask,10,5\n";
+    // The dictionary's size is the filter's one property, and a checksum ends the block's header.
+    let mut file = xz(rows);
+    let end = 12 + (usize::from(file[12]) + 1) * 4 - 4;
+    file[16] = 38;
+    let mut checksum = flate2::Crc::new();
+    checksum.update(&file[12..end]);
+    file[end..end + 4].copy_from_slice(&checksum.sum().to_le_bytes());
+    let error = read("dictionary", &file).unwrap_err();
+    assert!(error.contains("dictionary exceeds 256 MiB"), "{error}");
+
+    let with_empty_lines = |count| read("empty", &[&rows[..], &vec![b'\n'; count]].concat());
+    assert_eq!(with_empty_lines(1 << 20).unwrap().len(), 1);
+    let error = with_empty_lines(2_000_001).unwrap_err();
+    assert!(error.contains("lines in a row have no data"), "{error}");
+}
+
+#[test]
 fn levels_and_trades_of_two_files_are_merged_by_time() {
     let levels = b"time,side,price,size\n1700000001,ask,10,5\n1700000003,ask,10,0\n";
     let trades = b"time,side,price,size\n1700000002,buy,10,2\n";

@@ -20,6 +20,7 @@ use sha2::Sha256;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use sys::bounded_read::{TABLES_BYTES_MAX, read_text_at_most};
 
 /// CompID of a session, NUL padded.
 pub type CompId = [u8; 24];
@@ -210,10 +211,7 @@ impl Keys {
         let origin = (path.to_owned(), FileVersion::of(path));
         let text = match path.to_str().filter(|place| place.starts_with("env:")) {
             Some(variable) => text_at(variable)?,
-            None => {
-                let text = sys::fs::file::read(path).with_context(name)?;
-                String::from_utf8(text).with_context(name)?
-            }
+            None => read_text_at_most(path, TABLES_BYTES_MAX).with_context(name)?,
         };
         Ok(Self { origin, ..Self::parse(&text).with_context(name)? })
     }

@@ -22,7 +22,7 @@ impl AsyncRead for Metered {
         let before = buffer.filled().len();
         let result = Pin::new(&mut self.socket).poll_read(context, buffer);
         if buffer.filled().len() > before {
-            self.connection.on_received(buffer.filled().len() - before);
+            self.connection.on_received(buffer.filled().len() - before)?;
         }
         result
     }

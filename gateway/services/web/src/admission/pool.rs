@@ -77,6 +77,7 @@ struct State {
     last_request: Instant,
     /// Bytes since the last complete request.
     unparsed: usize,
+    unparsed_max: usize,
     input_buffer: usize,
     output_buffer: usize,
 }
@@ -105,7 +106,15 @@ impl Pool {
         let owner = Payer::at(address);
         let (unparsed, input_buffer, output_buffer) = Default::default();
         let last_request = Instant::now();
-        let state = State { address, owner, last_request, unparsed, input_buffer, output_buffer };
+        let state = State {
+            address,
+            owner,
+            last_request,
+            unparsed,
+            unparsed_max: usize::MAX,
+            input_buffer,
+            output_buffer,
+        };
         let connection = Arc::new(Connection {
             id,
             pool: Arc::clone(self),
@@ -191,11 +200,19 @@ impl Connection {
         lock(&self.state).owner.clone()
     }
 
-    pub(super) fn on_received(&self, bytes: usize) {
+    /// From now on, the connection fails if it receives more between two complete requests.
+    pub(crate) fn limit_unparsed(&self, bytes_max: usize) {
+        lock(&self.state).unparsed_max = bytes_max;
+    }
+
+    pub(super) fn on_received(&self, bytes: usize) -> std::io::Result<()> {
+        let mut is_within_limit = true;
         self.change_buffers(|state| {
             state.unparsed += bytes;
             state.input_buffer = state.input_buffer.max(state.unparsed);
+            is_within_limit = state.unparsed <= state.unparsed_max;
         });
+        if is_within_limit { Ok(()) } else { Err(std::io::ErrorKind::QuotaExceeded.into()) }
     }
 
     /// What has been received is no longer needed.
@@ -305,7 +322,7 @@ mod tests {
         member.iter().for_each(|it| it.assign(&Payer::Key("ann".into())));
         let _held = member[0].charge(500_000);
         let others = Vec::from_iter((0..100).map(|host| connect(&pool, host % 50)));
-        others.iter().for_each(|it| it.on_received(100_000));
+        others.iter().for_each(|it| it.on_received(100_000).unwrap());
         assert_eq!(evicted(&member), [false; 3]);
         assert!(pool.meter(Resource::Bytes).used.load(Relaxed) <= 1 << 20);
     }

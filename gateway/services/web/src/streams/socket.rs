@@ -25,6 +25,8 @@ pub(super) const UNREACHABLE: &str = "the exchange cannot be reached";
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Longest request.
 pub(super) const MESSAGE_BYTES_MAX: usize = 64 << 10;
+/// The frames of one request. The library would read empty ones without end.
+const FRAMES_BYTES_MAX: usize = 8 * MESSAGE_BYTES_MAX;
 /// Longest `id` of a request, as JSON. Clients send numbers or UUIDs.
 pub(super) const ID_BYTES_MAX: usize = 256;
 /// The library clears this much before each read, and keeps it for each connection.
@@ -99,6 +101,7 @@ async fn exchange_messages<P: Protocol>(
     client: &Client,
     mut protocol: P,
 ) {
+    client.connection.limit_unparsed(FRAMES_BYTES_MAX);
     let begun = Instant::now();
     let mut incoming = begun;
     let mut used = 0.0_f64;

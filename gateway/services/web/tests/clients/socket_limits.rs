@@ -4,6 +4,7 @@ use crate::load::peak_rss_mib;
 use crate::socket::{call, close_code, connect, logged_on, next, send};
 use crate::web::{Web, venue};
 use serde_json::{Value, json};
+use std::io::Write;
 use testkit::rig::MIO;
 use tungstenite::Message;
 use tungstenite::protocol::frame::coding::CloseCode;
@@ -37,6 +38,19 @@ fn every_endpoint_rejects_a_long_id_and_a_long_message() {
         assert_eq!(next(&mut socket).unwrap()["id"], 1, "{path}");
         assert_eq!(close_code(&mut socket), CloseCode::Size, "{path}");
     }
+}
+
+#[test]
+fn empty_frames_without_end_close_the_connection() {
+    let venue = venue(MIO);
+    let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
+    let mut socket = connect(&web, "ws");
+    let frame = |opcode: u8| [opcode, 0x80, 0, 0, 0, 0];
+    let continuations = frame(0).repeat(100_000);
+    let connection = &mut socket.get_mut().0;
+    connection.write_all(&frame(1)).unwrap();
+    // More than the sockets' buffers hold.
+    assert!((0..100).any(|_| connection.write_all(&continuations).is_err()));
 }
 
 #[test]

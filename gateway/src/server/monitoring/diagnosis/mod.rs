@@ -184,9 +184,11 @@ impl ClusterView {
         if self.leads && failure_tolerance(&self.members) == 0 {
             found.push(Kind::RedundancyLost.of("", "the quorum is lost if one more host fails"));
         }
-        let mut offsets_ms =
-            Vec::from_iter(self.members.iter().filter_map(|member| member.clock_offset_ms));
-        offsets_ms.sort_unstable();
+        let mut by_clock =
+            Vec::from_iter(self.members.iter().filter(|it| it.clock_offset_ms.is_some()));
+        by_clock.sort_by_key(|member| member.clock_offset_ms);
+        // Of two clocks, either can be the wrong one.
+        let middle = [by_clock.len().saturating_sub(1) / 2, by_clock.len() / 2];
         for member in &self.members {
             let name = &member.name;
             if !is_up(member) {
@@ -196,14 +198,11 @@ impl ClusterView {
                 let text = format!("host {name} is unfit to lead: {reason}");
                 found.push(Kind::HostUnfitToLead.of(format!("{name}: {reason}"), text));
             }
-            // Of two clocks, either can be the wrong one.
-            let from_median = |offset: i64| {
-                let from_lower = offset.abs_diff(offsets_ms[(offsets_ms.len() - 1) / 2]);
-                from_lower.max(offset.abs_diff(offsets_ms[offsets_ms.len() / 2]))
-            };
-            let skew_ms = member.clock_offset_ms.map_or(0, from_median);
+            let medians = middle.iter().filter_map(|at| by_clock.get(*at));
+            let skew_ms = medians.filter_map(|it| proven_skew_ms(member, it)).max().unwrap_or(0);
             if skew_ms > CLOCK_SKEW_MS_MAX {
-                let text = format!("the clock of host {name} is {skew_ms} ms from the others'");
+                let text =
+                    format!("the clock of host {name} is at least {skew_ms} ms from the others'");
                 found.push(Kind::ClockSkew.of(name, text));
             }
         }
@@ -244,6 +243,12 @@ fn check_consumer(consumer: &ConsumerStatus, found: &mut Vec<Problem>) {
     if !consumer.connected {
         found.push(Kind::LogConsumerIsAbsent.of(name, format!("consumer {name} is disconnected")));
     }
+}
+
+/// The difference of two clocks that the errors of their measurements cannot explain.
+fn proven_skew_ms(one: &MemberView, other: &MemberView) -> Option<u64> {
+    let difference_ms = one.clock_offset_ms?.abs_diff(other.clock_offset_ms?);
+    Some(difference_ms.saturating_sub(one.clock_error_ms + other.clock_error_ms))
 }
 
 #[cfg(test)]

@@ -134,6 +134,11 @@ fn each_problem_of_a_cluster_is_raised_and_clears() {
     check(&[(Kind::ClockSkew, "a")], |seen| {
         seen.members[1..].iter_mut().for_each(|member| member.clock_offset_ms = Some(300))
     });
+    // A slow probe has measured that.
+    check(&[], |seen| {
+        seen.members[1].clock_offset_ms = Some(300);
+        seen.members[1].clock_error_ms = 290;
+    });
 }
 
 /// The problems of a leader that commits 1000 batches a second, after ten seconds.

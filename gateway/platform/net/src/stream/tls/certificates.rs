@@ -1,7 +1,8 @@
 //! The venue's certificate and key: read from PEM files, checked, and read again when they change.
 
+use super::cipher_suites::provider;
 use problems::{ProblemKind, Validity};
-use rustls::crypto::{CryptoProvider, aws_lc_rs};
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -10,7 +11,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use sys::fs::file;
+use sys::bounded_read::{SMALL_FILE_BYTES_MAX, read_at_most};
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 use x509_cert::der::Decode;
 use x509_cert::ext::pkix::{BasicConstraints, SubjectAltName};
@@ -180,7 +181,7 @@ fn read(files: &CertificateFiles) -> Result<(Arc<ServerConfig>, Validity), Certi
         let fix = "use a PEM file with BEGIN PRIVATE KEY, without a passphrase";
         wrong(Part::Key, format!("{name} has no private key"), fix)
     })?;
-    let provider = Arc::new(aws_lc_rs::default_provider());
+    let provider = provider();
     let builder = ServerConfig::builder_with_provider(Arc::clone(&provider))
         .with_safe_default_protocol_versions()
         .expect("the provider has cipher suites for TLS 1.2 and 1.3");
@@ -225,7 +226,7 @@ fn certificates(part: Part, path: &Path) -> Result<Vec<CertificateDer<'static>>,
 }
 
 fn bytes(part: Part, path: &Path) -> Result<Vec<u8>, CertificateError> {
-    file::read(path).map_err(|error| {
+    read_at_most(path, SMALL_FILE_BYTES_MAX).map_err(|error| {
         let fix = "write the file, readable for the user that runs portcullis";
         wrong(part, format!("cannot read {}: {error}", path.display()), fix)
     })
