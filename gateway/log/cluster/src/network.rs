@@ -47,6 +47,8 @@ pub trait Network: Send {
     fn receive(&mut self) -> Option<Arrived>;
     /// Connects to these hosts from now on.
     fn connect_to(&mut self, members: &[Member]);
+    /// Whether packets to or from this host were lost since the last call. It takes system calls.
+    fn has_lost_packets(&mut self, host: u64) -> bool;
 }
 
 /// The real network.
@@ -73,6 +75,8 @@ struct Host {
     /// A new connection, from the thread that makes them.
     newest: Arc<Mutex<Option<Connection>>>,
     current: Option<ToHost>,
+    /// Of both connections, when they were last read.
+    retransmissions: u32,
 }
 
 impl Drop for Host {
@@ -184,6 +188,15 @@ impl Network for TcpNetwork {
         self.arrived.pop_front()
     }
 
+    fn has_lost_packets(&mut self, id: u64) -> bool {
+        let Some(host) = self.hosts.get_mut(&id) else { return false };
+        let connections = host.current.iter().chain(self.responses.get(&id));
+        let count = connections.map(ToHost::retransmissions).fold(0, u32::wrapping_add);
+        // A new connection counts from 0 again.
+        let has_changed = std::mem::replace(&mut host.retransmissions, count) != count;
+        has_changed && count != 0
+    }
+
     fn connect_to(&mut self, members: &[Member]) {
         let is_member = |id: &u64, address: &String| {
             members.iter().any(|member| member.id == *id && member.address == *address)
@@ -199,7 +212,8 @@ impl Network for TcpNetwork {
             let shared = Arc::clone(&self.shared);
             let link = Link { address, key, shared, newest: Arc::clone(&newest) };
             let address = member.address.clone();
-            self.hosts.insert(member.id, Host { address, newest, current: None });
+            self.hosts
+                .insert(member.id, Host { address, newest, current: None, retransmissions: 0 });
             thread::spawn("to host", move || link.run());
         }
     }

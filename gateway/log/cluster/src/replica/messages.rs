@@ -60,7 +60,7 @@ impl<D: Disk> Replica<D> {
     }
 
     fn note_contact(&mut self, message: &Message) {
-        self.patience.on_message(message, &self.settings);
+        self.patience.on_message(message, &self.settings, &mut *self.network);
         self.hears_leader |=
             matches!(message.get_msg_type(), MessageType::MsgAppend | MessageType::MsgHeartbeat);
         // A host that queries the leader for its vote does not receive from it, so it is of no use.

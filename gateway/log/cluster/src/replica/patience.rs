@@ -6,6 +6,7 @@
 //! *patient*, and its heartbeats make the others so, also those that have just restarted.
 
 use super::{Replica, Settings};
+use crate::network::Network;
 use raft::eraftpb::{Message, MessageType};
 use std::collections::{HashMap, VecDeque};
 use sys::Disk;
@@ -37,14 +38,20 @@ struct Heard {
     tick: u64,
 }
 
-/// A host was silent for half an election timeout, and then went on in the same term.
+/// A host was silent for half an election timeout while packets were lost, and then went on in the
+/// same term. A pause of its process loses none, and must not delay the next failover.
 struct Gap {
     host: u64,
     tick: u64,
 }
 
 impl Patience {
-    pub(super) fn on_message(&mut self, message: &Message, settings: &Settings) {
+    pub(super) fn on_message(
+        &mut self,
+        message: &Message,
+        settings: &Settings,
+        network: &mut dyn Network,
+    ) {
         use MessageType::{MsgAppend, MsgAppendResponse, MsgHeartbeat, MsgHeartbeatResponse};
         let kind = message.get_msg_type();
         if !matches!(kind, MsgAppend | MsgAppendResponse | MsgHeartbeat | MsgHeartbeatResponse) {
@@ -56,7 +63,7 @@ impl Patience {
         let heard = Heard { term: message.term, tick: self.ticks };
         let Some(before) = self.heard.insert(message.from, heard) else { return };
         let is_late = 2 * (self.ticks - before.tick) > settings.election_ticks as u64;
-        if is_late && before.term == message.term {
+        if is_late && before.term == message.term && network.has_lost_packets(message.from) {
             self.gaps.push_back(Gap { host: message.from, tick: self.ticks });
         }
     }
@@ -78,7 +85,7 @@ impl Patience {
                 self.leads_since = Some(self.ticks);
                 self.is_patient |= self.gaps.len() >= GAPS_MIN;
                 if self.is_patient {
-                    tracing::info!("cluster: messages have been late, so elections wait longer");
+                    tracing::info!("cluster: packets have been lost, so elections wait longer");
                 }
             }
             Some(since) if self.is_patient && since < oldest && !self.has_two_late_hosts() => {

@@ -386,6 +386,11 @@ impl Sender {
         SockRef::from(&self.stream).set_tcp_user_timeout(Some(timeout))
     }
 
+    /// Segments that were sent again since the connection began.
+    pub fn retransmissions(&self) -> u32 {
+        super::retransmissions::retransmissions(&self.stream)
+    }
+
     /// Ends the connection for both directions.
     pub fn close(&self) {
         let _ = self.stream.shutdown(std::net::Shutdown::Both);

@@ -15,5 +15,6 @@ pub mod proxy_header;
 pub mod readiness;
 pub mod records;
 pub mod reserved_port;
+mod retransmissions;
 
 pub use listener::{free_address, listener, listener_number};

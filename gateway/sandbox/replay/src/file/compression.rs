@@ -26,7 +26,10 @@ pub(super) fn decompress<'a>(mut stream: impl Read + 'a) -> io::Result<Box<dyn R
 }
 
 pub(super) fn dictionary_too_large() -> io::Error {
-    io::Error::other("its dictionary exceeds 256 MiB; decompress the file first")
+    io::Error::new(
+        io::ErrorKind::Unsupported,
+        "its dictionary exceeds 256 MiB; decompress the file first",
+    )
 }
 
 /// Says what the library's memory limit means.

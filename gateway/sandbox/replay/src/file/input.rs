@@ -1,7 +1,7 @@
 //! Buffers a stream for the readers, which look at a whole record before they consume it.
 
 use anyhow::{Context, ensure};
-use std::io::Read;
+use std::io::{ErrorKind, Read};
 
 /// The buffer grows beyond this only for the metadata of DBN.
 const BUFFER_BYTES: usize = 64 * 1024;
@@ -60,8 +60,10 @@ impl Input {
         if self.end == self.buffer.len() {
             self.buffer.resize(2 * self.end, 0);
         }
-        let read = self.stream.read(&mut self.buffer[self.end..]);
-        let count = read.context("the file is truncated or damaged")?;
+        let count = match self.stream.read(&mut self.buffer[self.end..]) {
+            Err(error) if error.kind() == ErrorKind::Unsupported => return Err(error.into()),
+            read => read.context("the file is truncated or damaged")?,
+        };
         self.end += count;
         Ok(count > 0)
     }

@@ -103,7 +103,9 @@ pub(super) fn open(location: &Location) -> anyhow::Result<Unpacked> {
     sys::threads::thread::spawn("unpack", move || {
         let end = source.read_with(&member, &mut |stream| send_chunks(stream, &position, &sender));
         let at = position.load(Ordering::Relaxed);
-        let located = |error| io::Error::other(format!("near byte {at} on disk: {error}"));
+        let located = |error: io::Error| {
+            io::Error::new(error.kind(), format!("near byte {at} on disk: {error}"))
+        };
         // Fails only if nobody reads any more.
         let _ = sender.send(end.map(|()| (Vec::new(), bytes)).map_err(located));
     });
@@ -222,6 +224,9 @@ impl Source {
                 });
                 walked.map_err(|error| match error {
                     sevenz_rust2::Error::MaxMemLimited { .. } => dictionary_too_large(),
+                    other @ sevenz_rust2::Error::UnsupportedCompressionMethod(_) => {
+                        io::Error::new(io::ErrorKind::Unsupported, other)
+                    }
                     other => io::Error::other(other),
                 })?;
                 result.unwrap_or_else(|| Err(io::ErrorKind::NotFound.into()))

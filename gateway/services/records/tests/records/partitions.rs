@@ -191,12 +191,15 @@ fn a_recorder_that_lacks_a_partition_is_not_healthy() {
     });
 
     // Its statements would lack trades.
-    let today = jiff::Timestamp::now().strftime("%F").to_string();
-    wait_until("the report is refused", || {
-        let report = recorder.run(&format!("report records.toml --day {today}"));
+    let is_refused = |end: jiff::Timestamp| {
+        let report = recorder.run(&format!("report records.toml --day {}", end.strftime("%F")));
         report.is_err_and(|error| error.contains("the venue has 2 partitions"))
-    });
-    assert!(!recorder.directory.join("reports").join(today).exists());
+    };
+    // The trading day ends today or tomorrow.
+    let today = jiff::Timestamp::now();
+    let tomorrow = today + jiff::SignedDuration::from_hours(24);
+    wait_until("the report is refused", || is_refused(today) || is_refused(tomorrow));
+    assert!(!recorder.directory.join("reports").exists());
 }
 
 #[test]

@@ -7,10 +7,13 @@
 use super::error::ApiError;
 use crate::now_ms;
 use axum::http::{HeaderMap, StatusCode};
+use std::ops::RangeInclusive;
 
 const HEADER: &str = "x-received-ms";
 /// A request that was held for longer may be a copy. It leaves room for clocks that differ.
 const HELD_MS_MAX: i64 = 1000;
+/// The codes of a request that no instance can parse.
+const MALFORMED: RangeInclusive<i32> = -1106..=-1100;
 
 /// The default is a request that has come directly.
 #[derive(Clone, Copy, Default)]
@@ -37,7 +40,7 @@ impl Arrival {
     /// What a request that changes something may be told of its failure.
     pub(super) fn qualify(self, error: ApiError) -> ApiError {
         match error.status {
-            _ if !self.may_be_copy => error,
+            _ if !self.may_be_copy || MALFORMED.contains(&error.code) => error,
             // The load balancer tries another instance after this status.
             status @ StatusCode::SERVICE_UNAVAILABLE => {
                 ApiError { status, ..ApiError::unknown_result() }

@@ -158,6 +158,11 @@ struct Links {
 }
 
 impl Network for Links {
+    /// The worst case, in which a pause of a host looks like loss.
+    fn has_lost_packets(&mut self, _: u64) -> bool {
+        true
+    }
+
     fn send(&mut self, message: Message) {
         let _ = self.outgoing.push(message);
     }

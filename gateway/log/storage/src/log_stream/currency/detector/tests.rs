@@ -144,10 +144,10 @@ fn a_quiet_venue_moves_nobody_and_costs_a_probe_a_second() {
 }
 
 #[test]
-fn a_busy_venue_is_not_probed() {
+fn a_busy_venue_is_probed_only_for_its_first_proof_of_a_leader() {
     let mut consumer = Consumer::of(3);
     let left = consumer.follow(60 * SECOND, |now| Scene::busy(now, SECOND / 100, 3));
-    assert_eq!((left, consumer.probe_rounds), (None, 0));
+    assert_eq!((left, consumer.probe_rounds), (None, 1));
 }
 
 #[test]
