@@ -19,8 +19,6 @@ FLOWS = {
 }
 PAGE_FLOWS = list(FLOWS)
 OPERATIONS = 2_000_000
-# Minimal engines; see perf/micro/src/compat/floor_layer.rs.
-FLOORS = ("sessions", "limits", "names", "floor")
 # Keys in the results, and the modes of perf/rival/exchange-core/Rival.java.
 PIPELINES = {"rival pipe": "yielding", "rival pipe, blocking": "blocking"}
 BOOK = {"rival book": "book"}
@@ -29,8 +27,8 @@ PIPELINE_THREADS = 4
 
 
 def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool) -> Results:
-    """With `parts`, also both order books and the floors, none of which has balances."""
-    layers = ["engine", *(["book", *FLOORS] if parts else [])]
+    """With `parts`, also both order books, which have no balances."""
+    layers = ["engine", *(["book"] if parts else [])]
     modes = PIPELINES | (BOOK if parts else {}) if rivals.has_java() else {}
     results: Results = {}
     for name in flows:
@@ -94,10 +92,10 @@ def report(bench: Bench, results: Results) -> str:
 
 def report_parts(results: Results) -> str:
     # Our layer `book` is left out: it resolves order IDs outside the timer, exchange-core's book inside it.
-    keys = [*BOOK, *FLOORS]
+    keys = list(BOOK)
     rows = (
         [name, *(tables.with_range(times[key]) if key in times else "" for key in keys)]
         for name, times in results.items()
     )
-    table = tables.table(["flow", "exchange-core's book", *FLOORS], rows)
+    table = tables.table(["flow", "exchange-core's book"], rows)
     return f"{table}\n\nNanoseconds per operation, on one thread and without balances."

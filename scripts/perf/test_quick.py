@@ -42,11 +42,10 @@ class ExitStatus(unittest.TestCase):
 
     def test_a_slow_and_disturbed_run_succeeds_with_progress(self) -> None:
         slow = responder(5000, 900_000) | {"steal_percent": 40}
-        for script in ("benchmark quick", "perf-quick"):
-            ended = self.run_quick(f"echo '{json.dumps(measured(slow, **slow))}'", script)
-            self.assertEqual(ended.returncode, 0, ended.stderr)
-            self.assertIn("| 5000 | 900 000 | 1 800 000 | 40.0 % |", " ".join(ended.stdout.split()))
-            self.assertIn("step 2 of", ended.stderr)
+        ended = self.run_quick(f"echo '{json.dumps(measured(slow, **slow))}'", "benchmark quick")
+        self.assertEqual(ended.returncode, 0, ended.stderr)
+        self.assertIn("| 5000 | 900 000 | 1 800 000 | 40.0 % |", " ".join(ended.stdout.split()))
+        self.assertIn("step 2 of", ended.stderr)
 
     def test_a_request_that_either_server_loses_fails(self) -> None:
         for result in (measured(lost=1), measured({"lost": 1})):

@@ -212,6 +212,3 @@ impl<'a> Iterator for Commands<'a> {
         Some(command)
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_command::*;

@@ -1,6 +1,5 @@
 //! Placeholders in definitions, which are resolved before a definition is logged.
 
-pub use crate::compat::reference_data::ReferenceData;
 pub use crate::rules::admin::validation::ReferenceDataError;
 use sbe_schemas::types::BooleanCode;
 

@@ -10,7 +10,7 @@ use crate::common::event_text::string;
 use crate::common::watch::follows_a_summary;
 use crate::common::{DAY_END_NS, MORNING, NS_PER_S, Narrow, Queue, reference_data, session};
 use engine::log::simulated::{FakeLog, Faults};
-use engine::{Event, Limits, Partition, SINK_FREE_MIN};
+use engine::{Event, FixedPartition, Limits, SINK_FREE_MIN};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CancelCause, EventKind, Side};
@@ -121,7 +121,7 @@ impl Reader {
 }
 
 struct Play {
-    partition: Partition<FakeLog>,
+    partition: FixedPartition<FakeLog>,
     queue: Queue,
     sink: Narrow,
     reader: Reader,
@@ -184,10 +184,10 @@ impl Play {
     }
 }
 
-fn process(disk: Vec<u8>, faults: Faults) -> Partition<FakeLog> {
+fn process(disk: Vec<u8>, faults: Faults) -> FixedPartition<FakeLog> {
     let limits = Limits { orders_max: 110_000, ..Limits::default() };
     let sessions: [j::SessionDefine; 2] = [session(1, true, 0), session(2, false, 0)];
     let mut data = reference_data(&sessions);
     data.venue.fills_max.set(MAKERS as u32);
-    Partition::new(limits, FakeLog::new(disk, faults, 1), data)
+    FixedPartition::new(limits, FakeLog::new(disk, faults, 1), data)
 }

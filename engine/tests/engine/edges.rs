@@ -5,7 +5,7 @@ use crate::common::commands::{conn, head, logon, name, order, slot_of};
 use crate::common::event_text::mantissa;
 use crate::common::{MORNING, NS_PER_S, Narrow, limits, session, venue};
 use engine::log::simulated::{FakeLog, Faults};
-use engine::{CommandBuffer, Inputs, Partition, ReferenceData};
+use engine::{CommandBuffer, FixedPartition, Inputs, ReferenceData};
 use engine::{Engine, Event, Limits, Sink, Step};
 use sbe_schemas::Amount;
 use sbe_schemas::header::{Message, fill_text};
@@ -234,9 +234,9 @@ fn start(
     disk: Vec<u8>,
     reference_data: ReferenceData,
     turns: usize,
-) -> Partition<FakeLog> {
+) -> FixedPartition<FakeLog> {
     let log = FakeLog::new(disk, Faults::default(), 1);
-    let mut partition = Partition::new(limits, log, reference_data);
+    let mut partition = FixedPartition::new(limits, log, reference_data);
     for _ in 0..turns {
         partition.turn(MORNING, &mut Nobody, &mut Vec::<Event>::new());
     }

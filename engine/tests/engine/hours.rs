@@ -5,7 +5,7 @@ use crate::common::{MORNING, NS_PER_S, limits, reference_data};
 use engine::log::simulated::{FakeLog, Faults};
 use engine::partition::reference_data::BY_CALENDAR;
 use engine::state::sessions::hours::{Calendar, Window};
-use engine::{CommandBuffer, Event, Inputs, Partition, ReferenceData};
+use engine::{CommandBuffer, Event, FixedPartition, Inputs, ReferenceData};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
@@ -58,12 +58,12 @@ impl Inputs for Client {
     }
 }
 
-fn partition(disk: Vec<u8>, calendar: &Arc<EveryMinute>) -> Partition<FakeLog> {
+fn partition(disk: Vec<u8>, calendar: &Arc<EveryMinute>) -> FixedPartition<FakeLog> {
     let mut session = crate::common::session(1, false, 0);
     session.hours = 1.into();
     let calendar: Arc<dyn Calendar> = Arc::clone(calendar) as _;
     let reference_data = ReferenceData { calendar: Some(calendar), ..reference_data(&[session]) };
-    Partition::new(limits(), FakeLog::new(disk, Faults::default(), 1), reference_data)
+    FixedPartition::new(limits(), FakeLog::new(disk, Faults::default(), 1), reference_data)
 }
 
 fn logouts(events: &[Event], reason: LogoutReason) -> usize {
@@ -199,7 +199,7 @@ fn phases_follow_the_calendar_of_the_leader_and_a_replay_asks_nobody() {
             ..reference_data(&[crate::common::session(1, false, 0)])
         };
         let mut partition =
-            Partition::new(limits(), FakeLog::new(disk, Faults::default(), 1), data);
+            FixedPartition::new(limits(), FakeLog::new(disk, Faults::default(), 1), data);
         for second in seconds {
             let mut events = Vec::<Event>::new();
             let mut inputs = Continue { again: second % 60 == 45 };
@@ -288,7 +288,7 @@ fn hours_end_a_binary_session_and_a_reset_ends_its_version() {
     let reference_data =
         ReferenceData { calendar: Some(calendar as _), ..reference_data(&[session]) };
     let mut partition =
-        Partition::new(limits(), FakeLog::new(vec![], Faults::default(), 1), reference_data);
+        FixedPartition::new(limits(), FakeLog::new(vec![], Faults::default(), 1), reference_data);
     let (mut client, mut events) = (Binary::default(), Vec::<Event>::new());
     for second in 0..4000u64 {
         let now = MORNING + second * NS_PER_S;

@@ -12,7 +12,6 @@ mod calendar;
 mod calls;
 mod common;
 mod comparison;
-mod earlier_names;
 mod edges;
 mod extremes;
 mod fixtures;

@@ -18,7 +18,7 @@ use testkit::allocations;
 #[test]
 fn a_warm_partition_takes_no_memory() {
     let clients = [session(1, true, 0), session(2, true, 0)];
-    let mut partition = Partition::administered(limits(), OneBuffer::new());
+    let mut partition = Partition::new(limits(), OneBuffer::new());
     let mut sink = Counted::default();
     let mut play = |rounds: std::ops::Range<u64>| {
         let mut slots = Slots { slots: script(rounds), next: 0 };

@@ -3,7 +3,7 @@
 
 use engine::log::simulated::{FakeLog, Faults};
 use engine::partition::ReferenceDataError;
-use engine::{CommandBuffer, Event, Inputs, Limits, Partition, ReferenceData};
+use engine::{CommandBuffer, Event, FixedPartition, Inputs, Limits, ReferenceData};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Decimal8, Phase};
@@ -53,7 +53,7 @@ fn start(
 ) -> Result<(Vec<u8>, usize, Vec<u32>), ReferenceDataError> {
     let limits = Limits { sessions_max: 2, instruments_max: 2, orders_max: 8, ..Limits::default() };
     let mut partition =
-        Partition::new(limits, FakeLog::new(disk, Faults::default(), 1), reference_data);
+        FixedPartition::new(limits, FakeLog::new(disk, Faults::default(), 1), reference_data);
     let mut events: Vec<Event> = Vec::new();
     for _ in 0..10 {
         partition.turn(1, &mut Nobody, &mut events);
@@ -93,7 +93,7 @@ fn an_instrument_that_left_the_file_is_closed_until_it_comes_back() {
         (vec![acme, other], Phase::Continuous, 10 * ONE),
     ] {
         let log = FakeLog::new(disk, Faults::default(), 1);
-        let mut partition = Partition::new(limits, log, reference_data(&listed, &[]));
+        let mut partition = FixedPartition::new(limits, log, reference_data(&listed, &[]));
         for _ in 0..10 {
             partition.turn(1, &mut Nobody, &mut Vec::<Event>::new());
         }

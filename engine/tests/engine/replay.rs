@@ -15,7 +15,9 @@ use crate::common::{
 };
 use engine::log::simulated::{Dice, FakeLog, Faults};
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail};
-use engine::{AppendError, CommandBuffer, Engine, Event, Limits, Log, LogEvent, Partition, Step};
+use engine::{
+    AppendError, CommandBuffer, Engine, Event, FixedPartition, Limits, Log, LogEvent, Step,
+};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
@@ -110,7 +112,7 @@ fn a_life_tells_what_was_committed_in_it_and_nothing_else() {
 
 #[test]
 fn what_another_leader_committed_is_applied_but_not_told_again() {
-    let mut partition = Partition::new(small(1), TwoLeaders::default(), reference_data(&[]));
+    let mut partition = FixedPartition::new(small(1), TwoLeaders::default(), reference_data(&[]));
     let (mut queue, mut reported): (Queue, Vec<Event>) = Default::default();
     for _ in 0..10 {
         partition.turn(MORNING, &mut queue, &mut reported);
@@ -205,7 +207,7 @@ fn seeds(count: u64) -> std::ops::Range<u64> {
 struct Play {
     seed: u64,
     faults: Faults,
-    partition: Partition<FakeLog>,
+    partition: FixedPartition<FakeLog>,
     queue: Queue,
     chaos: Chaos,
     now: u64,
@@ -360,14 +362,14 @@ fn small(hash_seed: u64) -> Limits {
     Limits { orders_max: 60, finished_kept: 8, hash_seed, ..limits() }
 }
 
-fn process(disk: Vec<u8>, faults: Faults, seed: u64) -> Partition<FakeLog> {
+fn process(disk: Vec<u8>, faults: Faults, seed: u64) -> FixedPartition<FakeLog> {
     let mut sessions = vec![session(1, false, 0), session(2, true, 0), session(3, true, 4000)];
     for number in BINARY_FROM..=SESSIONS {
         let binary =
             j::SessionDefine { protocol: Protocol::Sbe.into(), ..session(number, false, 0) };
         sessions.push(binary);
     }
-    Partition::new(small(seed), FakeLog::new(disk, faults, seed), reference_data(&sessions))
+    FixedPartition::new(small(seed), FakeLog::new(disk, faults, seed), reference_data(&sessions))
 }
 
 fn template(command: &[u8]) -> u16 {

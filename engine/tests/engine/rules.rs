@@ -13,7 +13,7 @@ use engine::log::simulated::{FakeLog, Faults};
 use engine::log::{BatchRef, RULES_VERSION};
 use engine::snapshot::Header;
 use engine::{
-    AppendError, CommandBuffer, Engine, Event, Limits, Log, LogEvent, Partition, Rules, Step,
+    AppendError, CommandBuffer, Engine, Event, FixedPartition, Limits, Log, LogEvent, Rules, Step,
 };
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -232,7 +232,7 @@ fn the_first_start_over_an_old_log_begins_the_newer_rules_once() {
     for start in 0..3 {
         let sessions = [1, 2].map(|n| session(n, false, 0));
         let log = FakeLog::new(disk, Faults::default(), 1);
-        let mut partition = Partition::new(old_limits(), log, reference_data(&sessions));
+        let mut partition = FixedPartition::new(old_limits(), log, reference_data(&sessions));
         let mut events: Vec<Event> = Vec::new();
         for turn in 0..100 {
             let now = MORNING + (start * 100 + turn + 10) * NS_PER_S;
@@ -309,7 +309,7 @@ fn the_slice_limit_takes_effect_when_the_last_host_is_upgraded() {
     let mut data = reference_data(&[session(1, false, 0)]);
     data.venue.iceberg_slices_max = 5.into();
     let log = MixedCluster { log: FakeLog::new(Vec::new(), Faults::default(), 1), rules: 6 };
-    let mut partition = Partition::new(limits(), log, data);
+    let mut partition = FixedPartition::new(limits(), log, data);
     let mut run = |rules, commands: Vec<Vec<u8>>| {
         partition.log_mut().rules = rules;
         let (mut queue, mut events) = (Queue(commands.into()), Vec::<Event>::new());

@@ -45,9 +45,3 @@ mod sandbox_loop;
 pub mod startup;
 pub mod supervisor;
 pub mod threads;
-
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::config;
-#[doc(hidden)]
-pub use startup::{fix_market_data, open_feed};

@@ -6,12 +6,6 @@ use std::sync::mpsc::{Receiver, Sender, channel, sync_channel};
 use std::time::{Duration, Instant};
 use sys::Doorbell;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::operator_service::{FollowerDesk, Names, Operator};
-#[doc(hidden)]
-#[allow(deprecated, reason = "former names")]
-pub use acceptors::operator_responses::{ANSWERS_MAX, Answer};
 pub use acceptors::operator_responses::{OPERATOR, OperatorResponse, RESPONSES_MAX};
 
 /// A query on the state of the shadow engine.
@@ -87,6 +81,3 @@ impl QuerySender {
         responded.recv_timeout(timeout).context("the venue is busy; try again")
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_operator::*;

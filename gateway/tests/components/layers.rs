@@ -364,10 +364,8 @@ fn imports(folder: &str) -> BTreeMap<String, BTreeSet<String>> {
         let inside = name.strip_prefix(folder).expect("inside").trim_start_matches('/');
         inside.trim_end_matches(".rs").trim_end_matches("/mod").replace('/', "::")
     };
-    let mut files: BTreeMap<String, String> =
+    let files: BTreeMap<String, String> =
         sources(folder).into_iter().map(|(name, text)| (module(&name), text)).collect();
-    // Deprecated items are re-exported by the modules that they use.
-    files.retain(|module, _| !module.starts_with("compat"));
     let file_of = |path: &str| {
         let mut path = path.to_owned();
         while !files.contains_key(&path) {

@@ -17,7 +17,6 @@ mod health;
 mod layers;
 mod no_alloc;
 mod pages;
-mod sbe_client_names;
 mod transport;
 
 #[global_allocator]

@@ -90,7 +90,7 @@ fn venue(kind: TransportKind, directory: PathBuf) -> (String, Arc<AtomicBool>, A
         };
         let mut gateway = Gateway::new(settings, transport, 64, commands, own, message_store, auth);
         let mut publisher = Publisher::new(feed, Packer::new(1, 1), Nowhere::open(), 1_000_000_000);
-        let mut partition = Partition::administered(limits, journal);
+        let mut partition = Partition::new(limits, journal);
         give.send(address.to_string()).unwrap();
         // Until the test drops its end.
         while Arc::strong_count(&switch) > 1 {

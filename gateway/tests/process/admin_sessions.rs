@@ -73,7 +73,7 @@ fn await_snapshot(venue: &Venue, client: &mut FixClient) {
 
 fn check_journal(venue: &Venue) {
     succeeded(venue.journal("verify", &[]));
-    succeeded(venue.journal("replay", &["--check-outboxes"]));
+    succeeded(venue.journal("replay", &["--check-message-stores"]));
     assert!(!venue.stderr().contains("does not have message"), "{}", venue.stderr());
 }
 

@@ -129,7 +129,7 @@ fn assert_replays_agree(venue: &Venue) {
 
 fn replay(venue: &Venue, from: &str) -> Value {
     let (code, mut lines) =
-        venue.journal_json("replay", &["--check-outboxes", "--from-snapshot", from]);
+        venue.journal_json("replay", &["--check-message-stores", "--from-snapshot", from]);
     assert_eq!(code, 0, "from snapshot {from}: {lines:?}");
     lines.pop().unwrap()
 }

@@ -174,6 +174,3 @@ fn add_trade(summary: &mut md::TradeSummary, message: &[u8]) {
     }
     summary.trades += 1;
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_event_assembler::*;

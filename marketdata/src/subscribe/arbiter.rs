@@ -273,6 +273,3 @@ impl Arbiter {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_arbiter::*;

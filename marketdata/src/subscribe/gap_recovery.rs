@@ -226,6 +226,3 @@ impl GapRecovery {
         Verdict::Request(GapRequest { way, from: self.from, to: to.saturating_sub(1) })
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_gap_recovery::*;

@@ -25,6 +25,3 @@ mod silence;
 pub mod subscriber;
 pub(crate) mod trades;
 pub(crate) mod venue;
-
-#[doc(hidden)]
-pub use crate::compat::in_subscribe::*;

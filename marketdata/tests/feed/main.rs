@@ -8,7 +8,6 @@
 
 mod books;
 mod document;
-mod earlier_names;
 mod events;
 mod golden;
 mod hostile;

@@ -3,7 +3,7 @@
 use crate::venue::{CHANNEL, EPOCH, LOT, NOON_NS, TICK};
 use engine::log::simulated::{Dice, FakeLog, Faults};
 use engine::partition::pacing::PacketRule;
-use engine::{CommandBuffer, Event, Inputs, Limits, NoSink, Partition, ReferenceData};
+use engine::{CommandBuffer, Event, FixedPartition, Inputs, Limits, NoSink, ReferenceData};
 use marketdata::packer::Packer;
 use marketdata::packet::{PACKET_BYTES_MAX, Packet};
 use sbe_schemas::header::{Message, fill_text};
@@ -36,7 +36,7 @@ impl Inputs for Toggles {
     }
 }
 
-fn partition(log: FakeLog, rule: PacketRule) -> Partition<FakeLog> {
+fn partition(log: FakeLog, rule: PacketRule) -> FixedPartition<FakeLog> {
     let instrument = j::InstrumentDefine {
         symbol: fill_text(b"SYM").expect("short"),
         tick_size: Decimal8::new(TICK),
@@ -48,7 +48,7 @@ fn partition(log: FakeLog, rule: PacketRule) -> Partition<FakeLog> {
     };
     let reference = ReferenceData { instruments: vec![instrument], ..ReferenceData::default() };
     let limits = Limits { orders_max: 64, ..Limits::default() };
-    let mut partition = Partition::new(limits, log, reference);
+    let mut partition = FixedPartition::new(limits, log, reference);
     partition.pace_feed(rule);
     partition
 }

@@ -12,7 +12,6 @@
 #![cfg_attr(not(feature = "files"), allow(dead_code, reason = "only `files` uses some helpers"))]
 
 mod callgrind;
-mod compat;
 pub mod flow;
 pub mod instructions;
 pub mod matching;

@@ -1,5 +1,5 @@
 // A client for the cluster of Member.java. One thread sends, receives and runs the
-// client's media driver. scripts/perf-rival builds and runs it.
+// client's media driver. scripts/benchmark rival builds and runs it.
 //
 //   Client AERON_DIR INGRESS_ENDPOINTS ORDER ACKNOWLEDGEMENT CANCEL CONFIRMATION
 //

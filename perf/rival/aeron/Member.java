@@ -1,5 +1,5 @@
 // One member of an Aeron Cluster on loopback. Its service echoes each request, padded to the length
-// that the request names. scripts/perf-rival builds and runs it.
+// that the request names. scripts/benchmark rival builds and runs it.
 //
 //   Member ID AERON_DIR DATA_DIR MEMBERS    MEMBERS in the format of aeron.cluster.members
 //

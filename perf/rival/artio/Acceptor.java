@@ -1,5 +1,5 @@
 // An Artio acceptor that answers an order with an ExecutionReport New and a cancel with an
-// ExecutionReport Canceled. No book, no checks. scripts/perf-rival generates its codecs (package
+// ExecutionReport Canceled. No book, no checks. scripts/benchmark rival generates its codecs (package
 // `rival`), builds and runs it.
 //
 //   Acceptor PORT DIR AERON_DIR [log]

@@ -1,4 +1,4 @@
-// exchange-core on a flow of `portcullis-perf flow`. scripts/perf-rival builds and runs it.
+// exchange-core on a flow of `portcullis-perf flow`. scripts/benchmark rival builds and runs it.
 //
 //   Rival FLOW
 //

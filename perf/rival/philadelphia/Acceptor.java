@@ -1,6 +1,6 @@
 // A Philadelphia acceptor that answers an order with an ExecutionReport New and a cancel with an
 // ExecutionReport Canceled. No book, no checks, no log. The responses to one read leave in one
-// write, as the venue's do. scripts/perf-rival builds and runs it.
+// write, as the venue's do. scripts/benchmark rival builds and runs it.
 //
 //   Acceptor PORT ADDRESS    serves all connections on one thread, which busy-polls
 import com.paritytrading.philadelphia.FIXConfig;

@@ -1,6 +1,6 @@
 // A QuickFIX acceptor that does an exchange's least: order -> ExecutionReport New, cancel -> ExecutionReport
 // Canceled. No book, no checks, no dictionary: whatever it takes is QuickFIX's own.
-// scripts/perf-rival builds it (Debian: libquickfix-dev) and measures it beside the venue.
+// scripts/benchmark rival builds it (Debian: libquickfix-dev) and measures it beside the venue.
 //
 //   acceptor PORT [threaded] [store DIR] [log DIR]     without store and log nothing is written anywhere
 //

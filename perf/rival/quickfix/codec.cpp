@@ -1,5 +1,5 @@
 // What QuickFIX takes for what `portcullis-perf codec` measures: an order read, checked against a dictionary and its
-// fields taken out; a report of 24 fields written. scripts/perf-rival builds and runs it (Debian: libquickfix-dev).
+// fields taken out; a report of 24 fields written. scripts/benchmark rival builds and runs it (Debian: libquickfix-dev).
 //
 //   codec DICTIONARY [BATCHES]     prints ns a message, the median batch of 512
 #include <quickfix/DataDictionary.h>

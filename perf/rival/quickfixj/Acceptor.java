@@ -1,5 +1,5 @@
 // A QuickFIX/J acceptor that answers an order with an ExecutionReport New and a cancel with an
-// ExecutionReport Canceled. No book, no checks, no dictionary. scripts/perf-rival builds and runs it.
+// ExecutionReport Canceled. No book, no checks, no dictionary. scripts/benchmark rival builds and runs it.
 //
 //   Acceptor PORT [DIR]    with DIR it keeps its messages in files there, otherwise in memory
 import java.io.ByteArrayInputStream;

@@ -10,7 +10,6 @@
 
 #![forbid(unsafe_code)]
 
-mod compat;
 mod driver;
 mod requests;
 mod session;
@@ -19,8 +18,6 @@ mod wire;
 
 pub use driver::Driver;
 pub use requests::{MassQuote, OrderList, Request};
-#[doc(hidden)]
-pub use session::Heard;
 pub use session::{Key, Memory, Received, Session, Wants};
 pub use typed::{TypedReport, reject_reason};
 pub use wire::{ENCODING, Report, Width};

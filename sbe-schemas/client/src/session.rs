@@ -467,6 +467,3 @@ fn get<M: Message>(message: &[u8]) -> Result<&M, String> {
     let read = M::decode(message).map(|(message, ..)| message);
     read.map_err(|error| format!("{} cannot be read: {error:?}", M::NAME))
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_session::*;

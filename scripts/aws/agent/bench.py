@@ -1,4 +1,4 @@
-"""Role: a host of `deploy bench`. The first is the client. It runs scripts/perf-hosts, which reaches all by ssh."""
+"""Role: a host of `deploy bench`. The first is the client. It runs scripts/benchmark hosts, which reaches all by ssh."""
 
 import fcntl
 import hashlib
@@ -91,7 +91,8 @@ def run_harness(work: Path, options: list[str]) -> dict[str, Any]:
     if left_s <= 0:
         raise Failure("the hosts are about to end\n  fix: raise Hours")
     ssh = f"ssh -T -i {KEY} -l root -o BatchMode=yes -o StrictHostKeyChecking=accept-new -o ServerAliveInterval=15"
-    command = ["timeout", "--foreground", f"--kill-after={REPORT_S // 2}", str(left_s), f"{work}/scripts/perf-hosts"]
+    command = ["timeout", "--foreground", f"--kill-after={REPORT_S // 2}", str(left_s)]
+    command += [f"{work}/scripts/benchmark", "hosts"]
     command += ["--via", ssh, "--bin", "/usr/bin", "--installed", "--tune", "--out", f"{work}/report", *options]
     with open(work / "log.txt", "w") as log:
         status = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=False).returncode

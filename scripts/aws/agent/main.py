@@ -16,7 +16,7 @@ position [K]         follower: prints the last command of the copy, by default o
 export               follower: stops for good and uploads the copy of each partition
 bench-key            bench: prints the client's public key
 bench-admit KEY      bench: lets that key log in
-bench OPTION…        bench: runs scripts/perf-hosts and uploads its report
+bench OPTION…        bench: runs scripts/benchmark hosts and uploads its report
 """
 
 import fcntl

@@ -1,4 +1,4 @@
-"""`deploy bench`: scripts/perf-hosts on temporary hosts in a cluster placement group, which it deletes in any case."""
+"""`deploy bench`: scripts/benchmark hosts on temporary hosts in a cluster placement group, which it deletes in any case."""
 
 import contextlib
 import re
@@ -30,7 +30,7 @@ OPTIONS = {
     "Out": ("", ".*", "A new or empty directory for the report. By default bench-DATE-TIME"),
 }
 """Default, pattern and description of the parameters that are not the template's."""
-HARNESS = ("perf-hosts", "perf", "rig", "tune-host", "tools/install", "tools/python.txt")
+HARNESS = ("benchmark", "perf", "rig", "tune-host", "tools/install", "tools/python.txt")
 COMMAND_TIMEOUT_MAX_S = 48 * 3600
 """Of Systems Manager."""
 TIMED_OUT = (124, 137)

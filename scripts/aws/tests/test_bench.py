@@ -1,4 +1,4 @@
-"""`deploy bench` against the stand-in for the AWS CLI, and its agent with a stand-in for scripts/perf-hosts."""
+"""`deploy bench` against the stand-in for the AWS CLI, and its agent with a stand-in for scripts/benchmark hosts."""
 
 import io
 import json
@@ -84,7 +84,7 @@ class Bench(test_deploy.Case):
         self.assertEqual([one.type for one in self.cloud.instances.values()], ["c7g.2xlarge"] * 4)
         subprocess.run(["tar", "-xzC", self.work], input=self.cloud.buckets[BUCKET]["bench/harness.tar.gz"], check=True)
         # The directory is not empty, so it ends after its options and before any connection.
-        command = [sys.executable, "-I", self.work / "scripts/perf-hosts", "--via=false", f"--out={self.out}"]
+        command = [sys.executable, "-I", self.work / "scripts/benchmark", "hosts", "--via=false", f"--out={self.out}"]
         done = subprocess.run([*command, *self.cloud.machines.options], capture_output=True, text=True)
         self.assertIn("is not empty", done.stderr)
         self.assertEqual(sum(word.startswith("--venue") for word in self.cloud.machines.options), 3)
@@ -179,12 +179,12 @@ class Agent(unittest.TestCase):
             "DEADLINE": work / "deadline",
             "LOCK": work / "lock",
             "settings": lambda: {"FILES": "bucket/bench"},
-            "download": lambda _, to: to.write_bytes(archive({"scripts/perf-hosts": script})),
+            "download": lambda _, to: to.write_bytes(archive({"scripts/benchmark": script})),
             "aws": lambda *words: uploads.append(words[-2]),
         }
         with mock.patch.multiple(bench, **replacements):
             first, second = bench.measure(["--rounds=1"]), bench.measure(["--rounds=1"])
         self.assertEqual((first, first["status"]), (second, 3))
-        self.assertRegex((work / "runs").read_text(), r"\A--via ssh .* --tune .* --rounds=1\n\Z")
+        self.assertRegex((work / "runs").read_text(), r"\Ahosts --via ssh .* --tune .* --rounds=1\n\Z")
         with tarfile.open(uploads[-1]) as report:
             self.assertIn("./log.txt", report.getnames())

@@ -5,8 +5,8 @@
   cluster   three nodes beside a three-member Aeron Cluster
 
 exchange-core's trades and final books must equal ours. The FIX servers only answer an order with an ExecutionReport,
-and the Aeron Cluster only echoes (perf/rival), while portcullis does all of its work. The floors are minimal engines
-and a minimal FIX server (perf/micro/src/compat/floor_layer.rs, perf/src/baseline/responder.rs). FIX servers
+and the Aeron Cluster only echoes (perf/rival), while portcullis does all of its work. The floor is
+a minimal FIX server (perf/src/baseline/responder.rs). FIX servers
 busy-poll on the first core, and their client runs on the second; only QuickFIX blocks and is not pinned.
 
 Needs Python 3.11, a JDK and Maven (Debian: default-jdk-headless maven), and 8 GB of free memory. QuickFIX C++ also

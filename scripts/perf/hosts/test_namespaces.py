@@ -1,4 +1,4 @@
-"""scripts/perf-hosts between network namespaces. Checks structure and counts, and no speed.
+"""scripts/benchmark hosts between network namespaces. Checks structure and counts, and no speed.
 
   python3 -B -m scripts.perf.hosts.test_namespaces DIRECTORY_WITH_PROGRAMS
 
@@ -60,7 +60,7 @@ class Hosts(unittest.TestCase):
         (self.work / "hosts").mkdir()
 
     def start(self, venues: str, *options: str, via: str = "ip netns exec") -> subprocess.Popen[str]:
-        command = [ROOT / "scripts/perf-hosts", "--bin", PROGRAMS, "--out", self.work / "report", "--no-plot"]
+        command = [ROOT / "scripts/benchmark", "hosts", "--bin", PROGRAMS, "--out", self.work / "report", "--no-plot"]
         command += ["--via", f"env TMPDIR={self.work / 'hosts'} {via}", "--rounds=1", "--sessions=2"]
         command += [f"--client={NAMES['client']}={ADDRESSES['client']}", f"--rates={RATE}", f"--seconds={SECONDS}"]
         command += [f"--venue={NAMES[role]}={ADDRESSES[role]}" for role in venues]

@@ -12,7 +12,6 @@ use super::outages::{LogProgress, OutageWatch};
 use super::pacing::{Pacing, PacketRule};
 use super::residency::Residency;
 use super::slice_pacing::SlicePacing;
-use crate::compat::fixed_partition::FixedData;
 use crate::limits::Limits;
 use crate::log::admin_request::RUN_BYTES_MAX;
 use crate::log::command::{COMMAND_BYTES_MAX, CommandBuffer, Commands, append_slot, slot_bytes};
@@ -67,8 +66,6 @@ enum Role {
 pub struct Partition<L> {
     engine: Engine,
     log: L,
-    /// Only for [`Self::new`]. In the server, admin requests define the reference data.
-    pub(crate) fixed: Option<Box<FixedData>>,
     calendar: Option<Arc<dyn Calendar>>,
     /// Runs of admin commands, each for one batch.
     submitted: VecDeque<Vec<u8>>,
@@ -132,14 +129,13 @@ pub struct Partition<L> {
 impl<L: Log> Partition<L> {
     /// A partition whose reference data is in its log. Once elected, it waits for
     /// [`Self::begin_term`]. The log must not have been polled yet.
-    pub fn administered(limits: Limits, log: L) -> Self {
+    pub fn new(limits: Limits, log: L) -> Self {
         Self {
             local_lines: Vec::new(),
             pacing: Pacing::default(),
             residency: Box::new(Residency::new()),
             engine: Engine::new(limits),
             log,
-            fixed: None,
             calendar: None,
             submitted: VecDeque::new(),
             role: Role::Following,
@@ -183,9 +179,6 @@ impl<L: Log> Partition<L> {
         // 1. Apply committed batches.
         done += self.apply_committed(sink);
         // 2. Take commands, 3. append them. They are applied in step 1 of a later turn.
-        if self.elected_term.is_some() && self.fixed.is_some() {
-            self.begin_fixed_term(now);
-        }
         done += self.take_and_append(now, inputs);
         done += self.end_packet_early(now, done, sink);
         // 4. Let the log write, or learn what was written.
@@ -425,12 +418,9 @@ impl<L: Log> Partition<L> {
     fn push_rules(&mut self) {
         if !self.rules_in_flight
             && let Some(begin) = self.newer_rules()
-            && self.pending.free() >= slot_bytes::<j::RulesBegin>() + slot_bytes::<j::VenueDefine>()
+            && self.pending.free() >= slot_bytes::<j::RulesBegin>()
         {
             self.rules_in_flight = self.pending.push(&begin);
-            if let Some(fixed) = &self.fixed {
-                self.rules_in_flight &= fixed.redefine(&mut self.pending, &mut self.priority_runs);
-            }
         }
     }
 

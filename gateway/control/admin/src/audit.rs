@@ -59,6 +59,3 @@ pub fn decimal(mantissa: i128) -> String {
 pub fn timestamp(time_ns: u64) -> String {
     jiff::Timestamp::from_nanosecond(time_ns.into()).expect("64 bits end in 2554").to_string()
 }
-
-#[doc(hidden)]
-pub use crate::compat::audit::*;

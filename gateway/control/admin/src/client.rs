@@ -174,9 +174,6 @@ fn encode(message: &impl Serialize) -> Result<String, Failure> {
         .ok_or(Failure::TooLarge)
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_client::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

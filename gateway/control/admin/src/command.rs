@@ -222,3 +222,16 @@ impl Command {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::words::parse_market_command;
+    use serde_json::json;
+
+    #[test]
+    fn a_retry_has_the_digest_that_the_log_stores() {
+        let content = |line| json!(parse_market_command(line).unwrap().content()).to_string();
+        assert_eq!(content("approve 5"), r#"{"approval":5}"#);
+        assert_eq!(content("bust 5"), r#"{"bust":{"trade_id":5}}"#);
+    }
+}

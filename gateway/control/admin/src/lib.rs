@@ -26,7 +26,6 @@ pub mod balance;
 pub mod booking;
 pub mod client;
 pub mod command;
-mod compat;
 pub mod current_problems;
 pub mod entity;
 pub mod envelope;
@@ -51,7 +50,3 @@ pub mod words;
 pub use entity::{Fields, Key, Kind};
 pub use request::{Caller, Query};
 pub use response::{Outcome, Problem, Response};
-
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::{freeze::convert_each, requests::*, tables};

@@ -234,6 +234,3 @@ pub struct SetSequence {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_out: Option<u64>,
 }
-
-#[doc(hidden)]
-pub use crate::compat::requests::*;

@@ -275,6 +275,3 @@ pub struct HostDrift {
 pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_response::*;

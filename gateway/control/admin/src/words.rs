@@ -357,6 +357,3 @@ fn choice<T: DeserializeOwned>(word: &str, subject: &str) -> anyhow::Result<T> {
 fn number<T: std::str::FromStr>(word: &str) -> anyhow::Result<T> {
     word.parse().ok().with_context(|| format!("{word} is not a number"))
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_words::*;

@@ -13,7 +13,6 @@
 #![forbid(unsafe_code)]
 
 pub mod applying;
-mod compat;
 pub mod derived;
 pub mod feed_epoch;
 pub mod identity;

@@ -100,6 +100,3 @@ impl Drop for HealthListener {
         self.server.stop();
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_health::*;

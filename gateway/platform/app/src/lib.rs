@@ -3,7 +3,6 @@
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 
-mod compat;
 pub mod fetch;
 pub mod health;
 pub mod http;

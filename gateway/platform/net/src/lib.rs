@@ -7,7 +7,6 @@
 #![cfg_attr(counted, allow(dead_code, reason = "helpers of TLS and AF_XDP"))]
 
 #[cfg(not(counted))]
-mod compat;
 #[cfg(not(counted))]
 mod links;
 pub mod multicast;

@@ -7,7 +7,6 @@ pub mod admission;
 pub mod auth;
 pub mod back_pressure;
 pub mod command_ring;
-mod compat;
 pub mod fix_market_data;
 pub mod limits;
 pub mod links;
@@ -15,6 +14,3 @@ pub mod message_log;
 pub mod operator_responses;
 pub mod order_entry;
 pub mod reference;
-
-#[doc(hidden)]
-pub use crate::compat::in_root::*;

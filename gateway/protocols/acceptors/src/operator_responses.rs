@@ -22,6 +22,3 @@ pub struct OperatorResponse {
     /// The request id was known.
     pub repeated: bool,
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_operator_responses::*;

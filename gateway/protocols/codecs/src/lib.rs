@@ -3,7 +3,6 @@
 #![forbid(unsafe_code)]
 
 pub mod command_slot;
-mod compat;
 pub mod directory;
 mod fee;
 pub mod fix;

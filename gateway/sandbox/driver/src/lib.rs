@@ -32,7 +32,6 @@
 mod access;
 pub mod certify;
 pub mod command;
-mod compat;
 mod controls;
 mod directory;
 mod driver;

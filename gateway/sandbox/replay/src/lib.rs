@@ -18,7 +18,6 @@
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 
-mod compat;
 pub mod file;
 mod findings;
 pub mod history;

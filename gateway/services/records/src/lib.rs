@@ -49,7 +49,6 @@
     allow(dead_code, unreachable_pub, reason = "shared with the stores that are left out")
 )]
 
-mod compat;
 mod database;
 pub mod facts;
 mod failure;

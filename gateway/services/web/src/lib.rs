@@ -27,7 +27,6 @@
 pub mod accounts;
 mod admin_api;
 mod admission;
-mod compat;
 mod connections;
 pub mod decimal;
 mod dispatch;
@@ -46,10 +45,6 @@ pub mod sandbox;
 mod sites;
 pub mod streams;
 mod tls;
-
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use compat::{run, run_with};
 
 use accounts::Accounts;
 use accounts::diagnosis::is_unbound;
@@ -396,7 +391,7 @@ fn start_partition(
             let password = || trading.keys.file().read_password();
             let diagnose =
                 || accounts::diagnosis::of_logon(app.exchange().engine(), &trading.venue);
-            trading.entry.run_with_password(&trading.venue, queue, password, diagnose).await;
+            trading.entry.run(&trading.venue, queue, password, diagnose).await;
         }
     });
     Ok(())

@@ -14,7 +14,7 @@ const EC2_METADATA: ([u8; 4], u16) = ([169, 254, 169, 254], 80);
 const METADATA_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Source of facts about a host.
-pub trait Facts {
+pub(crate) trait Facts {
     /// Content of a small file, trimmed. `None`: it does not exist or cannot be read.
     fn file(&self, path: &str) -> Option<String>;
     /// Sorted names in a directory; none if it does not exist.
@@ -46,7 +46,7 @@ pub trait Facts {
 
 /// This host.
 #[derive(Debug)]
-pub struct ThisHost {
+pub(crate) struct ThisHost {
     metadata: SocketAddr,
     metadata_timeout: Duration,
 }

@@ -229,6 +229,3 @@ fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
     }
     if is_unknown { ExitCode::from(EXIT_UNKNOWN) } else { ExitCode::FAILURE }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_operate::*;

@@ -84,7 +84,6 @@ pub(crate) fn open_with(
     let packets = Packets { incremental, snapshots };
     let settings = config.market_data_settings(table);
     let mut feed = FixFeed::new(settings, transport, table.connections_max, auth, packets);
-    feed.omit_level_copies();
     feed.read_history_in(&config.host.data);
     Ok(Some((
         Opened { feed, checker, bell, address, secrets, over_tls },
@@ -118,6 +117,3 @@ impl Opened {
         })
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::config_functions::in_fix_market_data::*;

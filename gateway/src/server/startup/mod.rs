@@ -173,6 +173,3 @@ fn lock_memory(config: &Config) -> anyhow::Result<()> {
             .into()
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::config_functions::in_startup::*;

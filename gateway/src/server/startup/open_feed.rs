@@ -98,6 +98,3 @@ fn open(
         ))
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::config_functions::in_open_feed::*;

@@ -553,7 +553,7 @@ fn connect_engine(
     let gateways = allocations_of(|| readers.into_iter().map(connect).collect());
 
     let sleeping = if is_split { host.gateway_doorbells() } else { Vec::new() };
-    let mut partition = Partition::administered(limits, log);
+    let mut partition = Partition::new(limits, log);
     partition.pace_feed(host.packet_rule);
     let engine = EnginePart {
         partition,

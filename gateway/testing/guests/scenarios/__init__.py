@@ -38,7 +38,6 @@ SCENARIOS: dict[Machine, dict[str, Scenario]] = {
     Machine(boot=f"isolcpus={tuning.ISOLATED_CPU}", systemd=True): {
         "tune-host-undo": tuning.apply_and_undo,
         "tune-host-killed": tuning.killed_half_way,
-        "tune-host-old-file": tuning.old_undo_file,
         "tune-host-routes": tuning.feed_routes,
         "tune-host-doctor": tuning.advice_of_doctor,
         "unit-tune-host": units.tune_host,

@@ -12,7 +12,6 @@ from testbed.venue import CONFIG, Server, configure, kill_servers
 ISOLATED_CPU = 1
 APPLY = f"tune-host --apply --cores {ISOLATED_CPU} --interface eth0"
 UNDO_FILE = "/run/portcullis-tune-host.json"
-OLD_UNDO_FILE = "/var/tmp/portcullis-tune-host.json"
 SWAPPINESS = "/proc/sys/vm/swappiness"
 DEFAULT_AFFINITY = "/proc/irq/default_smp_affinity"
 SETTINGS = [
@@ -47,20 +46,6 @@ def killed_half_way(guest: Guest) -> str:
         changed = changes(guest, original)
         require(changed and DEFAULT_AFFINITY not in changed, f"the run did not end half-way: {changed} changed")
     return f"killed after {len(changed)} changes, which --undo restored"
-
-
-def old_undo_file(guest: Guest) -> str:
-    """Version 0.3.0 also recorded refused changes, in a file that outlives a reboot."""
-    with undone_afterwards(guest) as original:
-        files = {path: value for path, value in original.items() if path.endswith("_list") or path == SWAPPINESS}
-        files["/proc/irq/9999/smp_affinity_list"] = "0-1"
-        commands = [["ethtool", "-C", "gone0", "adaptive-rx", "on", "rx-usecs", "20"]]
-        guest.write(OLD_UNDO_FILE, json.dumps({"files": list(files.items()), "commands": commands}))
-        guest.check(f"echo 0 >{SWAPPINESS}")
-    with undone_afterwards(guest):
-        guest.write(OLD_UNDO_FILE, json.dumps({"files": [[SWAPPINESS, "7"]], "commands": []}))
-        guest.check(f"touch --date=yesterday {OLD_UNDO_FILE}; tune-host --apply")
-    return "one of this boot is undone, although a card and an interrupt have gone; an older one is discarded"
 
 
 def feed_routes(guest: Guest) -> str:
@@ -117,7 +102,7 @@ def undone_afterwards(guest: Guest) -> Iterator[dict[str, str]]:
     try:
         yield original
     finally:
-        guest.check(f"tune-host --undo; test ! -e {UNDO_FILE}; test ! -e {OLD_UNDO_FILE}")
+        guest.check(f"tune-host --undo; test ! -e {UNDO_FILE}")
     remaining = changes(guest, original)
     require(not remaining, f"--undo did not restore {remaining}")
 

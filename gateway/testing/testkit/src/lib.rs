@@ -10,7 +10,6 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test fails where it stands")]
 
 pub mod allocations;
-mod compat;
 pub mod fix;
 mod fix_client;
 pub mod fix_rules;
@@ -25,8 +24,6 @@ pub mod tier;
 mod venue;
 mod veth;
 
-#[allow(deprecated)]
-pub use compat::{MATRIX, matrix, placed};
 pub use fix_client::FixClient;
 pub use fixtures::unpack_fixture;
 pub use install::install;
@@ -59,6 +56,3 @@ pub fn patterned(stream: u64, range: std::ops::Range<usize>) -> Vec<u8> {
     let mixed = |at| (at as u64 ^ stream << 40).wrapping_mul(0x9E37_79B9_7F4A_7C15);
     range.map(|at| (mixed(at) >> 56) as u8).collect()
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_root::*;

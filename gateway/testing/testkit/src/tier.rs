@@ -11,9 +11,6 @@ use std::fmt::Display;
 use std::fs::File;
 use std::io::Write;
 
-#[allow(deprecated)]
-pub use crate::compat::runs_step_with;
-
 /// Whether this run plays all seeds.
 pub fn is_full() -> bool {
     std::env::var_os("PORTCULLIS_FULL").is_some_and(|value| value == "1")

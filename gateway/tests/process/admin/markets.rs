@@ -222,7 +222,7 @@ fn expired_messages_free_their_space_and_are_resent_as_a_gap() {
         gap.number("36") == first.seq() && (256..client.next_out - 1024).contains(&first.seq())
     );
     venue.kill_9();
-    assert!(venue.journal("replay", &["--check-outboxes"]).status.success());
+    assert!(venue.journal("replay", &["--check-message-stores"]).status.success());
 }
 
 #[test]

@@ -83,7 +83,7 @@ pub struct Log {
     pub feed: BTreeMap<u64, Vec<u8>>,
 }
 
-/// Result of `portcullis journal replay --check-outboxes`.
+/// Result of `portcullis journal replay --check-message-stores`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Replay {
     pub code: i32,

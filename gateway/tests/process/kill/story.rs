@@ -79,17 +79,17 @@ fn events(venue: &Venue) -> Vec<Event> {
     events
 }
 
-/// Runs `journal replay --check-outboxes`: from the beginning if the log still has it, which
+/// Runs `journal replay --check-message-stores`: from the beginning if the log still has it, which
 /// compares the state with every snapshot, and from each snapshot. Returns one result. If the
 /// replays differ, its code is 1 and it has all outputs.
 pub fn replay(venue: &Venue) -> Replay {
-    let mut replay = replay_with(venue, &["--check-outboxes"]);
+    let mut replay = replay_with(venue, &["--check-message-stores"]);
     let is_snapshot = |path: &Path| path.extension().is_some_and(|extension| extension == "snap");
     let mut files = std::fs::read_dir(venue.data().join("snapshots")).into_iter().flatten();
     // The directory may exist before the first snapshot.
     if files.any(|entry| is_snapshot(&entry.unwrap().path())) {
         for from in ["oldest", "newest"] {
-            replay.merge(&replay_with(venue, &["--check-outboxes", "--from-snapshot", from]));
+            replay.merge(&replay_with(venue, &["--check-message-stores", "--from-snapshot", from]));
         }
     }
     replay

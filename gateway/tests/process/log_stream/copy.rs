@@ -137,7 +137,7 @@ pub fn same_batches(one: &Path, other: &Path) {
 /// State hash and last sequence to which a stopped venue's log leads. Its message stores must be
 /// right.
 pub fn hashes(venue: &Venue) -> (String, u64) {
-    let (code, lines) = venue.journal_json("replay", &["--check-outboxes"]);
+    let (code, lines) = venue.journal_json("replay", &["--check-message-stores"]);
     assert_eq!(code, 0, "{lines:?}");
     (lines[0]["stateHash"].as_str().unwrap().to_owned(), lines[0]["seq"].as_u64().unwrap())
 }

@@ -75,7 +75,8 @@ fn each_execution_is_copied_once_whichever_side_is_killed_or_cut_off(on: Transpo
     two.stop();
     one.stop();
     for (venue, data) in [(&one, one.data()), (&two, two.data().join("partition-2"))] {
-        let replayed = venue.run(&format!("journal replay --check-outboxes {}", data.display()));
+        let replayed =
+            venue.run(&format!("journal replay --check-message-stores {}", data.display()));
         assert!(replayed.status.success(), "{replayed:?}");
     }
 }

@@ -79,7 +79,7 @@ fn from_the_beginning_from_every_snapshot_and_live_are_one_state() {
     let mut venue = traded_with(options, 150);
     let paths = snapshots(&venue);
     assert_eq!(paths.len(), 2);
-    let (code, whole) = replay(&venue, &["--check-outboxes"]);
+    let (code, whole) = replay(&venue, &["--check-message-stores"]);
     assert_eq!((code, &whole["from"]), (0, &Value::Null), "{whole}");
     for (path, passed) in paths.iter().zip(whole["snapshots"].as_array().unwrap()) {
         assert_eq!((&passed["seq"], &passed["same"]), (&seq_of(path).into(), &true.into()));
@@ -87,7 +87,7 @@ fn from_the_beginning_from_every_snapshot_and_live_are_one_state() {
     let (oldest, newest) = (paths[0].to_str().unwrap(), paths[1].to_str().unwrap());
     for (from, path) in [("oldest", oldest), ("newest", newest), (oldest, oldest), (newest, newest)]
     {
-        let (code, reported) = replay(&venue, &["--check-outboxes", "--from-snapshot", from]);
+        let (code, reported) = replay(&venue, &["--check-message-stores", "--from-snapshot", from]);
         assert_eq!((code, hashes(&reported)), (0, hashes(&whole)), "{reported}");
         assert_eq!(reported["from"]["seq"], seq_of(Path::new(path)));
         assert_eq!(reported["snapshots"].as_array().unwrap().len(), usize::from(path == oldest));
@@ -130,7 +130,7 @@ fn a_log_that_begins_in_the_middle_is_whole_with_its_snapshots() {
     assert_eq!((code, &lines[0]["seq"]), (0, &first_seq.into()));
     assert_eq!(venue.journal("stats", &[]).status.code(), Some(0));
     for from in [&[][..], &["--from-snapshot", "oldest"], &["--from-snapshot", "newest"]] {
-        let (code, output) = replay(&venue, &[from, &["--check-outboxes"]].concat());
+        let (code, output) = replay(&venue, &[from, &["--check-message-stores"]].concat());
         assert_eq!((code, hashes(&output)), (0, live.clone()), "{from:?}: {output}");
         let newest = from.last() == Some(&"newest");
         assert_eq!(output["from"]["seq"], seq_of(&paths[usize::from(newest)]));
@@ -254,7 +254,7 @@ fn what_a_snapshot_counts_on_in_an_message_store_is_asked_for() {
     let (venue, live) = begins_later();
     let path = venue.data().join("sessions/1/1.out");
     let whole = fs::read(&path).unwrap();
-    let arguments = ["--check-outboxes", "--from-snapshot", "newest"];
+    let arguments = ["--check-message-stores", "--from-snapshot", "newest"];
     let (code, reported) = replay(&venue, &arguments);
     assert_eq!((code, &reported["outboxes"]["missing"]), (0, &0.into()), "{reported}");
     // The log is shorter than the snapshot requires, but consistent where it exists.

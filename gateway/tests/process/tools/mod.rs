@@ -128,7 +128,7 @@ fn verify_dump_stats_and_replay_tell_one_story() {
     assert!(padding < 512 * stats["batches"].as_u64().unwrap(), "less than a sector each: {stats}");
 
     let runs: Vec<_> = (0..2)
-        .map(|_| venue.journal_json("replay", &["--check-outboxes", "--every", "5"]))
+        .map(|_| venue.journal_json("replay", &["--check-message-stores", "--every", "5"]))
         .collect();
     let hashes = |(code, lines): &(i32, Vec<serde_json::Value>)| {
         let last = lines.last().unwrap();
@@ -177,7 +177,7 @@ fn beside_a_running_venue_a_journal_is_never_called_damaged() {
         let seq = lines[0]["lastSeq"].as_u64().unwrap();
         assert!(seq >= last, "what was read is there the next time");
         last = seq;
-        let replay = venue.journal("replay", &["--check-outboxes"]);
+        let replay = venue.journal("replay", &["--check-message-stores"]);
         assert_eq!(replay.status.code(), Some(0), "{replay:?}");
         let (code, reported) = snapshot_json("verify", &venue.data());
         assert_eq!(code, 0, "{reported}");
@@ -187,7 +187,7 @@ fn beside_a_running_venue_a_journal_is_never_called_damaged() {
     reader.join().unwrap();
     venue.signal("TERM");
     assert_eq!(venue.wait_for_exit(), Some(0));
-    let (code, lines) = venue.journal_json("replay", &["--check-outboxes"]);
+    let (code, lines) = venue.journal_json("replay", &["--check-message-stores"]);
     assert_eq!((code, &lines[0]["outboxes"]["missing"]), (0, &0.into()), "{}", lines[0]);
     assert!(lines[0]["seq"].as_u64().unwrap() > 20_000);
 }
@@ -269,7 +269,7 @@ fn a_changed_message_store_is_found_and_one_that_is_behind_is_not_called_wrong()
     let venue = traded();
     let path = venue.data().join("sessions/1/1.out");
     let whole = std::fs::read(&path).unwrap();
-    let check = || venue.journal_json("replay", &["--check-outboxes"]);
+    let check = || venue.journal_json("replay", &["--check-message-stores"]);
     let message_stores = |lines: &[serde_json::Value]| lines[0]["outboxes"].clone();
 
     std::fs::write(&path, &whole[..whole.len() / 4]).unwrap();

@@ -55,7 +55,7 @@ fn a_poison_command_is_named_and_dropped() {
     stop(&mut venue);
     assert_has(&run(&data, seq, &confirm).unwrap(), "already done");
     assert_has(&run(&data, seq, &undo).unwrap_err(), "cannot be undone");
-    let (code, lines) = venue.journal_json("replay", &["--check-outboxes"]);
+    let (code, lines) = venue.journal_json("replay", &["--check-message-stores"]);
     assert_eq!((code, lines[0]["openOrders"].as_u64()), (0, Some(31)));
 }
 
@@ -93,7 +93,10 @@ fn derived_data_and_copies_keep_nothing_of_dropped_commands() {
     }
     run(&data, kept.1 + 1, &["--confirm", &checksum]).unwrap();
     assert_eq!(hashes(&venue), kept);
-    assert_eq!(venue.journal_json("replay", &["--check-outboxes"]).1[0]["outboxes"]["leftOver"], 0);
+    assert_eq!(
+        venue.journal_json("replay", &["--check-message-stores"]).1[0]["outboxes"]["leftOver"],
+        0
+    );
     let backup = data.join(format!("truncated/{}-{checksum}", kept.1 + 1));
     assert!(end_of_log(&backup) > kept.1 + 300, "the tools read the backup");
 

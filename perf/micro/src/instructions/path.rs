@@ -17,7 +17,7 @@ use anyhow::{Context, ensure};
 use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
 use engine::partition::pacing::PacketRule;
-use engine::{Event, Limits, Partition, ReferenceData};
+use engine::{Event, FixedPartition, Limits, ReferenceData};
 use net::{TransportKind, TransportLimits};
 use sbe_schemas::header::Message;
 use sbe_schemas::internal::{NS_PER_S, ONE};
@@ -71,7 +71,7 @@ fn count_orders(cases: &mut Cases, data: &Path) -> anyhow::Result<()> {
 
 struct FusedVenue {
     gateway: Gateway,
-    partition: Partition<Journal>,
+    partition: FixedPartition<Journal>,
     rings: CommandReceivers,
     events: EventSender,
     checker: Checker,
@@ -92,7 +92,7 @@ impl FusedVenue {
         let mut segments = journal.segment_allocator();
         segments.turn()?;
         let limits = Limits { orders_max: 4096, ..Limits::default() };
-        let mut partition = Partition::new(limits, journal, reference_data());
+        let mut partition = FixedPartition::new(limits, journal, reference_data());
         partition.pace_feed(PacketRule::WhileBusy(100_000));
 
         let (mut transport, _) =

@@ -20,7 +20,6 @@ pub mod subscriber;
 mod tests;
 pub(crate) mod watch;
 
-use crate::compat::floor_layer::{FloorLayer, LIMITS, NAMES, NOTHING, SESSION_STATE};
 use crate::flow::generate::{FlowArgs, draw};
 use crate::flow::reference::{Books, Size};
 use crate::flow::{Flow, Kind, Op, Tape, Trade};
@@ -100,16 +99,6 @@ enum LayerName {
     /// The order book only, without sessions, reports or feed. Order IDs are resolved outside the
     /// timer.
     Book,
-    /// A minimal engine: ClOrdID lookup, matching, reports and feed messages. No sessions, accounts
-    /// or limits.
-    Floor,
-    /// `floor` plus duplicate detection over open and the last 4096 completed ClOrdIDs per client.
-    Names,
-    /// `names` plus account and firm limits on open orders, notional and position.
-    Limits,
-    /// `limits` plus message sequencing and timestamps, the status of completed orders, feed
-    /// checksums and the event hash.
-    Sessions,
     /// The full engine, with batches of 64 commands and an event ring of 2048 slots. Cancels use
     /// OrigClOrdID. No network, log or threads.
     Engine,
@@ -128,10 +117,6 @@ pub fn run(args: &MatchArgs) -> anyhow::Result<String> {
     let report = match args.layer {
         LayerName::Engine => measure::<EngineLayer>(args, &flow)?,
         LayerName::Book => measure::<BookLayer>(args, &flow)?,
-        LayerName::Floor => measure::<FloorLayer<NOTHING>>(args, &flow)?,
-        LayerName::Names => measure::<FloorLayer<NAMES>>(args, &flow)?,
-        LayerName::Limits => measure::<FloorLayer<LIMITS>>(args, &flow)?,
-        LayerName::Sessions => measure::<FloorLayer<SESSION_STATE>>(args, &flow)?,
     };
     Ok(if args.json { report.json().to_string() } else { report.text() })
 }

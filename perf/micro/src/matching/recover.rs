@@ -228,7 +228,7 @@ fn start(data: &Path, limits: Limits, from_snapshot: bool) -> anyhow::Result<Sta
     let journal = open(data, begin)?;
     let commands = journal.recovered().commands - shadow_engine.seq();
     let open_orders = shadow_engine.open_orders();
-    let mut partition = Partition::administered(limits, ReadOnly(journal));
+    let mut partition = Partition::new(limits, ReadOnly(journal));
     let prepared = begun.elapsed();
     let end = commands + shadow_engine.seq();
     let mut sink = NoSink::default();

@@ -105,10 +105,6 @@ impl MatchReport {
     fn layer_name(&self) -> &'static str {
         match self.layer {
             LayerName::Book => "book",
-            LayerName::Floor => "floor",
-            LayerName::Names => "names",
-            LayerName::Limits => "limits",
-            LayerName::Sessions => "sessions",
             LayerName::Engine => "engine",
         }
     }

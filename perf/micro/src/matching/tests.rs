@@ -105,12 +105,7 @@ fn check_all(flow: &Flow, ops: u64) -> Checksums {
     let funded = MatchArgs { funded: true, ..args(LayerName::Engine, ops) };
     let funded = measure::<EngineLayer>(&funded, flow).unwrap();
     let book = measure::<BookLayer>(&args(LayerName::Book, ops), flow).unwrap();
-    let floor = measure::<FloorLayer<NOTHING>>(&args(LayerName::Floor, ops), flow).unwrap();
-    let names = measure::<FloorLayer<NAMES>>(&args(LayerName::Names, ops), flow).unwrap();
-    let limits = measure::<FloorLayer<LIMITS>>(&args(LayerName::Limits, ops), flow).unwrap();
-    let sessions =
-        measure::<FloorLayer<SESSION_STATE>>(&args(LayerName::Sessions, ops), flow).unwrap();
-    for report in [&engine, &funded, &book, &floor, &names, &limits, &sessions] {
+    for report in [&engine, &funded, &book] {
         assert_eq!(report.checksums, wanted, "{:?}", report.layer);
         assert_eq!(report.run_ns.len(), 2);
         assert_eq!(report.ops, flow.header.measured.min(ops));

@@ -237,11 +237,6 @@ impl History {
         self.blocks[place.block()].session
     }
 
-    /// The place of a session's newest name, if names are kept and it has one.
-    pub(super) fn newest(&self, row: &FinishedNames) -> Option<Place> {
-        Some(Place::new(row.block, row.next.checked_sub(1)?))
-    }
-
     /// The names of a session, oldest first.
     pub(super) fn places(
         &self,

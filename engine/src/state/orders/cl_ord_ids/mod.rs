@@ -20,17 +20,11 @@
 mod history;
 mod open;
 mod save;
-// A child of this module, so that the tables stay private.
-#[path = "../../../compat/standalone_ids.rs"]
-mod standalone;
 #[cfg(test)]
 mod tests;
 
 use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::name_hash;
-#[doc(hidden)]
-#[allow(deprecated, reason = "former name")]
-pub use crate::compat::in_cl_ord_ids::Named;
 use crate::limits::NameCapacity;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -40,7 +34,6 @@ pub(crate) use history::Place;
 use history::{History, Mark, Record};
 use open::{OpenName, OpenNames};
 use sbe_schemas::types::{OrdStatus, OrdType, Side, TimeInForce};
-pub use standalone::Ids;
 use zerocopy::{FromZeros, Immutable, IntoBytes};
 
 /// ClOrdID (11), NUL padded.

@@ -9,7 +9,6 @@ mod terms;
 mod tick_table;
 
 pub use keys::{AdminKey, ApiKey, Role};
-pub(crate) use settings::is_default_trades_kept;
 pub use settings::{Fees, Hours, LimitsTable, Reset, Schedule, Venue};
 pub use terms::{Condition, OrderType, TimeInForce};
 pub use tick_table::tick_bands;

@@ -20,9 +20,6 @@ mod snapshot_writer;
 pub mod snapshots;
 mod to_files;
 
-#[doc(hidden)]
-pub use crate::compat::in_derived::*;
-
 /// What the server needs of this module. It is not a part of the public API.
 #[doc(hidden)]
 pub mod internal {

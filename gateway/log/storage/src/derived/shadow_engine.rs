@@ -518,6 +518,3 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
 fn generations_of(engine: &Engine) -> Vec<u32> {
     engine.sessions().iter().map(|session| session.generation).collect()
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_shadow_engine::*;

@@ -334,6 +334,3 @@ impl<'a> Message<'a> {
         })
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_messages::*;

@@ -37,14 +37,9 @@ pub mod reports;
 pub mod server;
 pub mod subscription;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::isolation;
 #[doc(inline)]
 pub use engine::Engine;
 pub use follower::{Follower, Update};
-#[doc(hidden)]
-pub use messages::Refusal;
 pub use messages::{Rejection, StartAt};
 pub use server::LogStreamServer;
 pub use subscription::{Source, StreamError};

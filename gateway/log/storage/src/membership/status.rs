@@ -308,6 +308,3 @@ impl Shared {
         all
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_status::*;

@@ -247,9 +247,6 @@ impl<E: fmt::Debug> fmt::Display for Displayed<E> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_af_xdp::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

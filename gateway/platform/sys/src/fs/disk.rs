@@ -85,15 +85,6 @@ pub trait Disk: Clone + Send + 'static {
     /// An error of the kernel.
     fn create_clean(&self, path: &Path, bytes: u64) -> io::Result<()>;
 
-    /// Earlier name of [`Self::create_clean`].
-    ///
-    /// # Errors
-    /// An error of the kernel.
-    #[deprecated(note = "use `create_clean`")]
-    fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()> {
-        self.create_clean(path, bytes)
-    }
-
     /// Renames a file within its directory, replacing an existing one. Durable after
     /// [`Self::sync_dir`].
     ///

@@ -378,9 +378,6 @@ fn check_signature(secret: Option<&Secret>, bytes: &[u8], signature: &[u8; 64]) 
     is_right && !key.is_empty()
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_auth::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

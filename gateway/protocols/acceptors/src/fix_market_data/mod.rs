@@ -296,11 +296,6 @@ impl FixFeed {
         self.remotes.entrance()
     }
 
-    /// Saves the work for the deprecated `Listed::levels`, which the caller must then not use.
-    pub fn omit_level_copies(&mut self) {
-        self.books.copies_levels = false;
-    }
-
     /// The current books.
     pub fn books(&self) -> &Books {
         &self.books
@@ -379,9 +374,7 @@ impl FixFeed {
         match self.feed {
             Feed::Closed if wanted => {
                 let Settings { instruments_max, orders_max, .. } = self.settings;
-                let copies_levels = self.books.copies_levels;
                 self.books = Books::new(instruments_max, orders_max);
-                self.books.copies_levels = copies_levels;
                 self.gaps.clear();
                 self.packets.incremental.set_open(true);
                 self.feed = Feed::Open { until: now + LINGER_NS };

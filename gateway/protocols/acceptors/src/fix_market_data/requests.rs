@@ -398,6 +398,3 @@ fn unsubscribe(id: &[u8], subscriptions: &mut Subscriptions) -> Result<(), Rejec
     }
     Err((b'4', b"no subscription with this MDReqID"))
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_requests::*;

@@ -123,14 +123,6 @@ impl Links {
         }
     }
 
-    /// Ends the current connections.
-    #[deprecated(note = "use `on_stall`, which the peers do not take for a disconnect")]
-    pub fn close_for_stall(&mut self) {
-        for peer in self.peers.iter_mut().filter(|peer| peer.pipe.is_some()) {
-            peer.on_result(Err(Failure::Stalled));
-        }
-    }
-
     /// Takes the links down, because this partition has been unable to apply their entries.
     #[cold]
     pub fn on_stall(&mut self, engine: &Engine, now: u64) {

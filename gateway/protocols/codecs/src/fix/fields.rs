@@ -16,9 +16,6 @@
 use crate::fix::SOH;
 use crate::fix::decimal::{parse_int, parse_uint};
 use crate::fix::dictionary::{self, Class, Field, Group, Kind, Layout, Message, Part, TagSet};
-#[doc(hidden)]
-#[allow(deprecated, reason = "former names")]
-pub use crate::fix::syntax::Refusal;
 use crate::fix::syntax::split_tag;
 pub use crate::fix::syntax::{Reason, Rejection};
 use crate::fix::tables::{HEADER, TAG_MAX, tag};

@@ -89,6 +89,3 @@ pub fn msg_type_of(body: &[u8]) -> &[u8] {
 pub fn is_session_message(kind: &[u8]) -> bool {
     matches!(kind, [b'0'..=b'5' | b'A'])
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_syntax::*;

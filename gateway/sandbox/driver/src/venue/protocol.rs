@@ -105,6 +105,3 @@ pub struct Addresses {
     pub feed_replay: SocketAddr,
     pub log_stream: SocketAddr,
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_protocol::*;

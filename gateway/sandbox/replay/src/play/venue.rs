@@ -10,16 +10,7 @@ pub trait Venue {
     ///
     /// # Errors
     /// It was rejected, or the venue did not respond.
-    #[expect(deprecated, reason = "earlier programs implement only `admin`")]
-    fn execute(&mut self, operation: Operation) -> anyhow::Result<Response> {
-        self.admin(operation.try_into()?)
-    }
-
-    #[deprecated(note = "implement `execute`")]
-    #[allow(deprecated, reason = "the released signature")]
-    fn admin(&mut self, _operation: crate::compat::ClosedOperation) -> anyhow::Result<Response> {
-        anyhow::bail!("this venue does not implement `execute`")
-    }
+    fn execute(&mut self, operation: Operation) -> anyhow::Result<Response>;
 
     /// The address of SBE order entry.
     fn sbe_address(&self) -> SocketAddr;

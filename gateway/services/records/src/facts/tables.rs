@@ -377,9 +377,6 @@ pub fn all() -> impl Iterator<Item = &'static Table> + Clone {
     .into_iter()
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_tables::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -248,9 +248,6 @@ fn describe_differences(findings: &Findings) -> String {
     )
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_health::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

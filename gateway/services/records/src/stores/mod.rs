@@ -16,9 +16,6 @@ pub mod sql;
 mod transaction;
 pub mod writer;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::own_directory;
 pub use crate::failure::Failure;
 pub use crate::health::{Progress, Status};
 
@@ -185,6 +182,3 @@ pub(crate) fn connector(config: &Config, store: &StoreTable) -> anyhow::Result<C
         store.name
     )
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_stores::*;

@@ -11,7 +11,6 @@ mod age;
 #[cfg(feature = "archive")]
 mod archive;
 mod books;
-mod compat;
 mod conversion;
 mod days;
 #[cfg(feature = "archive")]

@@ -10,10 +10,6 @@ use jiff::civil::Date;
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::untyped::filled;
-
 /// Candles that are kept of each interval.
 const KEPT: usize = 1500;
 /// Minutes that are kept: a week, for the tickers.

@@ -35,7 +35,6 @@ use storage::log_stream::batches::Next;
 use storage::log_stream::follower::{BatchCursor, Progress};
 use trades::{Trade, Trades};
 
-pub use crate::compat::past;
 pub use news::News;
 
 /// One instrument.

@@ -337,15 +337,6 @@ requests! {
 }
 
 impl Selection {
-    /// Positions of the instruments.
-    pub(crate) fn find(&self, exchange: &Exchange) -> Result<Vec<usize>, ApiError> {
-        let mut all = self.with_any_status(exchange)?;
-        if let Some((wanted, engine)) = self.status.as_deref().zip(exchange.engine()) {
-            all.retain(|at| crate::market::status_of(engine.instruments()[*at].phase) == wanted);
-        }
-        Ok(all)
-    }
-
     /// A row for each instrument, from the state of its partition.
     pub(crate) fn rows<T>(
         &self,

@@ -16,10 +16,6 @@ use sbe_schemas::types::Side;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::untyped::{aggregate, book, levels_text};
-
 /// Largest number of price levels of a side.
 pub const LEVELS_MAX: usize = 5000;
 const AVERAGE_MINUTES: i64 = 5;

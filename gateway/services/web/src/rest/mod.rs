@@ -240,6 +240,3 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
     reply.handled.code = result.as_ref().err().map(|error| error.code);
     Reply { result: result.map(|(body, _)| body), ..reply }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_rest::*;

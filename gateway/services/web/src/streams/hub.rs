@@ -13,10 +13,6 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::time::Instant;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::Place;
-
 /// A client, and the name by which it has requested a stream.
 type Subscriber = (Arc<Client>, Arc<str>);
 

@@ -32,9 +32,6 @@ use std::time::Duration;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 use topics::Tick;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::depth;
 pub use requests::{combined, raw, raw_empty};
 pub use user::publish_accounts;
 pub(crate) use user_subscription::WaitingUsers;

@@ -13,10 +13,6 @@ use sbe_schemas::types::Side;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::untyped::{of_aggregate, of_best, of_state, of_trade};
-
 /// Declares messages as `"key" field: Type`. A field with the key `..` is flattened.
 macro_rules! messages {
     ($($(#[$meta:meta])* struct $name:ident {

@@ -4,12 +4,10 @@ use crate::recorded::Recorded;
 use crate::request::{Request, now_ms};
 use crate::web::{Web, order};
 use crate::workload::{MEMBERS, UNLIMITED, Workload, catch_up, rows};
-use engine::state::indices::SessionIndex;
 use serde_json::{Value, json};
 use std::process::Command;
 use testkit::rig::URING;
 use testkit::wait_until;
-use web::market::candles::Interval;
 
 /// The clock gives these.
 const NOT_COMPARED: [&str; 2] = ["openTime", "closeTime"];
@@ -333,22 +331,6 @@ fn a_ticker_never_has_a_busted_trade_that_the_recorder_has_missed() {
     wait_until("the bust is recorded", || web.get("ticker/price?symbol=BTCUSD")["code"].is_null());
     let ticker = web.get("ticker/24hr?symbol=BTCUSD");
     assert_eq!([&ticker["volume"], &ticker["highPrice"]], ["1.00000000", "60000.00000000"]);
-    check_deprecated_queries(&recorded.database);
-}
-
-#[allow(deprecated, reason = "they must keep working")]
-fn check_deprecated_queries(database: &str) {
-    use web::market::past::{ALWAYS, Past, Span};
-    let past = Past::at(database.to_owned());
-    let market = 0;
-    let span = Span { market, from: None, before: i64::MAX, times: ALWAYS, most: 10 };
-    let session = (0..).map(SessionIndex).take(20).find(|it| !past.orders(&span, *it).is_empty());
-    let (session, price) = (session.unwrap(), 6_000_000_000_000);
-    assert_eq!(past.trades(&span).iter().map(|it| it.price).collect::<Vec<_>>(), [price]);
-    assert_eq!(past.candles(&span, Interval::Month)[0].close, price);
-    assert_eq!((past.orders(&span, session).len(), past.fills(&span, session, None).len()), (4, 2));
-    let order = past.one(session, None, Some("buy60000")).unwrap();
-    assert_eq!(past.entered(session, order.id), Some(order.entered));
 }
 
 #[test]

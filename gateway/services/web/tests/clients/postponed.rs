@@ -162,8 +162,8 @@ pub(crate) fn connected_entry(
     let (entry, queue) = Entry::new();
     let entry = Arc::new(entry);
     let running = Arc::clone(&entry);
-    #[expect(deprecated, reason = "the only public way to run an `Entry` without a venue")]
-    runtime.spawn(async move { running.run(&venue, queue).await });
+    let password = || Ok("web".to_owned());
+    runtime.spawn(async move { running.run(&venue, queue, password, || "a test").await });
     let connection = accept(listener, &entry);
     (entry, connection)
 }

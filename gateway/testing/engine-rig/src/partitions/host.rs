@@ -59,7 +59,7 @@ impl<A> Host<A> {
     pub(super) fn new(admin: A, limits: Limits, faults: Faults, seed: u64) -> Self {
         let log = RigLog::new(FakeLog::new(Vec::new(), faults, seed), RULES_VERSION);
         Self {
-            partition: Partition::administered(limits, log),
+            partition: Partition::new(limits, log),
             admin,
             inputs: Queue::default(),
             planted: None,
@@ -74,7 +74,7 @@ impl<A> Host<A> {
     /// The partition of its next process.
     pub(super) fn open(&self, disk: Vec<u8>, faults: Faults, seed: u64) -> Partition<RigLog> {
         let log = RigLog::new(FakeLog::new(disk, faults, seed), self.partition.log().rules);
-        Partition::administered(self.limits, log)
+        Partition::new(self.limits, log)
     }
 
     pub fn carrier(&mut self, peer: u8) -> Option<&mut Carrier> {

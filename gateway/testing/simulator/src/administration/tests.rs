@@ -28,7 +28,7 @@ impl Venue {
     fn start() -> Self {
         let config = config();
         let log = FakeLog::new(Vec::new(), Faults::default(), 1);
-        let partition = Partition::administered(config.engine_limits(1), log);
+        let partition = Partition::new(config.engine_limits(1), log);
         let setup = Setup { config, cluster: None, reference: Arc::default(), planted: None };
         let ((node, to_service), events) = (Node::new(setup, 1), Answers::new());
         let now = 1_700_000_000_000 * MS;

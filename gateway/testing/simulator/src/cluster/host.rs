@@ -7,7 +7,7 @@ use config::Config;
 use engine::Engine;
 use engine::log::BatchRef;
 use engine::log::simulated::Dice;
-use engine::{CommandBuffer, Event, Inputs, Limits, Partition, Sink};
+use engine::{CommandBuffer, Event, FixedPartition, Inputs, Limits, Sink};
 use raft::eraftpb::Message;
 use sbe_schemas::header::{Message as _, fill_text};
 use sbe_schemas::journal as j;
@@ -204,7 +204,7 @@ impl OldBatches for Others {
 /// A process.
 pub struct Life {
     disk: SimDisk,
-    pub partition: Partition<Replica<SimDisk>>,
+    pub partition: FixedPartition<Replica<SimDisk>>,
     pub offers: Offers,
     pub answers: Answers,
     pub to_replica: rtrb::Producer<Arrived>,
@@ -269,7 +269,9 @@ impl Life {
     /// A host without an admin service, whose reference data is fixed.
     pub fn begin(of: &Begin<'_>) -> Result<Self, String> {
         let reference_data = config().reference_data().unwrap();
-        Self::open(of, SEGMENT_BYTES, None, |log| Partition::new(limits(), log, reference_data))
+        Self::open(of, SEGMENT_BYTES, None, |log| {
+            FixedPartition::new(limits(), log, reference_data)
+        })
     }
 
     /// A host as the server starts it: its admin service begins each term.
@@ -280,7 +282,7 @@ impl Life {
     ) -> Result<Self, String> {
         let segment_bytes = if has_operator { OPERATED_SEGMENT_BYTES } else { SEGMENT_BYTES };
         Self::open(of, segment_bytes, synced_before_power_loss, |log| {
-            Partition::administered(limits(), log)
+            engine::Partition::new(limits(), log).into()
         })
     }
 
@@ -288,7 +290,7 @@ impl Life {
         of: &Begin<'_>,
         segment_bytes: u64,
         synced_before_power_loss: Option<u64>,
-        partition: impl FnOnce(Replica<SimDisk>) -> Partition<Replica<SimDisk>>,
+        partition: impl FnOnce(Replica<SimDisk>) -> FixedPartition<Replica<SimDisk>>,
     ) -> Result<Self, String> {
         let printed = |error: &dyn std::fmt::Display| format!("{error:#}");
         let settings = Settings { partition: 1, durability: of.durability, segment_bytes };

@@ -21,7 +21,7 @@ use codecs::trading_day::TradingDay;
 use config::Config;
 use engine::log::simulated::Dice;
 use engine::partition::pacing::PacketRule;
-use engine::{Engine, Event, Limits, Log, Partition, ReferenceData};
+use engine::{Engine, Event, FixedPartition, Limits, Log, ReferenceData};
 use feed::publisher::{Lines, Publisher};
 use marketdata::packer::Packer;
 use net::stream::sim::SimNet;
@@ -221,7 +221,7 @@ struct Life<S: Store> {
     node: Option<Node>,
     net: SimNet,
     gateway: Gateway,
-    partition: Partition<Witness<S::Log>>,
+    partition: FixedPartition<Witness<S::Log>>,
     rings: CommandReceivers,
     events: EventWriter<Event>,
     publisher: Publisher<Wire>,
@@ -665,12 +665,15 @@ impl<S: Store> Life<S> {
         let log = Witness::new(log, number);
         let (mut partition, node) = match from {
             ReferenceSource::Fixed(cast) => {
-                (Partition::new(limits(), log, cast.reference_data.clone()), None)
+                (FixedPartition::new(limits(), log, cast.reference_data.clone()), None)
             }
             ReferenceSource::File(config) => {
                 gateway.follow_reference(Arc::clone(&reference));
                 let setup = Setup { config: *config.clone(), cluster: None, reference, planted };
-                (Partition::administered(limits(), log), Some(connect(setup, seed, &mut gateway)))
+                (
+                    engine::Partition::new(limits(), log).into(),
+                    Some(connect(setup, seed, &mut gateway)),
+                )
             }
         };
         let rule = match seed % 4 {
@@ -728,8 +731,11 @@ impl<S: Store> Life<S> {
     fn turn_partition(&mut self, now: u64) -> Result<usize, String> {
         // Fused and split threads order a turn differently.
         let is_fused = self.partition.is_live() && (now / 7_000_000).is_multiple_of(2);
-        let turn = if is_fused { Partition::append_and_apply } else { Partition::turn };
-        let done = turn(&mut self.partition, now, &mut self.rings, &mut self.events);
+        let done = if is_fused {
+            self.partition.append_and_apply(now, &mut self.rings, &mut self.events)
+        } else {
+            self.partition.turn(now, &mut self.rings, &mut self.events)
+        };
         if let Some(node) = &mut self.node {
             if node.has_lost_lead(&self.partition) {
                 *node =

@@ -24,6 +24,5 @@ pub mod shapes;
 pub use cable::Cable;
 pub use cluster::{Cluster, LOG_KEY};
 pub use config::Config;
-pub(crate) use config::DEMO;
 pub use process::{Deadline, OwnedChild, command, output, real_timeouts};
 pub use setup::{AUTO, MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS, XDP};

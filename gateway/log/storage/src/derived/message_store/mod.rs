@@ -472,8 +472,5 @@ impl<D: Disk> MessageStores<D> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_message_store::*;
-
 #[cfg(test)]
 mod tests;

@@ -4,7 +4,6 @@ use super::{
     AuctionOutcome, BookChange, CHANGES_MAX, Change, ChangeKind, Level, Listed, PublishedTrade,
     Status,
 };
-use crate::compat::level_copy::LevelCopy;
 use marketdata::internal::prefetch;
 use marketdata::{AuctionQuantities, BookMessage, State};
 use sbe_schemas::Amount;
@@ -22,7 +21,6 @@ impl Listed {
             status: Status { phase: definition.phase.known(), reason: None, count: 0 },
             is_live: false,
             generation: 0,
-            level_copy: LevelCopy::default(),
             changes: VecDeque::new(),
             first: 0,
             held_from: u64::MAX,
@@ -115,7 +113,6 @@ impl Listed {
     pub(super) fn prefetch(&self) {
         prefetch(&self.has_changed);
         prefetch(&self.definition.instrument);
-        prefetch(&self.level_copy);
         prefetch(&self.changes);
         prefetch(&self.first);
         prefetch(&self.rpt_seq);
@@ -193,7 +190,6 @@ impl Listed {
 
     /// Takes the state of the book. Every subscription starts again with a snapshot.
     pub(super) fn begin_generation(&mut self, known: Option<&marketdata::Instrument>) {
-        self.level_copy.clear();
         self.is_live = known.is_some_and(|known| known.state() == State::Live);
         self.generation += 1;
         if let Some((recap, true)) = known.map(marketdata::Instrument::recap) {
@@ -201,7 +197,6 @@ impl Listed {
         }
         let Some(book) = known.map(marketdata::Instrument::book) else { return };
         self.rpt_seq = book.rpt_seq();
-        self.level_copy.fill(book);
     }
 
     pub(super) fn on_change(
@@ -233,7 +228,6 @@ impl Listed {
             qty: level.qty - qty_change,
             orders: level.orders.wrapping_add_signed(-orders),
         };
-        self.level_copy.set(side, price, level);
         self.rpt_seq = message.rpt_seq();
         let change = BookChange {
             side,

@@ -18,7 +18,6 @@ pub use changes::{AuctionOutcome, BookChange, Change, ChangeKind, Level, Publish
 
 use super::day_parts::{DayParts, Figures};
 use super::gaps::Follower;
-use crate::compat::level_copy::LevelCopy;
 use changed::ChangedInstruments;
 use feed_events::Updater;
 use marketdata::internal::InstrumentMap;
@@ -65,7 +64,6 @@ pub struct Listed {
     status: Status,
     is_live: bool,
     generation: u64,
-    pub(crate) level_copy: LevelCopy,
     changes: VecDeque<Change>,
     /// Number of the first entry of the ring.
     first: u64,
@@ -125,8 +123,6 @@ pub struct Books {
     version: u64,
     changed: ChangedInstruments,
     status_changes: u64,
-    /// For the deprecated `Listed::levels`.
-    pub(super) copies_levels: bool,
 }
 
 /// The two channels of a partition.
@@ -168,7 +164,6 @@ impl Books {
             version: 0,
             changed: ChangedInstruments::default(),
             status_changes: 0,
-            copies_levels: true,
         }
     }
 
@@ -190,7 +185,6 @@ impl Books {
         let candidates = updater.has_rebuilds.then(|| listed.iter_mut()).into_iter().flatten();
         for (number, instrument) in candidates.filter(|(_, it)| it.source == partition) {
             if std::mem::take(&mut instrument.rebuild) {
-                instrument.level_copy.is_kept = self.copies_levels;
                 instrument.begin_generation(subscriber.instrument(number));
                 changed.add(instrument);
             }
@@ -352,6 +346,3 @@ fn end_of_cycle(packet: &[u8]) -> Option<usize> {
         .find(|(end, ..)| end.last_of_cycle == 1)?;
     Some(end.instrument.get() as usize)
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_books::*;

@@ -20,9 +20,6 @@ mod decode;
 mod logon;
 mod timers;
 
-#[doc(hidden)]
-#[allow(deprecated, reason = "former names")]
-pub use crate::auth::RefusedLogon;
 pub use crate::auth::{Credentials, Proof, RejectedLogon, SIGNED_BYTES_MAX};
 pub use crate::command_ring::Ring;
 pub use crate::limits::ConnectionLimits;
@@ -326,6 +323,3 @@ pub enum Tick {
     /// No Logon arrived in time.
     Close,
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_connection::*;

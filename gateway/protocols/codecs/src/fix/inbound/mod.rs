@@ -577,9 +577,6 @@ pub fn code(value: Option<&[u8]>) -> u8 {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_inbound::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -324,9 +324,6 @@ pub fn mass_cancel_rejected(reason: MassRejReason) -> &'static [u8] {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_texts::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

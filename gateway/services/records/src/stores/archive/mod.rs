@@ -11,9 +11,6 @@ mod earlier;
 mod rewind;
 
 pub use crate::archive::restore;
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::archive::{BaseFile, Reached};
 
 use crate::archive::base::{self, compress, damaged, decompress};
 use crate::archive::files::{Files, folder};

@@ -9,10 +9,6 @@ mod moved;
 mod nodes;
 mod server;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::redis::connect;
-
 use crate::config::{StoreTable, secret};
 use crate::facts::table::{Record, Table, decimal};
 use crate::facts::tables::{BUSTS, Bust, CANDLES, FILLS, Fill};

@@ -40,9 +40,6 @@ mod upgrade;
 pub(crate) mod venue_views;
 pub(crate) mod views;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::{columns, on_conflict, postgres, sqlite};
 pub use crate::database::Dialect;
 pub use schema::VERSION;
 pub(crate) use store::{LONG_TIMEOUT, SqlStore, connector};

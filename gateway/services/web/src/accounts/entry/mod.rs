@@ -308,7 +308,7 @@ impl Entry {
 
     /// Keeps a connection to the venue and sends what is queued. Reads the password before each
     /// logon, and asks why a logon has failed.
-    pub(crate) async fn run_with_password(
+    pub async fn run(
         &self,
         venue: &Venue,
         mut queue: Queue,
@@ -439,6 +439,3 @@ pub(crate) fn is_cancel(kind: &[u8]) -> bool {
 
 /// Requests on their way to the connection.
 pub struct Queue(mpsc::Receiver<Sent>);
-
-#[doc(hidden)]
-pub use crate::compat::in_entry::*;

@@ -15,10 +15,6 @@ use codecs::fix::tables::{msg_type, tag};
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::ListType;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::Kind;
-
 requests! {
     struct Common {
         symbol: Symbol = "symbol",

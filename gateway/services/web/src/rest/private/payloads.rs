@@ -9,10 +9,6 @@ use sbe_schemas::types::{self as venue, CancelCause, ListType, OrdStatus, OrdTyp
 use schemars::JsonSchema;
 use serde::Serialize;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::untyped::{execution_report, order, own_trade, position};
-
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub(crate) enum Status {

@@ -189,28 +189,6 @@ impl ReferenceData {
         }
         restricted
     }
-}
-
-impl ReferenceData {
-    /// The instruments that `engine` lacks.
-    ///
-    /// # Errors
-    /// As [`Self::difference`]: the next start would reject this reference data.
-    pub fn new_instruments(
-        &self,
-        engine: &Engine,
-    ) -> Result<Vec<j::InstrumentDefine>, ReferenceDataError> {
-        self.difference_under(engine.active_rules(), engine)?;
-        let is_known = |symbol| engine.find_instrument(&symbol).is_some();
-        let new = self.instruments.iter().filter(|wanted| !is_known(wanted.symbol));
-        let new: Vec<_> = new.copied().collect();
-        // The engine's limit changes only with the next start.
-        let max = engine.limits().instruments_max;
-        if engine.instruments().len() + new.len() > max {
-            return Err(ReferenceDataError::TooManyInstruments { max });
-        }
-        Ok(new)
-    }
 
     /// Sets the limits of quotes that differ. A session without one has none.
     fn append_protections(&self, engine: &Engine, slots: &mut Vec<u8>) {
