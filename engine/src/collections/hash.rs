@@ -6,7 +6,7 @@ pub use sbe_schemas::checksum::{mix, order_sum};
 use sbe_schemas::internal::{K0, K1};
 
 /// Mixes a wide number into a state hash.
-pub fn mix_i128(hash: u64, value: i128) -> u64 {
+pub(crate) fn mix_i128(hash: u64, value: i128) -> u64 {
     mix(mix(hash, value as u64), (value >> 64) as u64)
 }
 
@@ -25,7 +25,7 @@ pub fn mix_bytes(mut hash: u64, bytes: &[u8]) -> u64 {
 /// Mixes an event into the running hash, 32 bytes at a time. Two multiplications run in parallel,
 /// and only the last one depends on the event before.
 #[inline]
-pub fn mix_event(hash: u64, blocks: &[[u8; 32]]) -> u64 {
+pub(crate) fn mix_event(hash: u64, blocks: &[[u8; 32]]) -> u64 {
     let mut a = K0;
     let mut b = K1;
     for block in blocks {
@@ -40,7 +40,7 @@ pub fn mix_event(hash: u64, blocks: &[[u8; 32]]) -> u64 {
 /// Hash of a session's name for the ClOrdID table: two multiplications in parallel, and one after
 /// them.
 #[inline]
-pub fn name_hash(seed: u64, session: u32, name: &[u8; 36]) -> u64 {
+pub(crate) fn name_hash(seed: u64, session: u32, name: &[u8; 36]) -> u64 {
     let (words, tail) = name.as_chunks::<8>();
     let [a, b, c, d] = [0, 1, 2, 3].map(|at| u64::from_le_bytes(words[at]));
     let tail = u64::from(u32::from_le_bytes([tail[0], tail[1], tail[2], tail[3]]));

@@ -19,7 +19,7 @@ use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::journal as j;
 
 /// A further partition trades without partition 1 if it hears nothing from it for this long.
-pub const LINK_WAIT_NS: u64 = 2 * NS_PER_S;
+pub(crate) const LINK_WAIT_NS: u64 = 2 * NS_PER_S;
 
 /// Time to read the requests that have waited in the sockets during a pause.
 const DRAIN_NS: u64 = 100 * NS_PER_MS;

@@ -45,7 +45,7 @@ impl Lots {
     pub const ZERO: Self = Self(0);
 
     /// The lots in a quantity; `None`: they are not whole, or exceed 64 bits.
-    pub fn of_amount(qty: Amount, lot_size: i64) -> Option<Self> {
+    pub(crate) fn of_amount(qty: Amount, lot_size: i64) -> Option<Self> {
         let qty = qty.mantissa();
         let size = i128::from(lot_size);
         let lots = i64::try_from(qty.checked_div(size)?).ok()?;

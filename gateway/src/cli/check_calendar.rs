@@ -2,7 +2,7 @@
 //!
 //! Commands can set the schedule and the holidays, which only a running venue can tell.
 
-use admin::envelope::{Operation, Request};
+use admin::request::{Operation, Request};
 use admin::{Caller, Fields, Key, Kind, Query};
 use config::planning::store::set_setting;
 use config::{Change, Config, ConfigError};

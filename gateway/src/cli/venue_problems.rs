@@ -1,7 +1,7 @@
 //! Reads the venue's problems from any of its hosts, also without a leader.
 
 use admin::current_problems::CurrentProblem;
-use admin::envelope::{Operation, Request};
+use admin::request::{Operation, Request};
 use admin::{Caller, Query};
 use problems::{ProblemKind, Severity};
 use serde::Deserialize;

@@ -12,7 +12,7 @@ fn server() -> (HealthListener, SocketAddr) {
     let ready = |path: &str| {
         (path == "/ready").then(|| HealthResponse { is_ok: true, text: "ready\n".into() })
     };
-    HealthListener::open_with(([127, 0, 0, 1], 0).into(), ready).unwrap()
+    HealthListener::open(([127, 0, 0, 1], 0).into(), ready).unwrap()
 }
 
 fn send(address: SocketAddr, request: &str) -> TcpStream {

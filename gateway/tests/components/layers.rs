@@ -417,5 +417,9 @@ fn files_of_different_folders_import_each_other_in_no_circle() {
 
 #[test]
 fn the_state_of_the_engine_knows_no_rule() {
-    must_not_say("engine/src/state", &[], &["crate::rules", "crate::partition"]);
+    must_not_say(
+        "engine/src/state",
+        &[],
+        &["crate::rules", "crate::old_rules", "crate::partition"],
+    );
 }

@@ -64,7 +64,7 @@ fn venue(kind: TransportKind, directory: PathBuf) -> (String, Arc<AtomicBool>, A
         let config = Config::demo();
         let limits = config.engine_limits(1);
         let settings = journal::Settings::new(1, Durability::Process);
-        let mut journal = Journal::open(RealDisk, &directory, settings, None).unwrap();
+        let mut journal = Journal::open(RealDisk, &directory, settings, None, None).unwrap();
         journal.allocate_segments_on_thread(false);
         let (mut transport, _) = open(kind, config.transport_limits()).unwrap();
         let address = transport.listen("127.0.0.1:0".parse().unwrap()).unwrap();

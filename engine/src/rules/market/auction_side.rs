@@ -2,10 +2,10 @@
 //!
 //! Market orders rest among the limit orders, at their own limits. This view tells them apart,
 //! because they name no price. Used by `call_book.rs`; the curve and the queues serve
-//! `earlier_calls/`.
+//! `old_rules/calls/`.
 
+use crate::old_rules::calls::curves::Curve;
 use crate::rules::market::call::Level;
-use crate::rules::market::earlier_calls::curves::Curve;
 use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
@@ -47,7 +47,7 @@ struct MarketOrders {
 pub(crate) struct AuctionSide<'a> {
     engine: &'a Engine,
     instrument: InstrumentIndex,
-    pub(super) side: Side,
+    pub(crate) side: Side,
     /// `None`: there are none, or the rules treat them as limit orders.
     market: Option<MarketOrders>,
 }
@@ -108,7 +108,7 @@ impl<'a> AuctionSide<'a> {
         self.market.map_or(0, |market| market.lots)
     }
 
-    pub(super) fn market_orders(&self) -> impl Iterator<Item = &'a Order> {
+    pub(crate) fn market_orders(&self) -> impl Iterator<Item = &'a Order> {
         self.engine.market_orders_in_book(self.instrument, self.side)
     }
 
@@ -143,7 +143,7 @@ impl<'a> AuctionSide<'a> {
     }
 
     /// The market orders that rest at `best` or at a worse price.
-    pub(super) fn queue_from(&self, best: Ticks) -> Option<MarketQueue> {
+    pub(crate) fn queue_from(&self, best: Ticks) -> Option<MarketQueue> {
         let engine = self.engine;
         let worst = self.market?.worst;
         let first = |kind| {
@@ -156,7 +156,7 @@ impl<'a> AuctionSide<'a> {
     }
 
     /// The next price of limit orders towards the best.
-    pub(super) fn limit_before(&self, mut before: Ticks) -> Option<Level> {
+    pub(crate) fn limit_before(&self, mut before: Ticks) -> Option<Level> {
         loop {
             let (ticks, lots) =
                 self.engine.books.previous_price(self.instrument.0, self.side, before)?;
@@ -214,7 +214,7 @@ impl Curve for AuctionSide<'_> {
 
 impl Engine {
     /// The market orders of one side of a call, by slot.
-    pub(super) fn market_orders_in_book(
+    pub(crate) fn market_orders_in_book(
         &self,
         instrument: InstrumentIndex,
         side: Side,

@@ -54,7 +54,7 @@ pub fn extended_price(engine: &Engine, instrument: usize) -> Option<Ticks> {
     (lots > 0).then_some(ticks)
 }
 
-pub(super) const fn extension_ns(definition: &Instrument) -> u64 {
+pub(crate) const fn extension_ns(definition: &Instrument) -> u64 {
     match definition.volatility_ns {
         0 => DEFAULT_EXTENSION_NS,
         length_ns => length_ns,
@@ -87,7 +87,7 @@ impl Engine {
         is_needed
     }
 
-    pub(super) fn extend(
+    pub(crate) fn extend(
         &mut self,
         instrument: InstrumentIndex,
         next_phase: Phase,
@@ -122,7 +122,7 @@ impl Engine {
     }
 
     /// Lets a call continue until `ends`. Any phase but an auction becomes a volatility auction.
-    pub(super) fn begin_extension(
+    pub(crate) fn begin_extension(
         &mut self,
         instrument: InstrumentIndex,
         next_phase: Phase,
@@ -152,7 +152,7 @@ impl Engine {
     }
 
     /// Whether no extension moves the instrument's range.
-    pub(super) fn keeps_range(&self, definition: &Instrument) -> bool {
+    pub(crate) fn keeps_range(&self, definition: &Instrument) -> bool {
         self.auctions_wait_for_operator && definition.auction_range().is_some()
     }
 
@@ -197,7 +197,7 @@ impl Engine {
     }
 
     /// Returns the range to its first distance.
-    pub(super) fn undo_widening(&mut self, instrument: InstrumentIndex) {
+    pub(crate) fn undo_widening(&mut self, instrument: InstrumentIndex) {
         let widening = &mut self.instruments[instrument].widening;
         if std::mem::replace(widening, Widening::NONE) != Widening::NONE {
             self.renew_auction_limits(instrument);

@@ -78,9 +78,12 @@ impl Engine {
                 });
                 self.accept_list(session, list_type, orders, &annotated, checked, sink)
             }
-            Err(rejected)
-                if is_shortage(rejected.reason) && self.wait_if_short(session, command, sink) => {}
             Err(rejected) => {
+                let waits =
+                    is_shortage(rejected.reason) && self.wait_if_short(session, command, sink);
+                if waits {
+                    return;
+                }
                 for (position, order) in orders.iter().enumerate() {
                     let reason = match rejected.order {
                         Some(other) if other != position => OrdRejReason::OtherOrderRefused,

@@ -142,7 +142,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn report_dropped_reports(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
+    pub(crate) fn report_dropped_reports(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let notice = oe::BusinessReject {
             ref_msg_type: *b"8\0\0\0\0\0\0\0",
             reason: REPORTS_DROPPED,

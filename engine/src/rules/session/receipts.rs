@@ -17,7 +17,7 @@ const PROBE_DELAY_NS: u64 = NS_PER_S;
 
 impl Engine {
     /// Schedules a probe if written reports lack one.
-    pub(super) fn schedule_probe(&mut self, session: SessionIndex) {
+    pub(crate) fn schedule_probe(&mut self, session: SessionIndex) {
         let state = &self.sessions[session];
         if !state.unconfirmed.needs_probe() || state.bound.is_none() || self.is_binary(session) {
             return;
@@ -80,7 +80,7 @@ impl Engine {
     }
 
     /// Applies the time of the client's last message.
-    pub(super) fn note_client_heard(&mut self, session: SessionIndex) {
+    pub(crate) fn note_client_heard(&mut self, session: SessionIndex) {
         let is_binary = self.is_binary(session);
         let state = &mut self.sessions[session];
         state.undelivered.note_client_heard(state.last_in);

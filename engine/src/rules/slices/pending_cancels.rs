@@ -5,8 +5,8 @@
 //! cancels in its *path* are completed out of turn, one per step. So matching never meets one.
 
 use crate::log::output::Output;
+use crate::old_rules::calls::curves::Curve;
 use crate::rules::market::auction_side::{AuctionSide, better_limit};
-use crate::rules::market::earlier_calls::curves::Curve;
 use crate::rules::orders::reports::outcome_of;
 use crate::state::backlog::{CancelFilter, Job, Work};
 use crate::state::book::slot::{OrderId, Slot};

@@ -5,10 +5,9 @@
 
 use super::depth::Reach;
 use super::next_match::smallest_sharing;
-use super::{Books, Kind, Taker, ladder_id, opposite};
+use super::{Books, Kind, Taker, opposite};
 use crate::state::book::ladder::Rank;
 use crate::state::book::slot::Slot;
-use crate::state::units::Ticks;
 use sbe_schemas::types::SelfTrade;
 
 /// Orders that [`Books::before_own`] looks at.
@@ -108,24 +107,6 @@ impl Books {
             }
         }
         false
-    }
-
-    /// Lots that the taker trades at this price before it meets an order of its owner, the first of
-    /// which rests there as `kind`. Counts up to `enough`, and no more orders than a fixed number.
-    pub fn before_own(&self, taker: &Taker, ticks: Ticks, kind: Kind, enough: i64) -> i64 {
-        let at = taker.book;
-        let side = opposite(taker.side);
-        let rank = self.rank(at, Kind::Shown, side, ticks);
-        let level =
-            |kind| self.ladders[ladder_id(at, kind, side) as usize].level_at(&self.pages, rank);
-        let shown = self.pages.level(level(Kind::Shown)).lots;
-        match kind {
-            // With pro-rata shares, the owner's order trades together with the others.
-            Kind::Shown if self.books[at as usize].is_pro_rata() => 0,
-            Kind::Shown => self.shown_before_own(taker, level(kind), enough),
-            Kind::Hidden => shown + self.shown_before_own(taker, level(kind), enough - shown),
-            _ => shown + self.pages.level(level(Kind::Hidden)).lots,
-        }
     }
 
     /// Of an iceberg, only the shown part is ahead of younger orders.

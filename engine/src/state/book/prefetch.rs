@@ -68,7 +68,7 @@ impl Books {
 
     /// The next order in the queue at this price; prefetches the one after it.
     #[inline]
-    pub fn next_in_line(&self, slot: Slot) -> Option<(Slot, Option<Slot>)> {
+    pub(crate) fn next_in_line(&self, slot: Slot) -> Option<(Slot, Option<Slot>)> {
         let next = self.nodes[slot.0 as usize].younger.some()?;
         let after = self.nodes[next.0 as usize].younger.some();
         if let Some(after) = after {

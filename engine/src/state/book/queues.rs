@@ -13,7 +13,7 @@ use sbe_schemas::types::Side;
 impl Books {
     /// Whether an order can rest at this price: its page exists, or another page is free.
     #[inline]
-    pub fn has_price_room(&self, at: u32, kind: Kind, side: Side, ticks: Ticks) -> bool {
+    pub(crate) fn has_price_room(&self, at: u32, kind: Kind, side: Side, ticks: Ticks) -> bool {
         let rank = self.rank(at, kind, side, ticks);
         self.ladders[ladder_id(at, kind, side) as usize].has_room(&self.pages, rank)
     }
@@ -185,7 +185,7 @@ impl Books {
     }
 
     /// The part of the book in which an order rests, if it does.
-    pub fn resting_as(&self, slot: Slot) -> Option<Kind> {
+    pub(crate) fn resting_as(&self, slot: Slot) -> Option<Kind> {
         let level = self.nodes[At(slot.0)].level;
         (level != NOWHERE).then(|| KINDS[self.pages.ladder_of(level) as usize % LADDERS / 2])
     }

@@ -17,7 +17,7 @@ use crate::state::orders::trailing_groups::TrailingGroups;
 use crate::state::units::Ticks;
 
 /// Trailing stops of a partition before rules 8, which have a setting.
-pub const TRAILING_MAX: usize = 10_000;
+pub(crate) const TRAILING_MAX: usize = 10_000;
 
 /// Distance between StopPx and reference.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

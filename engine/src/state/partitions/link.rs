@@ -19,7 +19,7 @@ const PREFETCHED_ENTRIES: usize = 12;
 
 /// The partition that has sent a command; `None`: it is no entry of a link.
 #[inline(always)]
-pub fn sender_of(head: &CommandHead) -> Option<u8> {
+pub(crate) fn sender_of(head: &CommandHead) -> Option<u8> {
     let number = head.gateway.get().wrapping_sub(LINK_GATEWAY);
     (1..=PARTITIONS_MAX.into()).contains(&number).then_some(number as u8)
 }

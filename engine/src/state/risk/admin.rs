@@ -76,12 +76,12 @@ impl Risk {
     }
 
     /// Whether the account itself is blocked.
-    pub fn blocked_account(&self, account: u32) -> bool {
+    pub(crate) fn blocked_account(&self, account: u32) -> bool {
         self.accounts.get(account).party.blocks.any()
     }
 
     /// Whether the firm of the account is blocked.
-    pub fn blocked_firm(&self, account: u32) -> bool {
+    pub(crate) fn blocked_firm(&self, account: u32) -> bool {
         self.accounts.firm_of(account).party.blocks.any()
     }
 
@@ -91,7 +91,7 @@ impl Risk {
     }
 
     /// Removes the blocks of `by` from all accounts and firms.
-    pub fn unblock_all(&mut self, by: Blocker) {
+    pub(crate) fn unblock_all(&mut self, by: Blocker) {
         self.accounts.for_all(|party| party.blocks.set(by, false));
     }
 

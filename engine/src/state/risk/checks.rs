@@ -14,7 +14,7 @@ use sbe_schemas::types::Side;
 impl Risk {
     /// The exposure of an order that is entered or replaced now.
     #[inline(always)]
-    pub fn new_exposure(
+    pub(crate) fn new_exposure(
         &self,
         account: u32,
         instrument: u32,
@@ -122,7 +122,7 @@ impl Risk {
     ///
     /// # Errors
     /// The account or its firm would have too many.
-    pub fn check_count(&self, account: u32, more: u32) -> Result<(), RiskReject> {
+    pub(crate) fn check_count(&self, account: u32, more: u32) -> Result<(), RiskReject> {
         let is_full = |party: &Party| party.open_orders.saturating_add(more) > party.orders_share;
         if is_full(&self.accounts.get(account).party) {
             return Err(RiskReject::AccountOpenOrders);

@@ -33,7 +33,7 @@ impl Risk {
 
     /// The account of a session. A new account or firm has no limits and is not funded. `None`: no
     /// room.
-    pub fn ensure_account(&mut self, firm: u32, name: &[u8; 16]) -> Option<u32> {
+    pub(crate) fn ensure_account(&mut self, firm: u32, name: &[u8; 16]) -> Option<u32> {
         let at = self.accounts.ensure(firm, name)?;
         self.extend_rows();
         Some(at)

@@ -96,7 +96,7 @@ impl Risk {
     /// and seller in mantissas of the quote asset; 0 if trades are not settled. Both orders may
     /// belong to one account.
     #[inline(always)]
-    pub fn apply_trade(
+    pub(crate) fn apply_trade(
         &mut self,
         buy: &Exposure,
         sell: &Exposure,

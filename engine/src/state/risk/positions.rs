@@ -109,7 +109,7 @@ impl Risk {
     }
 
     /// The same for the firm of an account.
-    pub fn open_lots_of_firm(&self, account: u32, instrument: u32, side: Side) -> i64 {
+    pub(crate) fn open_lots_of_firm(&self, account: u32, instrument: u32, side: Side) -> i64 {
         self.firm_positions.get(self.accounts.get(account).firm, instrument).open_qty(side).0
     }
 

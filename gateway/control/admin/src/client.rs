@@ -2,7 +2,7 @@
 //!
 //! Any host accepts a request and forwards it to the leader. The calls block.
 
-use crate::envelope::{Operation, Request};
+use crate::request::{Operation, Request};
 use crate::response::{Outcome, Response};
 use app::operator::{POLL_INTERVAL, SOCKET};
 use sbe_schemas::types::AdminResult;
@@ -18,7 +18,7 @@ use sys::tcp::encrypted::{MESSAGE_BYTES_MAX, SharedKey, connect};
 use sys::timeouts::with_slack;
 
 /// First byte of an admin message on the log stream port (docs/wire/log-stream.md).
-pub const MESSAGE_KIND: u8 = 10;
+pub(crate) const MESSAGE_KIND: u8 = 10;
 
 /// Longest request, as JSON.
 pub const REQUEST_BYTES_MAX: usize = MESSAGE_BYTES_MAX - 1024;

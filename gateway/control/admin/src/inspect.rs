@@ -29,7 +29,7 @@ pub enum Subject {
     Entities(Kind),
     /// A [`Table`](crate::response::Table) of the trading state, by any cell. The words after `show`.
     State(String),
-    /// A page of [`AuditEntry`](crate::audit_entry::AuditEntry), newest first, by author, request id,
+    /// A page of [`AuditEntry`](crate::audit::AuditEntry), newest first, by author, request id,
     /// result, command or arguments.
     Audit,
     /// The newest [`Messages`] of the session with this CompID. There is only one page.

@@ -4,12 +4,12 @@
 //! | --- | --- |
 //! | [`reference`](mod@reference) | reference data and credentials, as in files and the API |
 //! | [`entity`] | their kinds and ids, and their keys in the engine's catalog |
-//! | [`envelope`], [`command`], [`request`] | a request, its command or query, and their arguments |
+//! | [`request`], [`command`] | a request, its command or query, and their arguments |
 //! | [`response`] | their results |
 //! | [`inspect`] | searches, the venue's status and message logs |
 //! | [`words`] | the syntax of `portcullis operate` |
 //! | [`import`] | CSV and `exchangeInfo` files |
-//! | [`audit`], [`audit_entry`] | the audit trail |
+//! | [`audit`] | the audit trail |
 //! | [`secrets`] | hashing and encryption of credentials |
 //! | [`client`] | sends a request to a venue |
 //!
@@ -21,14 +21,11 @@
 #![forbid(unsafe_code)]
 
 pub mod audit;
-pub mod audit_entry;
 pub mod balance;
-pub mod booking;
 pub mod client;
 pub mod command;
 pub mod current_problems;
 pub mod entity;
-pub mod envelope;
 pub mod import;
 pub mod inspect;
 pub mod key_restrictions;

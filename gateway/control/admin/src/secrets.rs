@@ -41,7 +41,7 @@ impl SecretsKey {
 
     /// Identifies each key without revealing it.
     pub fn ids(&self) -> Vec<String> {
-        self.0.iter().map(|key| hex(&sha256(key)[..8])).collect()
+        self.0.iter().map(|key| hex::encode(&sha256(key)[..8])).collect()
     }
 
     /// Encrypts the secret of the entity with this id. AES-GCM-SIV tolerates the repeated nonce: it
@@ -51,12 +51,12 @@ impl SecretsKey {
         let sealed =
             cipher(&self.0[0]).seal_in_place_append_tag(nonce(id), Aad::from(id), &mut bytes);
         sealed.expect("a secret is shorter than 64 GiB");
-        format!("{SEALED}{}", hex(&bytes))
+        format!("{SEALED}{}", hex::encode(&bytes))
     }
 
     /// Reverses [`Self::seal`]; `None`: none of the keys fits.
     pub fn open(&self, id: &str, sealed: &str) -> Option<Vec<u8>> {
-        let bytes = unhex(sealed.strip_prefix(SEALED)?)?;
+        let bytes = hex::decode(sealed.strip_prefix(SEALED)?).ok()?;
         self.0.iter().find_map(|key| {
             Some(
                 cipher(key)
@@ -78,19 +78,19 @@ fn nonce(id: &str) -> Nonce {
 
 /// Names the HMAC key of a session without containing it.
 pub fn fingerprint(id: &str, key: &[u8]) -> String {
-    format!("{FINGERPRINT}{}", hex(&mac(key, format!("{FINGERPRINT}{id}").as_bytes())))
+    format!("{FINGERPRINT}{}", hex::encode(&mac(key, format!("{FINGERPRINT}{id}").as_bytes())))
 }
 
 /// The stored form of an admin token. Tokens are long and random, so a fast hash suffices.
 pub fn token_hash(token: &str) -> String {
-    format!("sha256:{}", hex(&sha256(token.as_bytes())))
+    format!("sha256:{}", hex::encode(&sha256(token.as_bytes())))
 }
 
 /// A new request id.
 pub fn random_id() -> String {
     let mut bytes = [0; 12];
     getrandom::fill(&mut bytes).expect("the kernel has random bytes");
-    hex(&bytes)
+    hex::encode(&bytes)
 }
 
 /// SHA-256.
@@ -105,19 +105,6 @@ fn mac(key: &[u8], message: &[u8]) -> [u8; 32] {
         .expect("it has 256 bits")
 }
 
-/// Lower-case hexadecimal digits.
-pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-fn unhex(digits: &str) -> Option<Vec<u8>> {
-    digits
-        .as_bytes()
-        .chunks(2)
-        .map(|pair| u8::from_str_radix(str::from_utf8(pair).ok()?, 16).ok())
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -129,7 +116,7 @@ mod tests {
         let key = |text: &str| SecretsKey::read(&format!("text:{text}")).unwrap();
         let sealed = key(&old).seal("K1", b"secret");
         assert_eq!(sealed, key(&old).seal("K1", b"secret"));
-        assert!(!sealed.contains(&hex(b"secret")));
+        assert!(!sealed.contains(&hex::encode(b"secret")));
         assert_eq!(key(&format!("{new}\n{old}")).open("K1", &sealed).unwrap(), b"secret");
         assert_eq!(key(&new).open("K1", &sealed), None);
         assert_eq!(key(&old).open("K2", &sealed), None);

@@ -2,8 +2,8 @@
 
 use crate::command::{CancelOrder, Command, Decision, Reopen, Resume, Uncross};
 use crate::entity::{Fields, Key, Kind};
-use crate::envelope::Operation;
 use crate::partitions::PartitionTransfer;
+use crate::request::Operation;
 use crate::request::{
     Action, Bust, Disconnect, Funds, LedgerEntry, MassAction, Paging, Query, Scope, SetPhase,
     SetPosition, SetReferencePrice, SetSequence,
@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 /// Whether a line is a read, or a command for one host.
-pub fn is_unlogged(line: &str) -> bool {
+pub(crate) fn is_unlogged(line: &str) -> bool {
     matches!(
         line.split_whitespace().next(),
         Some("show" | "status" | "timings" | "cluster" | "consumers" | "log-level")

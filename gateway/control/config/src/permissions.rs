@@ -112,15 +112,6 @@ impl Config {
         })
     }
 
-    /// Whether a firm or session is restricted to some instruments.
-    pub fn names_instruments(&self) -> bool {
-        let lists = |symbols: &Option<Vec<String>>, groups: &Option<Vec<String>>| {
-            symbols.is_some() || groups.is_some()
-        };
-        self.firm.iter().any(|firm| lists(&firm.instruments, &firm.instrument_groups))
-            || self.session.iter().any(|s| lists(&s.instruments, &s.instrument_groups))
-    }
-
     fn pages(
         &self,
         keys: &Permitted<'_>,

@@ -91,7 +91,7 @@ impl Config {
     }
 
     /// Why reference data does not fit the log.
-    pub fn rejection_error(&self, rejected: &ReferenceDataError) -> ConfigError {
+    pub(crate) fn rejection_error(&self, rejected: &ReferenceDataError) -> ConfigError {
         use ReferenceDataError as Refused;
         let instrument = |symbol: &String, problem: &str, fix: &str| {
             self.error(format!("instrument {symbol}"), problem, fix)

@@ -69,7 +69,7 @@ impl Config {
 
     /// The codes of the file's assets in a partition without the admin service, whose log has no
     /// long names and so cannot assign free codes.
-    pub fn fixed_asset_codes(&self) -> Result<BTreeMap<String, [u8; 8]>, ConfigError> {
+    pub(crate) fn fixed_asset_codes(&self) -> Result<BTreeMap<String, [u8; 8]>, ConfigError> {
         let of_instruments = self.instrument.iter().flat_map(|i| i.base.iter().chain(&i.quote));
         let mut names = BTreeMap::new();
         for name in of_instruments.chain(self.asset.iter().map(|asset| &asset.name)) {

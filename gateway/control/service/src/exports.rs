@@ -2,7 +2,7 @@
 
 use crate::{Core, Handled};
 use admin::Response;
-use admin::envelope::ExportPage;
+use admin::request::ExportPage;
 use config::planning::export::Export;
 use sbe_schemas::types::AdminResult;
 use std::sync::Arc;

@@ -3,8 +3,8 @@
 use super::{Catalog, Core, Handled, bounds};
 use crate::approvals::{State, named_in, state_of};
 use crate::operator::show;
+use admin::audit::AuditEntry;
 use admin::audit::Note;
-use admin::audit_entry::AuditEntry;
 use admin::entity::{redacted, status_of};
 use admin::reference::Role;
 use admin::request::{PAGE_MAX, Paging};

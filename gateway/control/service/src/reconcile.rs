@@ -9,7 +9,7 @@ use crate::io::NEVER;
 use crate::reply::Body;
 use crate::request::Tables;
 use crate::{Catalog, Core, ENGINE_TIMEOUT, Handled, busy};
-use admin::envelope::Request;
+use admin::request::Request;
 use admin::response::{Change, HostDrift};
 use admin::{Fields, Key, Kind, Problem, Response};
 use app::operator::COMMAND_TIMEOUT;

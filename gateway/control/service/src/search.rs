@@ -6,7 +6,7 @@
 use super::queries::{Audited, PageSize, cursor, limit, position, shown, state_table};
 use super::{Core, Handled, Host};
 use crate::operator::show;
-use admin::audit_entry::AuditEntry;
+use admin::audit::AuditEntry;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
 use admin::response::{Page, Table};
 use admin::result_code::ResultCode;

@@ -11,9 +11,9 @@ use sys::{Access, Disk, DiskFile};
 /// Epoch of a log without a file: it was begun before epochs were kept.
 const FIRST: u32 = 1;
 /// The file with the epoch, in the journal's directory.
-pub const EPOCH_FILE: &str = "feed.epoch";
+pub(crate) const EPOCH_FILE: &str = "feed.epoch";
 /// The file with the epoch before the last truncation, which must not be used again.
-pub const RETIRED_EPOCH_FILE: &str = "retired.epoch";
+pub(crate) const RETIRED_EPOCH_FILE: &str = "retired.epoch";
 
 /// The epoch of the log in `data`: `chosen`, or if that is 0 the kept one. A new log gets the time.
 ///

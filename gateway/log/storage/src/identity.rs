@@ -10,7 +10,7 @@ use std::{fmt, io};
 use sys::{Access, Disk, DiskFile};
 
 /// The file, in the journal's directory.
-pub const IDENTITY_FILE: &str = "log.id";
+pub(crate) const IDENTITY_FILE: &str = "log.id";
 
 /// A log and its timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

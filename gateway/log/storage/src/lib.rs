@@ -31,7 +31,6 @@ pub mod internal {
     pub use crate::derived::message_store::directories::session_directories;
     pub use crate::feed_epoch::internal::{move_epoch, next_epoch};
     pub use crate::journal::segments::PagePreparer;
-    pub use crate::recovery::steps::{EndRules, start_by_rules};
 
     /// Whether a consumer's host is current.
     pub mod currency {

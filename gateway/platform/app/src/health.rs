@@ -45,20 +45,12 @@ pub struct HealthListener {
 }
 
 impl HealthListener {
-    /// Listens on `address`. Every request waits for [`Self::respond`].
-    ///
-    /// # Errors
-    /// An error of the kernel.
-    pub fn open(address: SocketAddr) -> io::Result<(Self, SocketAddr)> {
-        Self::open_with(address, |_| None)
-    }
-
     /// Listens on `address`. `immediate` gets each path on the server's thread and must not block;
     /// if it returns `None`, the request waits for [`Self::respond`].
     ///
     /// # Errors
     /// An error of the kernel.
-    pub fn open_with(
+    pub fn open(
         address: SocketAddr,
         immediate: impl Fn(&str) -> Option<HealthResponse> + Send + 'static,
     ) -> io::Result<(Self, SocketAddr)> {

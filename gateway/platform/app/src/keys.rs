@@ -73,12 +73,6 @@ fn no_log_key(place: &str) -> [String; 2] {
 /// An Ed25519 public key from 64 hexadecimal digits.
 pub fn public_key(hexadecimal: &str) -> Option<ed25519_dalek::VerifyingKey> {
     let mut bytes = [0; 32];
-    let digits = hexadecimal.as_bytes();
-    if digits.len() != 64 {
-        return None;
-    }
-    for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
-        *byte = u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok()?;
-    }
+    hex::decode_to_slice(hexadecimal, &mut bytes).ok()?;
     ed25519_dalek::VerifyingKey::from_bytes(&bytes).ok()
 }

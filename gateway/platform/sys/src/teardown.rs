@@ -14,7 +14,7 @@ use std::mem::MaybeUninit;
 use std::os::fd::{AsRawFd, BorrowedFd};
 
 /// The name of the second process in `ps`.
-pub const PROCESS_NAME: &CStr = c"portcullis-mem";
+pub(crate) const PROCESS_NAME: &CStr = c"portcullis-mem";
 
 const STACK_BYTES: usize = 64 << 10;
 

@@ -111,7 +111,7 @@ impl Admission {
 
     /// The next connection to close; `None`: no further one.
     #[inline(always)]
-    pub fn next_to_evict(&mut self) -> Option<ConnId> {
+    pub(crate) fn next_to_evict(&mut self) -> Option<ConnId> {
         self.excess = self.excess.checked_sub(1)?;
         let mut index = 0;
         let mut largest = None;

@@ -46,7 +46,7 @@ pub struct GatewayHealth {
 
 impl GatewayHealth {
     /// Records a heartbeat of the gateway's thread.
-    pub fn turns_at(&self, now: u64) {
+    pub(crate) fn turns_at(&self, now: u64) {
         self.turned_ns.store(now, Ordering::Relaxed);
     }
 
@@ -150,7 +150,7 @@ impl Health {
     }
 
     /// Records how far the log's time is ahead of the host's clock.
-    pub fn log_is_ahead(&self, ns: i64) {
+    pub(crate) fn log_is_ahead(&self, ns: i64) {
         self.log_ahead_ns.store(ns, Ordering::Relaxed);
     }
 

@@ -8,7 +8,7 @@ use sbe_schemas::types::{CommandHead, Route, Verdict};
 use zerocopy::{FromBytes, IntoBytes};
 
 /// Longest command that a client's message can become: a list of independent orders.
-pub const SLOT_BYTES_MAX: usize = COMMAND_BYTES_MAX;
+pub(crate) const SLOT_BYTES_MAX: usize = COMMAND_BYTES_MAX;
 
 /// A command, ready for a ring.
 #[derive(Clone)]
@@ -43,7 +43,10 @@ impl Slot {
 
     /// Encodes the message that `write` writes as a padded slot; `write` returns the length.
     /// `None`: it does not fit.
-    pub fn set_with(&mut self, write: impl FnOnce(&mut [u8]) -> Option<usize>) -> Option<()> {
+    pub(crate) fn set_with(
+        &mut self,
+        write: impl FnOnce(&mut [u8]) -> Option<usize>,
+    ) -> Option<()> {
         self.written = write(&mut self.bytes)?;
         self.seal(0);
         Some(())
@@ -92,7 +95,7 @@ impl Slot {
     }
 
     /// Puts `tail` at the end of the slot, which grows if its content leaves no room there.
-    pub fn put_tail<const N: usize>(&mut self, tail: [u8; N]) {
+    pub(crate) fn put_tail<const N: usize>(&mut self, tail: [u8; N]) {
         const { assert!(N <= GRANULE_BYTES) };
         self.seal(N);
         self.bytes[self.length - N..self.length].copy_from_slice(&tail);

@@ -235,7 +235,7 @@ impl Directory {
     }
 
     /// The same, padded with NUL; zeros: unknown.
-    pub fn padded_symbol(&self, instrument: u32) -> Symbol {
+    pub(crate) fn padded_symbol(&self, instrument: u32) -> Symbol {
         *self.stored_symbol(instrument)
     }
 

@@ -7,7 +7,7 @@ use crate::controls::{Access, Port};
 use crate::venue::{MEMBER_SECRET, PASSWORD_HASH, Venue};
 use admin::command::Command;
 use admin::entity::{Fields, Key, Kind};
-use admin::envelope::Operation;
+use admin::request::Operation;
 use admin::request::{Funds, Paging, Query};
 use admin::response::Page;
 use anyhow::{Context, bail, ensure};

@@ -8,12 +8,12 @@ use crate::values::format_time;
 use crate::venue::Venue;
 use crate::venue::protocol::Clock;
 use admin::Response;
-use admin::envelope::Operation;
+use admin::request::Operation;
 use anyhow::{Context, ensure};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
-use replay::Player;
-use replay::file::StatedKind;
-use replay::verdict::{SHARE_MIN_PERCENT, Verdict};
+use market_replay::Player;
+use market_replay::file::StatedKind;
+use market_replay::verdict::{SHARE_MIN_PERCENT, Verdict};
 use sbe_schemas::internal::NS_PER_S;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -73,7 +73,7 @@ pub(crate) struct ReplayOptions {
 
 impl ReplayOptions {
     fn open(&self) -> anyhow::Result<Option<Player>> {
-        let options = replay::Options { symbols: self.symbol.clone() };
+        let options = market_replay::Options { symbols: self.symbol.clone() };
         let levels = self.levels.iter().map(|path| (path.clone(), StatedKind::Levels));
         let trades = self.trades.iter().map(|path| (path.clone(), StatedKind::Trades));
         let kinds: Vec<_> = levels.chain(trades).collect();
@@ -312,7 +312,7 @@ impl Sandbox {
     }
 }
 
-impl replay::Venue for Venue {
+impl market_replay::Venue for Venue {
     fn execute(&mut self, operation: Operation) -> anyhow::Result<Response> {
         Self::admin(self, operation)
     }

@@ -292,8 +292,7 @@ fn restore_archive(Restore { archive, data, until, partition }: &Restore) -> any
             Vec::new()
         }),
     };
-    let restore::Restored { seq, time_ns, base_seq } =
-        restore::restore_until(&place, data, *until)?;
+    let restore::Restored { seq, time_ns, base_seq } = restore::restore(&place, data, *until)?;
     let data = data.display();
     println!("{data}: the log up to command {seq}");
     let replayed = seq - base_seq;

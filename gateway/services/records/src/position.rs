@@ -115,7 +115,7 @@ impl Position {
     ///
     /// # Errors
     /// [`Failure::Mismatch`].
-    pub fn check_log(&self, partition: u32, log: Option<Identity>) -> Result<(), Failure> {
+    pub(crate) fn check_log(&self, partition: u32, log: Option<Identity>) -> Result<(), Failure> {
         let problem = match (self.partition, self.log.zip(log)) {
             _ if self.seq == 0 => return Ok(()),
             (Some(own), _) if own != partition => format!(

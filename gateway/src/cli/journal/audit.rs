@@ -3,7 +3,7 @@
 //! It reads only notes, which contain no credential. Without an engine it cannot tell whether a
 //! request succeeded, or repeated an earlier one.
 
-use admin::audit_entry::AuditEntry;
+use admin::audit::AuditEntry;
 use admin::response::Change;
 use admin::{Fields, Problem};
 use engine::log::admin_request::{data_of, notes_in};

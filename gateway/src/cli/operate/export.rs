@@ -3,10 +3,12 @@
 use super::{OperateArgs, caller, fail};
 use admin::Response;
 use admin::client::send_local;
-use admin::envelope::{ExportPage, Operation, Request};
 use admin::request::Paging;
+use admin::request::{ExportPage, Operation, Request};
 use anyhow::bail;
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
+use serde_json::value::{RawValue, to_raw_value};
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
@@ -19,7 +21,7 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
     };
     let mut paging = Paging::default();
     let mut toml = String::new();
-    let mut json = JsonTables::default();
+    let mut json = BTreeMap::new();
     loop {
         let operation = Operation::Export(ExportPage { paging: paging.clone(), has_balances });
         let mut response =
@@ -31,7 +33,7 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
         };
         paging.after = tables.remove("next").and_then(|next| next.as_str().map(Into::into));
         if args.json {
-            tables.iter().for_each(|(name, table)| json.add(name, table));
+            tables.iter().try_for_each(|(name, table)| add_page(&mut json, name, table))?;
         } else {
             toml += if toml.is_empty() { "" } else { "\n" };
             toml += &toml::to_string(tables)?;
@@ -42,31 +44,45 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
     }
     crate::cli::end_with_reader();
     if args.json {
-        let envelope = json!(Response::data(())).to_string();
-        println!("{}", envelope.replacen("null", &json.object(), 1));
+        let outcome = Response { data: None, ..Response::data(()) };
+        println!("{}", serde_json::to_string(&JsonExport { outcome, data: json })?);
     } else {
         print!("{toml}");
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// The JSON of each table, which takes a tenth of the memory of its values.
-#[derive(Default)]
-struct JsonTables(BTreeMap<String, String>);
+#[derive(Serialize)]
+struct JsonExport {
+    #[serde(flatten)]
+    outcome: Response,
+    data: BTreeMap<String, JsonTable>,
+}
 
-impl JsonTables {
-    /// Only lists continue on another page.
-    fn add(&mut self, name: &str, table: &Value) {
-        let known = self.0.entry(name.into()).or_default();
-        let text = table.to_string();
-        match known.pop() {
-            Some(_) => known.extend([",", &text[1..]]),
-            None => *known = text,
-        }
-    }
+/// As JSON text, which takes a tenth of the memory of its values.
+#[derive(Serialize)]
+#[serde(untagged)]
+enum JsonTable {
+    Single(Box<RawValue>),
+    /// It can continue on another page.
+    List(Vec<Box<RawValue>>),
+}
 
-    fn object(&self) -> String {
-        let members = self.0.iter().map(|(name, table)| format!("{}:{table}", json!(name)));
-        format!("{{{}}}", Vec::from_iter(members).join(","))
+fn add_page(
+    tables: &mut BTreeMap<String, JsonTable>,
+    name: &str,
+    page: &Value,
+) -> anyhow::Result<()> {
+    let Value::Array(rows) = page else {
+        tables.insert(name.into(), JsonTable::Single(to_raw_value(page)?));
+        return Ok(());
+    };
+    let JsonTable::List(known) = tables.entry(name.into()).or_insert(JsonTable::List(Vec::new()))
+    else {
+        bail!("the export's table {name} is a list on only some pages");
+    };
+    for row in rows {
+        known.push(to_raw_value(row)?);
     }
+    Ok(())
 }

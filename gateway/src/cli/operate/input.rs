@@ -3,7 +3,7 @@
 use admin::client::REQUEST_BYTES_MAX;
 use admin::command::Command;
 use admin::entity::REDACTED;
-use admin::envelope::Operation;
+use admin::request::Operation;
 use admin::request_size::check_size;
 use admin::words::json_of;
 use admin::{Fields, Kind};

@@ -6,10 +6,10 @@ mod import;
 mod input;
 mod parts;
 pub(super) mod print;
-pub(super) mod vocabulary;
+mod vocabulary;
 
 use crate::cli::end_with_reader;
-use admin::envelope::{Operation, Relay, Request};
+use admin::request::{Operation, Relay, Request};
 use admin::{Caller, Response};
 use config::partitions::{PARTITIONS_MAX, directory_of};
 pub use help::is_command;
@@ -211,8 +211,7 @@ fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
     if args.json {
         println!("{response}");
     } else if is_of_engine && !is_unknown {
-        let reader = vocabulary::Reader::of_standard_output();
-        println!("{}", reader.rejection(text("result").unwrap_or_default()));
+        println!("{}", vocabulary::rejection(text("result").unwrap_or_default()));
     }
     if !args.json {
         print::warnings(response);

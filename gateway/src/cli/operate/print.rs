@@ -1,11 +1,11 @@
 //! Prints the responses of `portcullis operate` for people.
 
-use super::vocabulary::Reader;
+use super::vocabulary;
 use crate::cli::venue_problems;
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT};
-use admin::audit_entry::{AuditEntry, ValueChange};
-use admin::envelope::Operation;
+use admin::audit::{AuditEntry, ValueChange};
 use admin::market_state::MarketState;
+use admin::request::Operation;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
 use admin::{Fields, Kind, Query};
@@ -255,12 +255,11 @@ fn print_timings(stages: &Fields) {
 /// The rows of `show`, in columns as wide as their content.
 fn print_table(columns: &[Value], response: &Value) {
     let names: Vec<&str> = columns.iter().filter_map(|column| column.as_str()).collect();
-    let reader = Reader::of_standard_output();
-    let headings: Vec<String> = names.iter().map(|name| reader.heading(name)).collect();
+    let headings: Vec<String> = names.iter().map(|name| vocabulary::heading(name)).collect();
     let shown = |column: &str, value: &Value| match value {
         Value::Null => "-".to_owned(),
         Value::Bool(yes) => if *yes { "yes" } else { "no" }.to_owned(),
-        Value::String(text) => reader.cell(column, text),
+        Value::String(text) => vocabulary::cell(column, text),
         other => other.to_string(),
     };
     let rows = response["rows"].as_array().map_or(&[][..], Vec::as_slice);

@@ -30,7 +30,7 @@ pub(crate) fn serve_ready(
     let exporter = Exporter::new(Arc::clone(&known), config);
     let readiness = Readiness { known, stop };
     let of_server = readiness.clone();
-    let opened = HealthListener::open_with(address, move |path| of_server.respond(path));
+    let opened = HealthListener::open(address, move |path| of_server.respond(path));
     let (listener, _) = opened.map_err(|error| {
         anyhow!(
             "{}: host.ready: cannot listen on {address}: {error}\n  fix: stop the program that \

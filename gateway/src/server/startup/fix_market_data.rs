@@ -44,12 +44,12 @@ pub(super) fn open_following(
     reference: &Arc<Reference>,
 ) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
     let (mut clients, checker) = auth_ways_of(Arc::clone(reference), 1);
-    let mut opened = open_with(config, clients.remove(0), checker)?;
+    let mut opened = open(config, clients.remove(0), checker)?;
     opened.iter_mut().for_each(|(opened, _)| opened.feed.follow_reference(Arc::clone(reference)));
     Ok(opened)
 }
 
-pub(crate) fn open_with(
+fn open(
     config: &Config,
     auth: AuthClient,
     checker: Checker,

@@ -23,7 +23,7 @@ pub struct OpenFeed {
 ///
 /// # Errors
 /// A group cannot be sent to. The error names the file, the key and the cause.
-pub fn open_channels(config: &Config) -> anyhow::Result<OpenFeed> {
+pub(crate) fn open_channels(config: &Config) -> anyhow::Result<OpenFeed> {
     let feed = &config.feed;
     let (lines, fallback) = open_lines(config, "feed.a, feed.b", &[feed.a, feed.b])?;
     let (snapshots, _) = open(config, "feed.snapshot", DatagramKind::Socket, &[feed.snapshot])?;
@@ -34,7 +34,7 @@ pub fn open_channels(config: &Config) -> anyhow::Result<OpenFeed> {
 ///
 /// # Errors
 /// See [`open_channels`].
-pub fn open_follower_line(config: &Config) -> anyhow::Result<OutLines> {
+pub(crate) fn open_follower_line(config: &Config) -> anyhow::Result<OutLines> {
     Ok(open_lines(config, "feed.b", &[config.feed.b])?.0)
 }
 

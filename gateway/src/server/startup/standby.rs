@@ -41,7 +41,6 @@ use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
 use storage::derived::snapshot_interval::SnapshotInterval;
-use storage::internal::{EndRules, start_by_rules};
 use storage::journal::{self, JournalReader, JournalReaders, Recovered};
 use storage::log_stream::LogStreamServer;
 use storage::log_stream::consumers::Consumers;
@@ -49,6 +48,7 @@ use storage::log_stream::messages::LINK;
 use storage::log_stream::reports::Reports;
 use storage::membership::Shared;
 use storage::recovery::Start;
+use storage::recovery::{EndRules, start};
 use sys::fs::budget::WriteBudget;
 use sys::fs::file::DataDir;
 use sys::populate::{self, allocations_of};
@@ -389,7 +389,7 @@ fn recover(
         synced_before_power_loss: log_end.synced_before_power_loss,
         on_accepted: &|| log_end.declare_loss(data.path()),
     };
-    let begun = start_by_rules(&RealDisk, data.path(), limits, settings, of_feed, end)?;
+    let begun = start(&RealDisk, data.path(), limits, settings, of_feed, end)?;
     let Start { mut journal, source, shadow, begun_seq, begun_batch, .. } = begun;
     let Start { outboxes: message_stores, snapshots, history, .. } = begun;
     let budget = WriteBudget::new(u64::from(config.host.background_mib_per_s) << 20);

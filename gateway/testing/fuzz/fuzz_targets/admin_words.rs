@@ -3,7 +3,7 @@
 #![no_main]
 
 use admin::command::Command;
-use admin::envelope::Operation;
+use admin::request::Operation;
 use admin::words;
 
 libfuzzer_sys::fuzz_target!(|line: &str| {

@@ -229,10 +229,10 @@ fn no_value_of_any_field_stops_the_venue_or_spoils_its_log() {
         .zip(["", "", "H", "BTC-USD", "BTC", "70", "70/MAIN", "NEW", "", "", "K", "A"])
     {
         let send = |command| {
-            let request = ::admin::envelope::Request::new(
+            let request = ::admin::request::Request::new(
                 None,
                 ::admin::Caller::Local("test".into()),
-                ::admin::envelope::Operation::Command(command),
+                ::admin::request::Operation::Command(command),
             );
             let response = ::admin::client::send_local(&venue.data(), &request);
             assert!(

@@ -73,7 +73,7 @@ fn a_kill_within_a_copy_leaves_a_log_that_every_reader_accepts() {
 
 fn write_batches(data: &Path) {
     let settings = Settings::new(1, Durability::Process).for_log_in(&RealDisk, data).unwrap();
-    let mut journal = Journal::open(RealDisk, data, settings, None).unwrap();
+    let mut journal = Journal::open(RealDisk, data, settings, None, None).unwrap();
     let mut pages = journal.page_preparer().unwrap();
     let mut segments = journal.segment_allocator();
     while segments.turn().unwrap() {}

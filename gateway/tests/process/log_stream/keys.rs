@@ -3,7 +3,7 @@
 use super::copy::{Copy, KEY, end_of_log, venue};
 use crate::kill::venue::small;
 use crate::tools::truncate::{assert_has, rest_orders};
-use admin::envelope::{Operation, Request};
+use admin::request::{Operation, Request};
 use admin::{Caller, Query};
 use serde_json::{Value, json};
 use std::io;

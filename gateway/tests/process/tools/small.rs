@@ -31,7 +31,7 @@ impl Small {
     pub fn new(data: &Path, partition: u32, limits: Limits, every_commands: u64) -> Self {
         let settings =
             Settings { partition, durability: Durability::Process, segment_bytes: SEGMENT_BYTES };
-        let mut journal = Journal::open(RealDisk, data, settings, None).unwrap();
+        let mut journal = Journal::open(RealDisk, data, settings, None, None).unwrap();
         let segment_allocator = journal.segment_allocator();
         while !matches!(journal.poll(), LogEvent::Leading { .. }) {}
         let released = Arc::new(AtomicU64::new(0));

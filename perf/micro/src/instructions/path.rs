@@ -87,7 +87,7 @@ impl FusedVenue {
             segment_bytes: 1 << 20,
             ..journal::Settings::new(1, Durability::Process)
         };
-        let mut journal = Journal::open(RealDisk, data, settings, None)?;
+        let mut journal = Journal::open(RealDisk, data, settings, None, None)?;
         let pages = journal.page_preparer().context("`process` has a mapped log")?;
         let mut segments = journal.segment_allocator();
         segments.turn()?;

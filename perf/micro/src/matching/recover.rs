@@ -137,7 +137,7 @@ fn write(flow: &Flow, data: &Path) -> anyhow::Result<Limits> {
 
 fn open(data: &Path, begin: Option<Begin>) -> anyhow::Result<Journal> {
     let settings = Settings::new(PARTITION, Durability::Process);
-    let mut journal = Journal::open(RealDisk, data, settings, begin)?;
+    let mut journal = Journal::open(RealDisk, data, settings, begin, None)?;
     journal.allocate_segments_on_thread(false);
     Ok(journal)
 }

@@ -37,7 +37,6 @@ mod enough;
 mod resting;
 mod stops;
 pub(crate) mod trailing;
-mod trailing_ungrouped;
 
 /// Messages of the feed that one [`md::TradeSummary`](sbe_schemas::market_data::TradeSummary)
 /// covers, itself included. Further trades at the price get another summary. Bounds what the event

@@ -66,7 +66,7 @@ impl Engine {
     }
 
     /// Changes the StopPx of an order, and the limit price of a market order that follows from it.
-    pub(super) fn set_stop_px(&mut self, slot: Slot, stop_ticks: Ticks) {
+    pub(crate) fn set_stop_px(&mut self, slot: Slot, stop_ticks: Ticks) {
         let is_exit = self.orders.get(slot).role == ListRole::Exit;
         let other = self.release_oco_reservation(slot);
         let before = *self.orders.get(slot);

@@ -27,7 +27,7 @@ use sbe_schemas::types::{
 use std::mem::offset_of;
 
 /// Not in the heap of expiry times.
-pub const NO_EXPIRY: u32 = u32::MAX;
+pub(crate) const NO_EXPIRY: u32 = u32::MAX;
 
 /// The cold part of an open order.
 #[derive(Clone, Copy, Debug)]
@@ -258,7 +258,7 @@ impl Order {
     }
 
     /// Where it waits for its StopPx: see the function `trigger_side`.
-    pub const fn trigger_side(&self) -> Side {
+    pub(crate) const fn trigger_side(&self) -> Side {
         trigger_side(self.ord_type, self.side)
     }
 
@@ -453,14 +453,14 @@ impl Orders {
 
     /// Prefetches its neighbours in the owner's list. The order itself must have been fetched.
     #[inline(always)]
-    pub fn prefetch_own(&self, slot: Slot) {
+    pub(crate) fn prefetch_own(&self, slot: Slot) {
         let Some(Record { order, .. }) = self.orders.get(slot.0 as usize) else { return };
         self.prefetch(order.own_before);
         self.prefetch(order.own_after);
     }
 
     /// The next younger order of the same owner.
-    pub fn own_after(&self, slot: Slot) -> Option<Slot> {
+    pub(crate) fn own_after(&self, slot: Slot) -> Option<Slot> {
         self.get(slot).own_after.some()
     }
 
@@ -507,7 +507,7 @@ impl Orders {
 /// An order before it has its slot and rows.
 impl Order {
     /// An order without content.
-    pub const BLANK: Self = Self {
+    pub(crate) const BLANK: Self = Self {
         id: OrderId(0),
         lots: 0,
         filled_lots: 0,

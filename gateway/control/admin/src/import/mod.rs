@@ -60,7 +60,7 @@ struct Options {
     /// `on_error=skip`
     skips_bad_rows: bool,
     /// `encoding=NAME`
-    encoding: text::Encoding,
+    encoding: Option<&'static text::Encoding>,
 }
 
 /// Collects the rows of a file, and what is not taken as it is written.
@@ -229,7 +229,7 @@ impl Options {
         for word in arguments {
             match word.split_once('=') {
                 Some(("ignore", names)) => options.ignored.extend(names.split(',').map(Into::into)),
-                Some(("encoding", name)) => options.encoding = text::Encoding::named(name)?,
+                Some(("encoding", name)) => options.encoding = Some(text::encoding_named(name)?),
                 Some(("on_error" | "on-error", action)) => {
                     anyhow::ensure!(matches!(action, "stop" | "skip"), "on_error is stop or skip");
                     options.skips_bad_rows = action == "skip";

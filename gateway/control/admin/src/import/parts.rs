@@ -4,7 +4,7 @@
 
 use crate::client::{Failure, REQUEST_BYTES_MAX, local_encoded};
 use crate::command::Command;
-use crate::envelope::{Operation, Request};
+use crate::request::{Operation, Request};
 use crate::response::Change;
 use crate::{Caller, Fields, Kind};
 use serde::{Deserialize, Serialize};

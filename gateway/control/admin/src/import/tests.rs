@@ -44,6 +44,13 @@ fn a_file_gives_the_same_rows_however_it_was_saved() {
 }
 
 #[test]
+fn utf_16_without_a_byte_order_mark_needs_its_name() {
+    let file = Vec::from_iter(PLAIN.encode_utf16().flat_map(u16::to_le_bytes));
+    assert!(instruments(&file).unwrap_err().contains("encoding=utf-16le"));
+    assert_eq!(read(Kind::Instrument, &file, &["encoding=utf-16le"]), instruments(PLAIN));
+}
+
+#[test]
 fn an_ambiguous_file_gives_the_line_and_the_cause() {
     for (file, error) in [
         ("symbol,lot\n\n\nA,\"1,000\"\n", "line 4: lot: \"1,000\" may have thousands or decimals"),

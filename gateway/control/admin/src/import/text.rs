@@ -1,49 +1,29 @@
 //! The text of a file: its encoding, its line ends and the quotes of its cells.
 
 use super::Fault;
-use anyhow::{bail, ensure};
+use anyhow::{Context, ensure};
+pub(super) use encoding_rs::Encoding;
 
-/// The characters of the bytes 0x80 to 0x9F in Windows-1252. Source: the WHATWG Encoding Standard.
-const WINDOWS_1252: &str = "€\u{fffd}‚ƒ„…†‡ˆ‰Š‹Œ\u{fffd}Ž\u{fffd}\u{fffd}‘’“”•–—˜™š›œ\u{fffd}žŸ";
-
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Encoding {
-    /// UTF-8 or UTF-16, which the bytes tell apart.
-    #[default]
-    Unicode,
-    Windows1252,
+/// The encoding with a label of the WHATWG Encoding Standard.
+pub(super) fn encoding_named(name: &str) -> anyhow::Result<&'static Encoding> {
+    Encoding::for_label_no_replacement(name.as_bytes()).with_context(|| {
+        format!("encoding={name} is unknown; use a name such as utf-8, utf-16le or windows-1252")
+    })
 }
 
-impl Encoding {
-    pub(super) fn named(name: &str) -> anyhow::Result<Self> {
-        Ok(match &*name.to_ascii_lowercase().replace(['-', '_'], "") {
-            "utf8" | "utf16" => Self::Unicode,
-            "windows1252" | "cp1252" | "latin1" | "iso88591" => Self::Windows1252,
-            _ => bail!("encoding is utf-8 or windows-1252; save the file in one of them"),
-        })
-    }
-}
-
-/// The text with line feeds alone. What cannot be decoded becomes U+FFFD, which is harmless in a
-/// column that is ignored, and rejected in any other.
-pub(super) fn decode(file: &[u8], encoding: Encoding) -> anyhow::Result<String> {
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        let (units, rest) = file.as_chunks();
-        ensure!(rest.is_empty(), "the file ends within a character; it may be cut off");
-        Ok(String::from_utf16_lossy(&Vec::from_iter(units.iter().copied().map(unit))))
-    };
-    let text = match file {
-        [0xFF, 0xFE, ..] | [1..=255, 0, _, 0, ..] => utf16(u16::from_le_bytes)?,
-        [0xFE, 0xFF, ..] | [0, 1..=255, 0, ..] => utf16(u16::from_be_bytes)?,
-        _ if encoding == Encoding::Windows1252 && !file.is_ascii() => {
-            ensure!(str::from_utf8(file).is_err(), "the file is UTF-8; leave out `encoding`");
-            let high = |byte: u8| WINDOWS_1252.chars().nth(byte.checked_sub(0x80)?.into());
-            file.iter().map(|byte| high(*byte).unwrap_or(char::from(*byte))).collect()
-        }
-        _ => String::from_utf8_lossy(file).into_owned(),
-    };
-    ensure!(!text.contains('\0'), "the file is not text; save it as CSV");
-    Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n"))
+/// The text with line feeds alone. A byte order mark overrules `encoding`, whose default is UTF-8.
+/// What cannot be decoded becomes U+FFFD, which is harmless in a column that is ignored, and rejected
+/// in any other.
+pub(super) fn decode(file: &[u8], encoding: Option<&'static Encoding>) -> anyhow::Result<String> {
+    let (text, used, _) = encoding.unwrap_or(encoding_rs::UTF_8).decode(file);
+    // Any bytes are valid in such an encoding, so the mistake would garble names without an error.
+    let is_mislabelled = used.is_single_byte() && !file.is_ascii() && str::from_utf8(file).is_ok();
+    ensure!(!is_mislabelled, "the file is UTF-8; leave out `encoding`");
+    ensure!(
+        !text.contains('\0'),
+        "the file is not text; save it as CSV, or add encoding=utf-16le if it is that"
+    );
+    Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
 }
 
 /// The first and last line of each quoted cell that has several. The CSV reader accepts any quotes,

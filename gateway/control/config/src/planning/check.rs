@@ -39,7 +39,8 @@ impl Config {
     ///
     /// # Errors
     /// The first such error.
-    pub fn fits_an_empty_log(&self) -> Result<(), ConfigError> {
+    #[cfg(test)]
+    pub(crate) fn fits_an_empty_log(&self) -> Result<(), ConfigError> {
         self.first_start_errors().next().map_or(Ok(()), Err)
     }
 

@@ -260,7 +260,7 @@ impl Draft {
     }
 
     /// Adds the edit that sets `patch` on top of `base`, if that changes the entity.
-    pub fn patch(&mut self, store: &Store, key: Key, base: Fields, patch: &Fields) {
+    pub(crate) fn patch(&mut self, store: &Store, key: Key, base: Fields, patch: &Fields) {
         let fix = |kind: Kind| format!("see `portcullis operate fields {}`", kind.name());
         let known = self.properties.entry(key.kind).or_insert_with(|| key.kind.properties());
         let unknown = patch.keys().filter(|name| !known.contains_key(*name));

@@ -13,7 +13,7 @@ use acceptors::auth::Secret;
 use admin::entity::{CREDENTIALS, fields_of};
 use admin::reference::{Fees, Schedule};
 use admin::response::difference;
-use admin::secrets::{fingerprint, hex, sha256};
+use admin::secrets::{fingerprint, sha256};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use sbe_schemas::header::fill_text;
@@ -92,7 +92,7 @@ impl HostFile {
     pub fn new(entities: Vec<(Key, Document)>, stated: StatedKeys) -> Self {
         let sorted: BTreeMap<_, _> =
             entities.iter().map(|(key, document)| (key, &document[..])).collect();
-        let digest = hex(&sha256(&sorted.into_values().collect::<Vec<_>>().concat())[..8]);
+        let digest = hex::encode(&sha256(&sorted.into_values().collect::<Vec<_>>().concat())[..8]);
         Self { entities, digest, stated }
     }
 

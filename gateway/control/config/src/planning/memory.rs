@@ -81,7 +81,7 @@ impl Growth {
     }
 
     /// The number of kept trades changes.
-    pub fn set_trades_kept(&mut self, before: u32, after: u32) {
+    pub(crate) fn set_trades_kept(&mut self, before: u32, after: u32) {
         self.trades = if after > before { u64::from(after) * TRADE_BYTES } else { 0 };
     }
 

@@ -57,7 +57,7 @@ impl<'a> Scheduled<'a> {
         self.market == Some(phase)
     }
 
-    pub fn has_own_lines(&self, instrument: &Instrument) -> bool {
+    pub(crate) fn has_own_lines(&self, instrument: &Instrument) -> bool {
         self.lines.iter().any(|line| names(line, instrument))
     }
 }

@@ -20,10 +20,10 @@ use std::ops::Bound::{Included, Unbounded};
 use std::sync::Arc;
 
 /// Prefix of the catalog keys that hold the entities of the last applied host file.
-pub const BASELINE: &str = "baseline:";
+pub(crate) const BASELINE: &str = "baseline:";
 
 /// Catalog key of that file's digest.
-pub const FILE_DIGEST: &str = "file";
+pub(crate) const FILE_DIGEST: &str = "file";
 
 /// Catalog key of the old symbols that files still have, with the current ones.
 pub(super) const FILE_SYMBOLS: &str = "file-symbols";

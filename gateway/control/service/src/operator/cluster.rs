@@ -11,7 +11,7 @@ use storage::membership::internal::disk_of;
 use storage::membership::status::{MembershipRequest, Unfit};
 use storage::membership::{Member, Part, Shared, Status};
 
-pub const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
+pub(crate) const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Interval at which a change's outcome is checked.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
@@ -168,7 +168,7 @@ impl PendingChange<'_> {
 }
 
 /// The response to a change that has no outcome after [`CHANGE_TIMEOUT`].
-pub fn timed_out() -> Response {
+pub(crate) fn timed_out() -> Response {
     Response::unknown("the change has not completed; check with `cluster`")
 }
 

@@ -4,8 +4,8 @@ use super::actions::SharedAction;
 use super::reads::Read;
 use super::survey::Inquiry;
 use admin::command::Command;
-use admin::envelope::Request;
 use admin::reference::Role;
+use admin::request::Request;
 use config::planning::copy::{Copied, Trial};
 use engine::state::partitions::incarnation::Incarnation;
 use serde::{Deserialize, Serialize};
@@ -186,7 +186,7 @@ pub(super) struct Forwarded {
 
 impl Forwarded {
     pub(super) fn request(&self) -> Request {
-        let operation = admin::envelope::Operation::Command(self.command.clone());
+        let operation = admin::request::Operation::Command(self.command.clone());
         let caller = admin::Caller::Local(self.author.clone());
         let request = Request::new(Some(self.id.clone()), caller, operation);
         Request { dry_run: self.dry_run, ..request }

@@ -3,8 +3,8 @@
 use crate::steps::{Path, RENAMED, Step, required};
 use admin::command::Command;
 use admin::entity::fields_of;
-use admin::envelope::Operation;
 use admin::reference::Role;
+use admin::request::Operation;
 use admin::words::{later_command, parse_market_command, parse_operation};
 use admin::{Fields, Key, Kind};
 use config::Config;

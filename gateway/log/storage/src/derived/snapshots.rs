@@ -18,9 +18,9 @@ use zerocopy::little_endian::{U16, U32, U64};
 use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
 
 /// `PRSF`.
-pub const FILE_MAGIC: u32 = 0x4653_5250;
+pub(crate) const FILE_MAGIC: u32 = 0x4653_5250;
 /// Version of the file's header.
-pub const FILE_VERSION: u16 = 2;
+pub(crate) const FILE_VERSION: u16 = 2;
 /// Counts the position in pages. Written whenever it can, since hosts of an earlier release copy
 /// snapshots.
 const FILE_VERSION_PAGED: u16 = 1;

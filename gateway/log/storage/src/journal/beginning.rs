@@ -63,7 +63,7 @@ impl Layout {
     ///
     /// # Errors
     /// An error of the file system.
-    pub fn has_beginning(disk: &impl Disk, data: &Path) -> io::Result<bool> {
+    pub(crate) fn has_beginning(disk: &impl Disk, data: &Path) -> io::Result<bool> {
         Self::new(data, BATCH_ALIGN as u64).begins_at_genesis(disk)
     }
 

@@ -67,7 +67,7 @@ pub const SEGMENT_BYTES: u64 = 64 << 20;
 /// The longest batch must fit.
 const SEGMENT_BYTES_MIN: u64 = BATCH_ENCODED_MAX.next_power_of_two() as u64;
 /// Size of a group, the largest amount written to the device at once.
-pub const GROUP_BYTES: usize = 2 * BATCH_ENCODED_MAX;
+pub(crate) const GROUP_BYTES: usize = 2 * BATCH_ENCODED_MAX;
 /// One group is being filled, one written, and one returned by `poll`.
 const GROUPS: usize = 3;
 /// Readers are woken in this turn after a commit. By then its reports have been sent, so the system
@@ -126,7 +126,11 @@ impl Settings {
     ///
     /// # Errors
     /// An error of the file system.
-    pub fn begin_copy(disk: &impl Disk, data: &Path, segment_bytes: u64) -> std::io::Result<()> {
+    pub(crate) fn begin_copy(
+        disk: &impl Disk,
+        data: &Path,
+        segment_bytes: u64,
+    ) -> std::io::Result<()> {
         if !Self::is_segment_size(segment_bytes) || segment_bytes == SEGMENT_BYTES {
             return Ok(());
         }
@@ -245,23 +249,11 @@ impl<D: Disk> Journal<D> {
     /// `disk`, writes must be performed as well: by [`Self::write_on_thread`], or by
     /// [`Self::next_write`] and [`Self::on_written`].
     ///
+    /// `expected` checks the end of a log that no other host has.
+    ///
     /// # Errors
     /// See [`OpenError`]. Nothing was changed then.
     pub fn open(
-        disk: D,
-        data: &Path,
-        settings: Settings,
-        begin: Option<Begin>,
-    ) -> Result<Self, OpenError> {
-        Self::open_expecting(disk, data, settings, begin, None)
-    }
-
-    /// [`Self::open`], which also checks the end of a log that no other host has.
-    ///
-    /// # Errors
-    /// See [`OpenError`].
-    #[doc(hidden)]
-    pub fn open_expecting(
         disk: D,
         data: &Path,
         settings: Settings,

@@ -81,7 +81,7 @@ impl<D: Disk> JournalReaders<D> {
     ///
     /// # Errors
     /// An error of the file system.
-    pub fn leads_to(&self, tail: Tail) -> io::Result<bool> {
+    pub(crate) fn leads_to(&self, tail: Tail) -> io::Result<bool> {
         let number = self.layout.number(tail.position);
         let sectors = (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64;
         let from = tail.position.saturating_sub(sectors).max(self.layout.start(number));
@@ -118,7 +118,7 @@ impl<D: Disk> JournalReaders<D> {
     ///
     /// # Errors
     /// An error of the file system.
-    pub fn has_beginning(&self) -> io::Result<bool> {
+    pub(crate) fn has_beginning(&self) -> io::Result<bool> {
         self.layout.begins_at_genesis(&self.disk)
     }
 }

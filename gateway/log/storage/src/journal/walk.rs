@@ -94,7 +94,7 @@ impl<D: Disk> Walk<D> {
 
     /// Forgets what was read ahead. Little more than the next batch can be new, so the next read is
     /// short.
-    pub fn forget_ahead(&mut self) {
+    pub(crate) fn forget_ahead(&mut self) {
         self.have = 0;
         self.reach = DISK_BLOCK / 2;
     }

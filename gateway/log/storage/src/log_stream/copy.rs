@@ -18,7 +18,7 @@ use crate::log_stream::mirror::Mirror;
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use crate::lost_end::LossMarks;
 use crate::recovery::limits_of_log;
-use crate::recovery::steps::{EndRules, start_by_rules};
+use crate::recovery::{EndRules, start};
 use anyhow::{Context, bail};
 use engine::Limits;
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail};
@@ -85,7 +85,7 @@ impl LogCopy {
             synced_before_power_loss: has_lost_power.then_some(0),
             on_accepted: &|| Ok(()),
         };
-        let begun = start_by_rules(&RealDisk, data, limits, settings, of_feed, end)?;
+        let begun = start(&RealDisk, data, limits, settings, of_feed, end)?;
         let released = Arc::new(AtomicU64::new(0));
         let stores = DerivedStores {
             history: begun.history,

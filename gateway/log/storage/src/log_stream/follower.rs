@@ -34,7 +34,7 @@ use zerocopy::FromZeros;
 pub use crate::log_stream::batches::Update;
 
 /// Most events in one [`Progress::Events`].
-pub const CHUNK_EVENTS_MAX: usize = 4 * SINK_FREE_MIN;
+pub(crate) const CHUNK_EVENTS_MAX: usize = 4 * SINK_FREE_MIN;
 
 /// An engine that follows a venue; see the top of this file.
 pub struct Follower {

@@ -25,20 +25,12 @@ pub struct Lobby {
 }
 
 impl Lobby {
-    /// Reports the status in `shared`.
+    /// Reports the status in `shared`. With the read-only keys too, a consumer does not take this
+    /// host for one with another key.
     ///
     /// # Errors
     /// The address cannot be used.
-    pub fn open(address: SocketAddr, key: SharedKey, shared: Arc<Shared>) -> io::Result<Self> {
-        Self::with_keys(address, vec![key], shared)
-    }
-
-    /// With the read-only keys too, a consumer does not take this host for one with another key.
-    ///
-    /// # Errors
-    /// The address cannot be used.
-    #[doc(hidden)]
-    pub fn with_keys(
+    pub fn open(
         address: SocketAddr,
         keys: Vec<SharedKey>,
         shared: Arc<Shared>,

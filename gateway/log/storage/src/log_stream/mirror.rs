@@ -52,7 +52,7 @@ impl Mirror {
         let settings = settings.for_log_in(&RealDisk, data)?;
         let snapshot = Vec::new();
         let begin = Begin { tail: start, snapshot };
-        Ok(Self::of(Journal::open(RealDisk, data, settings, Some(begin))?))
+        Ok(Self::of(Journal::open(RealDisk, data, settings, Some(begin), None)?))
     }
 
     /// Begins a mirror in `data`, which has no log, from a subscription without `files`.

@@ -167,14 +167,6 @@ impl LogStreamServer {
         self.shared.services.links = Some(Box::new(take));
     }
 
-    /// Has `respond` handle the admin messages of members, each on the thread of its connection.
-    pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) {
-        self.serve_admin_by_role(move |role, message| match role {
-            PeerRole::Member => respond(message),
-            PeerRole::Reader => Vec::new(),
-        });
-    }
-
     /// The same for all peers: `respond` decides what a reader may do.
     pub fn serve_admin_by_role(
         &mut self,

@@ -124,7 +124,7 @@ impl<D: Disk> VoteFile<D> {
     ///
     /// # Errors
     /// An error of the file system.
-    pub fn save_members(&self, batch: u64) -> io::Result<bool> {
+    pub(crate) fn save_members(&self, batch: u64) -> io::Result<bool> {
         let knows = self.known.load(Ordering::Acquire) >= batch;
         if lock(&self.unsaved).is_some() {
             let mut blocks = lock(&self.blocks);

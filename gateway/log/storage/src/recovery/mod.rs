@@ -4,20 +4,19 @@
 //! Independent of sockets, configuration and threads: `gateway/src/server/startup/` uses it
 //! to start a process, the simulator to start one on a failing disk.
 
-pub(crate) mod steps;
+mod steps;
 
 use crate::derived::feed_history::{self as history, History, HistoryError};
 use crate::derived::message_store::MessageStores;
 use crate::derived::snapshots::{Snapshots, Unusable};
-use crate::journal::end_check::ExpectedEnd;
-use crate::journal::{Journal, JournalReader, OpenError, Settings};
+use crate::journal::{Journal, JournalReader, OpenError};
 use engine::log::BatchRef;
 use engine::{Engine, Limits};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::VenueDefine;
 use std::io;
 use std::path::Path;
-use steps::{EndRules, start_by_rules};
+pub use steps::{EndRules, start};
 use sys::Disk;
 
 /// Why a process cannot start with the data on disk.
@@ -62,38 +61,6 @@ pub struct Start<D: Disk> {
     pub snapshots: Snapshots<D>,
     /// Messages published on the feed; continues at the state of `shadow`.
     pub history: History<D>,
-}
-
-/// Recovers from the files in `data`. Logs a warning for each newer snapshot that is not usable.
-///
-/// # Errors
-/// See [`StartError`]. Nothing was changed then, except after an error while writing the feed
-/// history.
-pub fn start<D: Disk>(
-    disk: &D,
-    data: &Path,
-    limits: Limits,
-    settings: Settings,
-    of_feed: history::Settings,
-) -> Result<Start<D>, StartError> {
-    start_expecting(disk, data, limits, settings, of_feed, None)
-}
-
-/// [`start`], which also checks the end of a log that no other host has.
-///
-/// # Errors
-/// See [`start`].
-#[doc(hidden)]
-pub fn start_expecting<D: Disk>(
-    disk: &D,
-    data: &Path,
-    limits: Limits,
-    settings: Settings,
-    of_feed: history::Settings,
-    expected: Option<ExpectedEnd>,
-) -> Result<Start<D>, StartError> {
-    let end = EndRules { expected, synced_before_power_loss: None, on_accepted: &|| Ok(()) };
-    start_by_rules(disk, data, limits, settings, of_feed, end)
 }
 
 /// The feed history from message `next` on. It is derived data, so the venue also starts without

@@ -24,11 +24,12 @@ pub struct EndRules<'a> {
     pub on_accepted: &'a dyn Fn() -> io::Result<()>,
 }
 
-/// [`super::start`] with rules for the end of the log.
+/// Recovers from the files in `data`. Logs a warning for each newer snapshot that is not usable.
 ///
 /// # Errors
-/// See [`super::start`].
-pub fn start_by_rules<D: Disk>(
+/// See [`StartError`]. Nothing was changed then, except after an error while writing the feed
+/// history.
+pub fn start<D: Disk>(
     disk: &D,
     data: &Path,
     limits: Limits,
@@ -53,7 +54,7 @@ pub fn start_by_rules<D: Disk>(
             synced_seq: it.synced_seq.map(|seq| seq.max(snapshot_seq)),
             ..it
         });
-        let journal = Journal::open_expecting(disk.clone(), data, settings, begin, expected);
+        let journal = Journal::open(disk.clone(), data, settings, begin, expected);
         Ok((journal.map_err(StartError::Journal)?, begun_batch, shadow))
     };
     let open = |check: &dyn Fn(&Engine) -> Result<(), Unusable>| {

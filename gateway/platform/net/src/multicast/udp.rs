@@ -110,7 +110,7 @@ impl MulticastSender {
     ///
     /// # Errors
     /// `EINVAL`, `EIO`, `EMSGSIZE`: not supported, or too many bytes. Nothing was sent or counted.
-    pub fn send_segments(&self, bytes: &[u8], segment: usize) -> io::Result<()> {
+    pub(crate) fn send_segments(&self, bytes: &[u8], segment: usize) -> io::Result<()> {
         let control = segment_control(segment);
         let buffers = [IoSlice::new(bytes)];
         let message = MsgHdr::new().with_buffers(&buffers).with_control(&control);
@@ -210,7 +210,7 @@ impl MulticastReceiver {
     ///
     /// # Errors
     /// As [`Self::join`].
-    pub fn join_from(
+    pub(crate) fn join_from(
         group: SocketAddrV4,
         interface: Ipv4Addr,
         source: Option<Ipv4Addr>,

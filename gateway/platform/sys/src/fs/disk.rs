@@ -12,7 +12,7 @@ use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout};
 pub const DISK_BLOCK: usize = 4096;
 
 /// Their offsets and lengths are multiples of this. Devices with larger sectors use the cache.
-pub const DISK_SECTOR: usize = 512;
+pub(crate) const DISK_SECTOR: usize = 512;
 
 /// Purpose for which a file is opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

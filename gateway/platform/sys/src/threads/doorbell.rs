@@ -116,7 +116,7 @@ impl Sleeper {
     }
 
     /// A sleeper that sleeps in the poll of `waker`. Must not call `wait`.
-    pub fn in_poll(waker: mio::Waker) -> Self {
+    pub(crate) fn in_poll(waker: mio::Waker) -> Self {
         Self::on(Wake::Poll(waker))
     }
 

@@ -13,7 +13,7 @@ use sbe_schemas::header::fill_text;
 
 /// The proof in a Logon; a password takes precedence. `None`: a field is too long, or RawData (96)
 /// is no signature.
-pub fn proof_of(logon: &Fields<'_>) -> Option<Proof> {
+pub(crate) fn proof_of(logon: &Fields<'_>) -> Option<Proof> {
     let value = |tag| logon.get(tag).unwrap_or(&[]);
     match (logon.get(tag::PASSWORD), logon.get(tag::RAW_DATA)) {
         // FIX 4.2 has no Username (553) and Password (554).

@@ -136,7 +136,7 @@ impl AuthClient {
     }
 
     /// Queues a rejected Logon for the log, unless too many are queued.
-    pub fn log_rejected(&self, address: IpAddr, rejected: RejectedLogon) {
+    pub(crate) fn log_rejected(&self, address: IpAddr, rejected: RejectedLogon) {
         if self.rejected.load(Ordering::Relaxed) < REJECTED_MAX {
             self.rejected.fetch_add(1, Ordering::Relaxed);
             let _ = self.requests.try_send(AuthRequest::Log(address, rejected));
@@ -198,7 +198,7 @@ pub fn auth_way(secrets: HashMap<[u8; 24], Secret>) -> (AuthClient, Checker) {
 }
 
 /// [`auth_way`] for several gateways, which share the checking thread.
-pub fn auth_ways(
+pub(crate) fn auth_ways(
     secrets: HashMap<[u8; 24], Secret>,
     gateways: usize,
 ) -> (Vec<AuthClient>, Checker) {

@@ -14,12 +14,12 @@ use sbe_schemas::types::FixVersion;
 use sbe_schemas::types::PhaseReason;
 
 /// `rptSeq` of the last change included in a message. (83 is not a field of W and X in FIX 4.4.)
-pub const TAG_RPT_SEQ: u16 = 5025;
+pub(crate) const TAG_RPT_SEQ: u16 = 5025;
 /// State of the book. Absent: complete; `2`: unknown, it is being recovered.
-pub const TAG_BOOK_STATE: u16 = 5024;
+pub(crate) const TAG_BOOK_STATE: u16 = 5024;
 
 /// Largest response to one message.
-pub const REPLY_BYTES_MAX: usize = 4096;
+pub(crate) const REPLY_BYTES_MAX: usize = 4096;
 /// Largest message without its entries.
 pub const FRAME_BYTES_MAX: usize = 512;
 /// Largest entry.
@@ -98,7 +98,7 @@ fn end(w: Writer<'_>) -> Written {
 }
 
 /// Writes a session message; `write` writes its body.
-pub fn session_message(
+pub(crate) fn session_message(
     msg_type: &[u8],
     envelope: &Envelope<'_>,
     buffer: &mut [u8],
@@ -117,7 +117,7 @@ pub fn gap_fill(envelope: &Envelope<'_>, next: u64, buffer: &mut [u8]) -> Writte
 }
 
 /// News (B): the venue is about to stop.
-pub fn news_of_the_end(envelope: &Envelope<'_>, buffer: &mut [u8]) -> Written {
+pub(crate) fn news_of_the_end(envelope: &Envelope<'_>, buffer: &mut [u8]) -> Written {
     let mut w = begin(msg_type::NEWS, envelope, buffer);
     w.timestamp(tag::ORIG_TIME, envelope.now, Precision::Millis);
     w.char(tag::URGENCY, b'1');
@@ -226,20 +226,6 @@ pub fn snapshot(
     end(w)
 }
 
-/// MarketDataIncrementalRefresh (X) of one instrument, up to the change `seq`, `rpt_seq`.
-pub fn increment(
-    envelope: &Envelope<'_>,
-    req_id: &[u8],
-    symbol: &[u8],
-    last_change: (u64, u64),
-    entries: &[Entry],
-    buffer: &mut [u8],
-) -> Written {
-    increment_with(envelope, req_id, last_change, buffer, |w| {
-        write_increment_entries(w, symbol, entries)
-    })
-}
-
 /// The part of an X that differs between clients.
 pub(super) fn increment_with(
     envelope: &Envelope<'_>,
@@ -280,7 +266,7 @@ fn write_sequences(w: &mut Writer<'_>, seq: u64, rpt_seq: u64) {
 }
 
 /// MarketDataRequestReject (Y).
-pub fn market_data_reject(
+pub(crate) fn market_data_reject(
     envelope: &Envelope<'_>,
     req_id: &[u8],
     reason: u8,
@@ -311,7 +297,7 @@ pub struct ListHead<'a> {
 
 /// SecurityList (y): the instruments, each with its quote currency, and those of other partitions
 /// with the address for their orders.
-pub fn security_list<'l>(
+pub(crate) fn security_list<'l>(
     envelope: &Envelope<'_>,
     head: &ListHead<'_>,
     listed: &[(&'l Listed, &'l [u8])],
@@ -363,7 +349,7 @@ pub(super) fn described_list(
 }
 
 /// SecurityStatus (f). `listed` is `None` for an unknown instrument.
-pub fn security_status(
+pub(crate) fn security_status(
     envelope: &Envelope<'_>,
     req_id: &[u8],
     symbol: &[u8],
@@ -399,7 +385,7 @@ pub enum Session<'a> {
 
 /// TradingSessionStatus (h). Each instrument is its own trading session, with its symbol as the
 /// identifier.
-pub fn session_status(
+pub(crate) fn session_status(
     envelope: &Envelope<'_>,
     req_id: &[u8],
     session_id: &[u8],

@@ -58,7 +58,7 @@ pub struct Watch {
 }
 
 /// Number of the first instrument of another partition. The venue's own are far below.
-pub const ELSEWHERE: u32 = 1 << 31;
+pub(crate) const ELSEWHERE: u32 = 1 << 31;
 
 /// A security list that is being sent.
 #[derive(Debug)]

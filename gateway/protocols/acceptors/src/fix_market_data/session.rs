@@ -183,7 +183,7 @@ impl Session {
     }
 
     /// Handles a whole message of another FIX version.
-    pub fn on_other_version(
+    pub(crate) fn on_other_version(
         &mut self,
         now: u64,
         rules: &Rules<'_>,
@@ -243,7 +243,7 @@ impl Session {
     }
 
     /// Why the first message was rejected, for the operator. Can be taken once.
-    pub fn take_rejected(&mut self) -> Option<RejectedLogon> {
+    pub(crate) fn take_rejected(&mut self) -> Option<RejectedLogon> {
         self.rejected.take()
     }
 
@@ -632,7 +632,7 @@ impl Session {
     }
 
     /// Before the logon: its deadline, and whether the secret is being checked.
-    pub fn as_pending_logon(&self) -> Option<(u64, bool)> {
+    pub(crate) fn as_pending_logon(&self) -> Option<(u64, bool)> {
         match self.state {
             State::AwaitLogon { deadline } => Some((deadline, false)),
             State::Checking { deadline, .. } => Some((deadline, true)),
@@ -641,7 +641,7 @@ impl Session {
     }
 
     /// Whether reading is suspended until the logon is complete.
-    pub fn is_checking(&self) -> bool {
+    pub(crate) fn is_checking(&self) -> bool {
         matches!(self.state, State::Checking { .. })
     }
 

@@ -20,14 +20,14 @@ use sbe_schemas::types::{Decimal8, Side};
 use std::sync::Arc;
 
 /// Levels or orders per side in a snapshot. The rest follows in X, if the subscription has X.
-pub const SIDE_MAX: usize = 1000;
+pub(crate) const SIDE_MAX: usize = 1000;
 /// Entries after which an X is complete.
-pub const ENTRIES_MAX: usize = 128;
+pub(crate) const ENTRIES_MAX: usize = 128;
 /// Largest MarketDepth (264); 0 means the full book.
 pub const DEPTH_MAX: usize = 100;
 /// Most entries of a message: a snapshot with both sides, a trade and two auctions, or an X whose
 /// last change had the largest number of entries.
-pub const MESSAGE_ENTRIES_MAX: usize = 2 * SIDE_MAX + 16;
+pub(crate) const MESSAGE_ENTRIES_MAX: usize = 2 * SIDE_MAX + 16;
 /// Shortest time between two full refreshes (265=0) of an instrument.
 const REFRESH_NS: u64 = 100_000_000;
 

@@ -209,7 +209,7 @@ impl ResendCursor {
     }
 
     /// Records that a message was sent. Only a client that accepts nothing counts as slow.
-    pub fn progressed(&mut self, now: u64) {
+    pub(crate) fn progressed(&mut self, now: u64) {
         if let Some(since) = &mut self.behind_since {
             *since = now;
         }

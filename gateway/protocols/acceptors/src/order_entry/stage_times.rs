@@ -280,7 +280,7 @@ impl StageClock {
 
     /// Records the stage `write`, once the kernel has everything that this turn has written.
     #[inline(always)]
-    pub fn end_turn(&mut self) {
+    pub(crate) fn end_turn(&mut self) {
         if self.reports > 0 || !self.held_turns.is_empty() {
             let now = self.now();
             while let Some(held) = self.held_turns.pop() {

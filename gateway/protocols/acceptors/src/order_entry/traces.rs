@@ -64,7 +64,7 @@ impl Tracer {
     }
 
     /// The kernel has got everything by `written`. All times are `log_ahead_ns` ahead of UTC.
-    pub fn end_turn(&mut self, written: u64, log_ahead_ns: i64) {
+    pub(crate) fn end_turn(&mut self, written: u64, log_ahead_ns: i64) {
         for mut report in self.of_turn.drain(..) {
             report.times[3] = written;
             report.times =

@@ -10,7 +10,7 @@ use sbe_schemas::types::PacketFlags;
 
 /// Whether a request applies to the epoch `ours`. 0 means the current one. So does 1: programs ask
 /// for it that were written when every venue began with that epoch.
-pub fn is_epoch(request: u32, ours: u32) -> bool {
+pub(crate) fn is_epoch(request: u32, ours: u32) -> bool {
     request <= 1 || request == ours
 }
 

@@ -4,8 +4,8 @@
 
 pub mod protocol;
 
-use admin::envelope::{Operation, Request};
 use admin::request::{Caller, Paging, Query};
+use admin::request::{Operation, Request};
 use admin::response::{Outcome, Response, Table};
 use anyhow::{Context, bail};
 use argon2::{Argon2, Params, PasswordHasher};

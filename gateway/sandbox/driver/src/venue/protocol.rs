@@ -86,7 +86,7 @@ pub struct Queue {
 
 impl Clock {
     /// A clock that stands still.
-    pub fn stopped_at(time_ns: u64) -> Self {
+    pub(crate) fn stopped_at(time_ns: u64) -> Self {
         Self { time_ns, runs_since_ns: None }
     }
 

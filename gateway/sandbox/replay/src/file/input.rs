@@ -1,6 +1,7 @@
 //! Buffers a stream for the readers, which look at a whole record before they consume it.
 
 use anyhow::{Context, ensure};
+use encoding_rs_io::DecodeReaderBytesBuilder;
 use std::io::{ErrorKind, Read};
 
 /// The buffer grows beyond this only for the metadata of DBN.
@@ -17,9 +18,10 @@ pub(super) struct Input {
 }
 
 impl Input {
+    /// Text with a byte order mark of UTF-16 becomes UTF-8. Any other bytes stay as they are.
     pub(super) fn new(stream: impl Read + Send + 'static) -> Self {
         Self {
-            stream: Box::new(stream),
+            stream: Box::new(DecodeReaderBytesBuilder::new().utf8_passthru(true).build(stream)),
             buffer: vec![0; BUFFER_BYTES],
             start: 0,
             end: 0,

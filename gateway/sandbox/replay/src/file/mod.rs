@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | `sequence.rs`, `source.rs` | several files in the order of time; one file and its format |
 //! | `unpack.rs` | reads a file or one member of an archive, on a thread of its own |
-//! | `compression.rs`, `utf16.rs` | zstd, gzip and xz; text in UTF-16 |
+//! | `compression.rs` | zstd, gzip and xz |
 //! | `input.rs` | buffers the decompressed bytes, and knows their offset |
 //! | `table.rs`, `cells.rs`, `depth_columns.rs` | CSV: rows, values, and columns of price levels |
 //! | `databento/`, `lobster.rs`, `itch.rs`, `level_csv.rs` | the formats; each returns a `row.rs` |
@@ -36,7 +36,6 @@ mod table_kind;
 pub(crate) mod trade_check;
 mod trade_ids;
 mod unpack;
-mod utf16;
 
 pub(crate) use source::Layout;
 pub use table_kind::StatedKind;

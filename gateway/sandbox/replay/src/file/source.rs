@@ -7,7 +7,7 @@ use super::symbols::Symbols;
 use super::table::Table;
 use super::table_kind::StatedKind;
 use super::unpack::{self, Location};
-use super::{Format, itch, level_csv, lobster, name, utf16};
+use super::{Format, itch, level_csv, lobster, name};
 use crate::record::ONE;
 use anyhow::{Context, bail, ensure};
 use std::sync::Arc;
@@ -79,20 +79,18 @@ impl Source {
         let mut source =
             Self::new(Input::new(file), &location.to_string(), location.kind, symbols)?;
         if let (Reader::Lobster(reader), Some(book)) = (&mut source.reader, &location.book) {
-            let input =
-                utf16::to_utf8(Input::new(open(book)?)).with_context(|| book.to_string())?;
+            let input = Input::new(open(book)?);
             reader.book = Some(lobster::BookFile::new(input, book.to_string())?);
         }
         Ok(Self { bytes, position, ..source })
     }
 
     pub(super) fn new(
-        input: Input,
+        mut input: Input,
         name: &str,
         kind: Option<StatedKind>,
         symbols: &mut Symbols,
     ) -> anyhow::Result<Self> {
-        let mut input = utf16::to_utf8(input).with_context(|| format!("{name}: offset 0"))?;
         let reader = detect(&mut input, name, kind, symbols)
             .with_context(|| format!("{name}: offset {}", input.offset()))?;
         ensure!(

@@ -82,11 +82,6 @@ impl History {
         self.events.next_time_ns()
     }
 
-    /// The instrument and price of each order that has been read ahead.
-    pub fn coming_prices(&self) -> impl Iterator<Item = (usize, i64)> {
-        self.coming_orders().map(|(instrument, shown)| (instrument, shown.price))
-    }
-
     pub(crate) fn coming_orders(&self) -> impl Iterator<Item = (usize, Shown)> {
         self.events.coming_orders()
     }
@@ -126,7 +121,7 @@ impl History {
     }
 
     /// Records that were read and belong to no event.
-    pub fn skipped_records(&self) -> u64 {
+    pub(crate) fn skipped_records(&self) -> u64 {
         self.events.skipped
     }
 
@@ -154,7 +149,7 @@ impl History {
     }
 
     /// A handle that no order has.
-    pub fn new_handle(&mut self) -> Handle {
+    pub(crate) fn new_handle(&mut self) -> Handle {
         self.output.new_handle()
     }
 }

@@ -8,7 +8,7 @@ use super::venue::Venue;
 use super::verifier::Verifier;
 use crate::history::Expected;
 use admin::command::Command;
-use admin::envelope::Operation;
+use admin::request::Operation;
 use anyhow::{Context, bail};
 use sbe_client::{Driver, Key, Memory, Received, Report, Request, Session, Wants, Width};
 use sbe_schemas::header::{Message, fill_text, text};

@@ -1,7 +1,7 @@
 //! What a replay needs from the venue that it plays into.
 
 use admin::Response;
-use admin::envelope::Operation;
+use admin::request::Operation;
 use std::net::SocketAddr;
 
 /// A venue with a settable clock, without rate limits, and with a `secrets_key`.

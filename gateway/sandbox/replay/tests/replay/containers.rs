@@ -2,8 +2,8 @@
 
 use crate::files::{CME_DAY, dbn};
 use crate::{NAME, open, records};
-use replay::file::MarketFile;
-use replay::record::{Action, Record, Shown, Side};
+use market_replay::file::MarketFile;
+use market_replay::record::{Action, Record, Shown, Side};
 use ruzstd::encoding::{CompressionLevel, compress_to_vec};
 use std::io::{Cursor, Write};
 use std::path::Path;

@@ -9,8 +9,8 @@ mod reading;
 mod tables;
 mod translation;
 
-use replay::file::MarketFile;
-use replay::record::Record;
+use market_replay::file::MarketFile;
+use market_replay::record::Record;
 use std::io::Cursor;
 
 const NAME: &str = "AAPL_2012-06-21_34200000_57600000_message_10.csv";

@@ -1,6 +1,6 @@
 //! Dates and symbols in file names.
 
-use replay::file::name::{date, midnight_ns, symbol};
+use market_replay::file::name::{date, midnight_ns, symbol};
 
 #[test]
 fn the_names_of_the_vendors_give_date_and_symbol() {

@@ -1,7 +1,7 @@
 //! What holds for any bytes. The libFuzzer targets in `gateway/testing/fuzz` use this file, too.
 
-use replay::file::MarketFile;
-use replay::history::{History, Request};
+use market_replay::file::MarketFile;
+use market_replay::history::{History, Request};
 use std::collections::HashSet;
 use std::io::Cursor;
 

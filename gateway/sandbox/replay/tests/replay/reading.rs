@@ -4,8 +4,8 @@ use crate::files::{
     CME_DAY, DAY_START_NS, LEVELS, dbn, dbn_csv, dbn_header, dbn_mapping, itch, itch_day,
 };
 use crate::{NAME, open, properties, records};
-use replay::history::History;
-use replay::record::{Action, Omission, Shown, Side};
+use market_replay::history::History;
+use market_replay::record::{Action, Omission, Shown, Side};
 
 const LOBSTER: &str = "34200.5,1,7,18,5853300,1\n34201,4,7,8,5853300,1\n34202,7,0,0,-1,-1\n";
 

@@ -2,7 +2,7 @@
 
 use crate::files::{LEVELS, MBP_DAY, dbn, itch_day, mbp_1};
 use crate::open;
-use replay::history::{History, Lifetime, Request};
+use market_replay::history::{History, Lifetime, Request};
 use sbe_schemas::amount::Amount;
 
 /// The requests of a file, and what was left out. Orders are numbered as they are entered.

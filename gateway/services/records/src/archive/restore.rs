@@ -59,6 +59,10 @@ impl Until {
             Self::Time(last) => time_ns <= last,
         }
     }
+
+    fn includes_time(self, time_ns: u64) -> bool {
+        !matches!(self, Self::Time(last) if time_ns > last)
+    }
 }
 
 /// The end of a restored log.
@@ -72,21 +76,13 @@ pub struct Restored {
     pub base_seq: u64,
 }
 
-/// Writes the log of the archive at `place` into `data`, up to command `until`. Returns the last
-/// command.
-///
-/// # Errors
-/// See [`restore_until`].
-pub fn restore(place: &str, data: &Path, until: Option<u64>) -> anyhow::Result<u64> {
-    restore_until(place, data, until.map(Until::Seq)).map(|restored| restored.seq)
-}
-
-/// The same up to a command or a time. The restored log begins a new timeline.
+/// Writes the log of the archive at `place` into `data`, up to a command or a time. The restored log
+/// begins a new timeline.
 ///
 /// # Errors
 /// The archive is incomplete or damaged before that point, or the directory has a log. Nothing is
 /// restored then.
-pub fn restore_until(place: &str, data: &Path, until: Option<Until>) -> anyhow::Result<Restored> {
+pub fn restore(place: &str, data: &Path, until: Option<Until>) -> anyhow::Result<Restored> {
     let files = Rc::new(Files::at(place, TIMEOUT)?);
     let manifest = Manifest::existing(&files).with_context(|| place.to_owned())?;
     let end = &manifest.position;
@@ -133,21 +129,31 @@ fn partition_in_name(data: &Path) -> Option<u32> {
 }
 
 /// The base before the last one, so that the message stores get at least the messages of that
-/// interval. If it is damaged or its log is gone: the last one, and then older ones.
+/// interval. Then the last one, and then older ones.
+fn bases_in_order_of_preference(
+    files: &Files,
+    manifest: &Manifest,
+    until: Until,
+) -> anyhow::Result<Vec<Base>> {
+    let mut bases = base::list(files, manifest)?;
+    let origin = bases.first().context("the base with which the archive begins is missing")?.seq;
+    bases.retain(|base| until.includes(base.seq, base.time_ns));
+    ensure!(!bases.is_empty(), "--until: the archive begins at command {origin}");
+    bases.reverse();
+    if let [last, before_last, ..] = &mut bases[..] {
+        std::mem::swap(last, before_last);
+    }
+    Ok(bases)
+}
+
+/// Skips a base that is damaged, or whose log is gone.
 fn choose_base(
     files: &Files,
     manifest: &Manifest,
     until: Until,
 ) -> anyhow::Result<(Base, Vec<Entry>)> {
-    let mut bases = base::list(files, manifest)?;
-    let origin = bases.first().context("the base with which the archive begins is missing")?.seq;
-    bases.retain(|base| until.includes(base.seq, base.time_ns));
-    ensure!(!bases.is_empty(), "--until: the archive begins at command {origin}");
-    if let [.., before, last] = &mut bases[..] {
-        std::mem::swap(before, last);
-    }
     let mut problem = None;
-    for base in bases.into_iter().rev() {
+    for base in bases_in_order_of_preference(files, manifest, until)? {
         let entries = files_after(files, &base, manifest)?;
         let first_seq = entries.first().and_then(Entry::seq).unwrap_or(manifest.position.seq + 1);
         let usable = match first_seq > base.seq + 1 {
@@ -194,7 +200,7 @@ fn replay(
         LogReader::new(files.clone(), manifest, install(files, manifest, base, data)?, entries);
     let mut tail = reader.tail();
     ensure!(
-        until.includes(0, tail.time),
+        until.includes_time(tail.time),
         "--until: the archive begins at {}",
         timestamp(tail.time)
     );

@@ -2,7 +2,7 @@
 
 use crate::facts::Changes;
 use crate::facts::tables::{Audit, AuditChange};
-use admin::audit_entry::AuditEntry;
+use admin::audit::AuditEntry;
 use engine::state::admin::requests::Request;
 use serde::Serialize;
 

@@ -14,7 +14,7 @@ use sbe_schemas::types::{Boolean, CommandFlags, LedgerKind};
 /// The account that has the collected fees.
 pub const FEES: i64 = 0;
 /// What deposits come from and withdrawals go to.
-pub const OUTSIDE: i64 = -1;
+pub(crate) const OUTSIDE: i64 = -1;
 /// What transfers between partitions passed through before rules 17.
 /// Its balances in all partitions add up to what is on its way.
 pub(crate) const IN_TRANSIT: i64 = -2;

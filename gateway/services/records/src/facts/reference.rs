@@ -190,11 +190,6 @@ pub(crate) fn exact_auction(
     });
 }
 
-/// A command that no client has sent.
-pub fn operator_action(to: &mut Changes, at: Moment, command: &[u8]) {
-    finished_action(to, at, command, None);
-}
-
 /// The same with its result.
 pub(crate) fn finished_action(
     to: &mut Changes,

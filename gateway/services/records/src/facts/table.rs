@@ -211,7 +211,7 @@ impl Table {
     }
 
     /// Rows are only ever added.
-    pub fn is_log(&self) -> bool {
+    pub(crate) fn is_log(&self) -> bool {
         self.columns.iter().all(|column| matches!(column.merge, Merge::Key | Merge::First))
     }
 

@@ -22,7 +22,7 @@ const BESIDE_THE_RECORDING: [ProblemKind; 4] = [
 /// # Errors
 /// The address cannot be used.
 pub fn listen(address: SocketAddr) -> anyhow::Result<HealthListener> {
-    let opened = HealthListener::open(address);
+    let opened = HealthListener::open(address, |_| None);
     opened.map(|(listener, _)| listener).with_context(|| {
         format!("listen: cannot listen on {address}\n  fix: choose another address, or remove it")
     })

@@ -169,7 +169,7 @@ fn write_sheets(
 
 fn find_account(database: &mut dyn Database, firm: u32, name: &str) -> anyhow::Result<i64> {
     // In hexadecimal, no character of the name has a meaning in SQL.
-    let hex = String::from_iter(name.bytes().map(|byte| format!("{byte:02x}")));
+    let hex = hex::encode(name);
     let literal = match database.dialect() {
         Dialect::Postgres => format!("convert_from(decode('{hex}', 'hex'), 'UTF8')"),
         Dialect::Sqlite => format!("CAST(x'{hex}' AS TEXT)"),

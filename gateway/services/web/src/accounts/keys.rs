@@ -168,11 +168,11 @@ impl Key {
     }
 
     /// Whether `signature` is that of `message` with this key's secret.
-    pub fn has_signed(&self, message: &[u8], signature: &str) -> bool {
+    pub(crate) fn has_signed(&self, message: &[u8], signature: &str) -> bool {
         match &self.secret {
             Secret::Hmac(secret) => {
                 let mac = Hmac::<Sha256>::new_from_slice(secret);
-                let digits = hexadecimal(signature);
+                let digits = hex::decode(signature).ok();
                 let checked = mac.map(|mac| mac.chain_update(message)).ok().zip(digits);
                 checked.is_some_and(|(mac, digits)| mac.verify_slice(&digits).is_ok())
             }
@@ -359,15 +359,6 @@ fn public(key: &str) -> anyhow::Result<VerifyingKey> {
     let der = STANDARD.decode(lines.collect::<String>()).context(problem)?;
     let bytes = der.get(DER_HEAD_BYTES..).and_then(|key| key.try_into().ok()).context(problem)?;
     VerifyingKey::from_bytes(bytes).context(problem)
-}
-
-fn hexadecimal(text: &str) -> Option<Vec<u8>> {
-    let digits = text.as_bytes();
-    let pairs = digits.chunks(2).map(|pair| {
-        let pair = std::str::from_utf8(pair).ok().filter(|pair| pair.len() == 2)?;
-        u8::from_str_radix(pair, 16).ok()
-    });
-    pairs.collect()
 }
 
 #[cfg(test)]

@@ -204,7 +204,7 @@ impl Accounts {
     }
 
     /// Finds the sessions that the venue has defined since the last call.
-    pub fn find_sessions(&mut self, engine: &Engine) {
+    pub(crate) fn find_sessions(&mut self, engine: &Engine) {
         for at in self.histories.len()..engine.sessions().len() {
             let index = SessionIndex(at as u32);
             let session = &engine.sessions()[at];

@@ -365,7 +365,7 @@ impl History {
     }
 
     /// The order with this OrderID.
-    pub fn with_id(&self, id: OrderId) -> Option<&Order> {
+    pub(crate) fn with_id(&self, id: OrderId) -> Option<&Order> {
         self.orders.get(self.by_id.get(&id.0)?).map(Box::as_ref)
     }
 

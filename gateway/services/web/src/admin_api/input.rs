@@ -3,8 +3,8 @@
 use super::reply::Reply;
 use super::routes::{Build, Parameter, Route};
 use crate::App;
-use admin::envelope::{Operation, Request};
 use admin::inspect::{Search, Subject};
+use admin::request::{Operation, Request};
 use admin::request::{PAGE_MAX, Paging};
 use admin::{Caller, Query};
 use axum::body::{Body, Bytes, HttpBody, to_bytes};

@@ -59,8 +59,8 @@ impl AdminApi {
 
     /// Sends a command with the gateway's own token. Returns the response's JSON.
     pub(crate) async fn command(&self, token: String, command: admin::command::Command) -> String {
-        let operation = admin::envelope::Operation::Command(command);
-        let request = admin::envelope::Request::new(None, admin::Caller::Token(token), operation);
+        let operation = admin::request::Operation::Command(command);
+        let request = admin::request::Request::new(None, admin::Caller::Token(token), operation);
         match relay::queued(self.relay.permit(Lane::AdminCommand)).await {
             Ok(permit) => self.relay.send(permit, || Ok(request)).await.body,
             Err(busy) => busy.body,

@@ -3,7 +3,7 @@
 use super::reply::{Relayed, Reply};
 use crate::admission::Lane;
 use admin::client::send_remote;
-use admin::envelope::{Operation, Request};
+use admin::request::{Operation, Request};
 use admin::{Caller, Key, Kind, Outcome, Query, Response};
 use std::sync::Arc;
 use std::time::Duration;

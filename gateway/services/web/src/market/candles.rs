@@ -35,7 +35,7 @@ pub enum Interval {
 }
 
 /// All intervals with their names.
-pub const INTERVALS: [(&str, Interval); 16] = [
+pub(crate) const INTERVALS: [(&str, Interval); 16] = [
     ("1s", Interval::Fixed(SECOND)),
     ("1m", Interval::Fixed(MINUTE)),
     ("3m", Interval::Fixed(3 * MINUTE)),
@@ -54,7 +54,7 @@ pub const INTERVALS: [(&str, Interval); 16] = [
     ("1M", Interval::Month),
 ];
 /// The interval of which the tickers are sums.
-pub const ONE_MINUTE: Interval = Interval::Fixed(MINUTE);
+pub(crate) const ONE_MINUTE: Interval = Interval::Fixed(MINUTE);
 
 impl Interval {
     /// The interval with this name.

@@ -283,7 +283,7 @@ impl Exchange {
     }
 
     /// `orderId` of an order; see [`OrderNumbers`].
-    pub fn order_number(&self, id: OrderId) -> u64 {
+    pub(crate) fn order_number(&self, id: OrderId) -> u64 {
         self.numbers().number(id)
     }
 

@@ -52,7 +52,7 @@ macro_rules! files {
 }
 
 /// All of them.
-pub const FILES: &[File] = files! {
+pub(crate) const FILES: &[File] = files! {
     CSS:
         "page.css" "console/console.css" "trading/trading.css";
     SVG: "icon.svg";
@@ -135,8 +135,7 @@ impl File {
     /// The file, or 304 for who has it already.
     pub fn respond(&self, request: &HeaderMap) -> Response {
         let digest = Sha256::digest(self.text);
-        let tag =
-            format!("\"{}\"", digest[..8].iter().map(|b| format!("{b:02x}")).collect::<String>());
+        let tag = format!("\"{}\"", hex::encode(&digest[..8]));
         let kept = request.get(IF_NONE_MATCH).and_then(|tags| tags.to_str().ok());
         let is_kept = kept.is_some_and(|tags| tags.contains(&tag));
         let headers = [

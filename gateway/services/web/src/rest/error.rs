@@ -111,7 +111,7 @@ impl ApiError {
     }
 
     /// This process has not reached the venue yet.
-    pub fn not_ready() -> Self {
+    pub(crate) fn not_ready() -> Self {
         let message = "The exchange cannot be reached at the moment. Try again.";
         Self { status: StatusCode::SERVICE_UNAVAILABLE, ..Self::new(-1001, message) }
     }
@@ -163,14 +163,14 @@ impl ApiError {
     }
 
     /// A parameter has an impossible value.
-    pub fn illegal(name: &str, legal: &str) -> Self {
+    pub(crate) fn illegal(name: &str, legal: &str) -> Self {
         let subject =
             format!("Illegal characters found in parameter '{name}'; legal range is '{legal}'.");
         Self::new(-1100, subject)
     }
 
     /// Parameters that exclude each other.
-    pub fn combination() -> Self {
+    pub(crate) fn combination() -> Self {
         Self::new(-1128, "Combination of optional parameters invalid.")
     }
 
@@ -212,12 +212,12 @@ impl ApiError {
     }
 
     /// No API key was sent.
-    pub fn no_key() -> Self {
+    pub(crate) fn no_key() -> Self {
         Self { status: StatusCode::UNAUTHORIZED, ..Self::new(-2014, "API-key format invalid.") }
     }
 
     /// The API key does not exist, or may not do this.
-    pub fn wrong_key() -> Self {
+    pub(crate) fn wrong_key() -> Self {
         let message = "Invalid API-key, IP, or permissions for action.";
         Self { status: StatusCode::UNAUTHORIZED, ..Self::new(-2015, message) }
     }
@@ -236,12 +236,12 @@ impl ApiError {
     }
 
     /// The signature is not that of the request.
-    pub fn wrong_signature() -> Self {
+    pub(crate) fn wrong_signature() -> Self {
         Self::new(-1022, "Signature for this request is not valid.")
     }
 
     /// `timestamp` is too old or too far ahead.
-    pub fn wrong_time(is_ahead: bool) -> Self {
+    pub(crate) fn wrong_time(is_ahead: bool) -> Self {
         Self::new(
             -1021,
             match is_ahead {
@@ -252,18 +252,18 @@ impl ApiError {
     }
 
     /// This process has no API keys.
-    pub fn no_trading() -> Self {
+    pub(crate) fn no_trading() -> Self {
         Self::new(-1020, "This operation is not supported: no API keys are configured here.")
     }
 
     /// This process cannot reach the venue's operating socket.
-    pub fn no_operating() -> Self {
+    pub(crate) fn no_operating() -> Self {
         let fix = "set venue.data in the file of API keys, on the host of the venue.";
         Self::new(-1020, format!("This operation is not supported: {fix}"))
     }
 
     /// Too many orders with this key.
-    pub fn too_many_orders(limit: u32) -> Self {
+    pub(crate) fn too_many_orders(limit: u32) -> Self {
         let message =
             format!("Too many new orders; current limit is {limit} orders per 10 SECOND.");
         Self { status: StatusCode::TOO_MANY_REQUESTS, ..Self::new(-1015, message) }
@@ -277,7 +277,7 @@ impl ApiError {
     }
 
     /// The request may have been executed or not.
-    pub fn unknown_result() -> Self {
+    pub(crate) fn unknown_result() -> Self {
         let message = "Timeout waiting for response from backend server. Send status unknown; \
                        execution status unknown.";
         Self { status: StatusCode::GATEWAY_TIMEOUT, ..Self::new(-1007, message) }
@@ -304,7 +304,7 @@ impl ApiError {
     }
 
     /// A parameter that this type of order does not have.
-    pub fn not_needed(name: &str) -> Self {
+    pub(crate) fn not_needed(name: &str) -> Self {
         Self::new(-1106, format!("Parameter '{name}' sent when not required."))
     }
 
@@ -314,12 +314,12 @@ impl ApiError {
     }
 
     /// Times that are too far apart.
-    pub fn day_at_most() -> Self {
+    pub(crate) fn day_at_most() -> Self {
         Self::new(-1127, "More than 24 hours between startTime and endTime.")
     }
 
     /// A query for an order that does not exist.
-    pub fn no_such_order() -> Self {
+    pub(crate) fn no_such_order() -> Self {
         Self::new(-2013, "Order does not exist.")
     }
 
@@ -334,7 +334,7 @@ impl ApiError {
     }
 
     /// The venue has rejected a request before it looked at the order.
-    pub fn rejected_with_text(why: &[u8]) -> Self {
+    pub(crate) fn rejected_with_text(why: &[u8]) -> Self {
         Self::new(-2010, String::from_utf8_lossy(why))
     }
 
@@ -362,7 +362,7 @@ impl ApiError {
     }
 
     /// The client order id is taken.
-    pub fn duplicate_order() -> Self {
+    pub(crate) fn duplicate_order() -> Self {
         Self::new(-2010, "Duplicate order sent.")
     }
 
@@ -394,7 +394,7 @@ impl ApiError {
     }
 
     /// The venue has rejected a cancel.
-    pub fn not_canceled(reason: CxlRejReason) -> Self {
+    pub(crate) fn not_canceled(reason: CxlRejReason) -> Self {
         match reason {
             CxlRejReason::UnknownOrder | CxlRejReason::TooLateToCancel => Self::unknown_order(),
             reason => Self::new(-2011, String::from_utf8_lossy(texts::cancel_rejected(reason))),
@@ -427,7 +427,7 @@ impl ApiError {
     }
 
     /// Half of a cancel-replace was done.
-    pub fn half_replaced(data: Value) -> Self {
+    pub(crate) fn half_replaced(data: Value) -> Self {
         let error = Self::new(-2021, "Order cancel-replace partially failed.");
         Self { status: StatusCode::CONFLICT, data: Some(data), ..error }
     }

@@ -276,6 +276,6 @@ pub(super) async fn nothing<C>(_: &C, _: AnyFilter) -> Result<Vec<Empty>, ApiErr
 }
 
 /// `GET exchangeInfo` of futures.
-pub async fn no_futures() -> Json<Value> {
+pub(crate) async fn no_futures() -> Json<Value> {
     Json(json!({"symbols": []}))
 }

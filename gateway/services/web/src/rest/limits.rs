@@ -25,12 +25,12 @@ impl<K: Hash + Eq> Limits<K> {
     }
 
     /// Counters of a minute, for weights.
-    pub fn of_minute() -> Self {
+    pub(crate) fn of_minute() -> Self {
         Self::every(MINUTE_MS)
     }
 
     /// Counters of ten seconds, for orders.
-    pub fn of_ten_seconds() -> Self {
+    pub(crate) fn of_ten_seconds() -> Self {
         Self::every(TEN_SECONDS_MS)
     }
 
@@ -54,6 +54,6 @@ impl<K: Hash + Eq> Limits<K> {
 }
 
 /// Seconds until the next minute begins.
-pub fn seconds_left() -> i64 {
+pub(crate) fn seconds_left() -> i64 {
     (MINUTE_MS - now_ms() % MINUTE_MS) / 1000 + 1
 }

@@ -17,7 +17,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 /// Largest number of price levels of a side.
-pub const LEVELS_MAX: usize = 5000;
+pub(crate) const LEVELS_MAX: usize = 5000;
 const AVERAGE_MINUTES: i64 = 5;
 
 requests! {

@@ -38,7 +38,6 @@ use error::ApiError;
 use parameters::Parameters;
 use private::Credentials;
 use private::turn::Turn;
-use serde_json::Value;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
@@ -151,18 +150,6 @@ pub async fn serve(
 fn without_signature(parameters: &str) -> String {
     let pairs = parameters.split('&').filter(|pair| !pair.starts_with("signature="));
     pairs.collect::<Vec<_>>().join("&")
-}
-
-/// Responds to a request with a JSON value. Also returns the weight that the client has used.
-pub async fn respond_with_weight(
-    app: &App,
-    peer: IpAddr,
-    call: Call<'_>,
-) -> (Result<Value, ApiError>, u32) {
-    let (connection, unit, turn, arrival) = Default::default();
-    let origin = Origin { address: peer, connection, unit, turn, arrival };
-    let Reply { result, weight, .. } = reply(app, origin, call).await;
-    (result.and_then(|body| serde_json::from_str(&body).map_err(|_| ApiError::json())), weight)
 }
 
 /// Responds to a request if its client is within the rate limit, and counts its weight.

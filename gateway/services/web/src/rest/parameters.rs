@@ -31,7 +31,7 @@ impl Parameters {
     }
 
     /// Parameters that came as JSON: an object of texts, numbers, and lists of them.
-    pub fn of_json(object: &serde_json::Map<String, Value>) -> Self {
+    pub(crate) fn of_json(object: &serde_json::Map<String, Value>) -> Self {
         let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         Self(object.iter().map(|(name, value)| (name.clone(), text(value), false)).collect())
     }
@@ -54,7 +54,7 @@ impl Parameters {
     }
 
     /// What a client signs if its parameters came as JSON: all but the signature, by name.
-    pub fn signed_message(&self) -> Vec<u8> {
+    pub(crate) fn signed_message(&self) -> Vec<u8> {
         let mut all: Vec<String> = Vec::new();
         for (name, value, _) in self.0.iter().filter(|(name, ..)| name != "signature") {
             all.push(format!("{name}={value}"));

@@ -71,7 +71,7 @@ pub(crate) fn publish(app: &App, exchange: &Exchange, news: &News) {
 }
 
 /// Sends the market data among the news.
-pub fn publish_news(app: &App, exchange: &Exchange, news: &News) {
+pub(crate) fn publish_news(app: &App, exchange: &Exchange, news: &News) {
     // Subscribers would take its prices for those of the instrument that now has its name.
     for at in &news.renamed {
         app.hub.disconnect_subscribers(*at, "an instrument was renamed; reload exchangeInfo");
@@ -103,7 +103,7 @@ pub fn publish_news(app: &App, exchange: &Exchange, news: &News) {
 }
 
 /// Sends the streams that have an interval.
-pub async fn publish_regularly(app: Arc<App>) {
+pub(crate) async fn publish_regularly(app: Arc<App>) {
     let mut ticks = interval(FAST);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
     let mut closed_at = Instant::now();

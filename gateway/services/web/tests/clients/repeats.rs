@@ -226,7 +226,7 @@ fn an_ordinary_session_cannot_mark_a_request_as_rejected() {
         hash.update((part.len() as u64).to_le_bytes());
         hash.update(part);
     }
-    let id = admin::secrets::hex(&hash.finalize()[16..]);
+    let id = hex::encode(&hash.finalize()[16..]);
     let mut other = venue.log_on("CLIENT2");
     other.send("1", &format!("112=reject:0:{id}:{}|", time + 60_000));
     other.expect_skipping("35=0");

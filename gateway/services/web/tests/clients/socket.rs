@@ -99,7 +99,7 @@ fn private_key() -> SigningKey {
 
 /// Creates [`ED25519_KEY`] with these settings, and waits until the instance has it.
 pub(crate) fn create_ed25519_key(venue: &Venue, web: &Web, settings: &str) {
-    let public = admin::secrets::hex(private_key().verifying_key().as_bytes());
+    let public = hex::encode(private_key().verifying_key().as_bytes());
     venue.operate_ok(&format!("create api-key {ED25519_KEY} {settings} ed25519_key={public}"));
     wait_until("the instance has the key", || {
         web.request("GET", ED25519_KEY, "account", "").0 != 401

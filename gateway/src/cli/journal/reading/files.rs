@@ -235,7 +235,7 @@ impl JournalFiles {
     }
 
     /// Whether reading began at a snapshot and no batch has been read.
-    pub fn is_at_snapshot(&self) -> bool {
+    pub(crate) fn is_at_snapshot(&self) -> bool {
         !self.any && self.begun != self.beginning
     }
 

@@ -56,7 +56,7 @@ impl Host {
         };
         publish(&support.founder);
         let keys = [&self.key].into_iter().chain(&self.read_keys).cloned().collect();
-        let _lobby = Lobby::with_keys(listen, keys, Arc::clone(&shared))
+        let _lobby = Lobby::open(listen, keys, Arc::clone(&shared))
             .with_context(|| format!("log_stream.listen: cannot listen on {listen}"))?;
         let mut knows_cluster = is_unfinished(data)?;
         let mut is_announced = false;

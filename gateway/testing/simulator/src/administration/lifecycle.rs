@@ -3,7 +3,7 @@
 
 use super::files::{CUSTOMERS, table};
 use admin::command::Command;
-use admin::envelope::{Operation, Request};
+use admin::request::{Operation, Request};
 use admin::result_code::ResultCode;
 use admin::words::{later_command, parse_operation};
 use admin::{Caller, Response};

@@ -9,8 +9,8 @@ use super::files::{
 use super::lifecycle::Lifecycle;
 use super::model::{Entry, Model, Summary, check_catalogs};
 use admin::command::Command;
-use admin::envelope::{Operation, Request};
 use admin::request::Paging;
+use admin::request::{Operation, Request};
 use admin::{Caller, Key, Kind, Outcome, Query, Response};
 use config::planning::store::Store;
 use engine::Engine;

@@ -93,7 +93,7 @@ impl Venue {
 
 fn request(caller: Value, operation: Value) -> String {
     let (caller, operation) = (table(caller), table(operation));
-    json!(admin::envelope::Request::new(None, caller, operation)).to_string()
+    json!(admin::request::Request::new(None, caller, operation)).to_string()
 }
 
 fn local(operation: Value) -> String {

@@ -19,10 +19,10 @@ use std::sync::{Arc, Mutex};
 use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
-use storage::internal::{EndRules, start_by_rules};
 use storage::journal::{Durability, JournalReader, JournalReaders, SegmentAllocator, Settings};
 use storage::membership::vote_file::HostState;
 use storage::membership::{Member, Part, Shared, Status, StoredVote};
+use storage::recovery::{EndRules, start};
 use sys::fs::sim_disk::{SimDisk, SimWrite};
 use sys::{Access, Disk, DiskFile};
 use zerocopy::{FromZeros, IntoBytes};
@@ -296,7 +296,7 @@ impl Life {
         let settings = Settings { partition: 1, durability: of.durability, segment_bytes };
         let of_feed = storage::derived::feed_history::Settings::new(1, 1);
         let end = EndRules { expected: None, synced_before_power_loss, on_accepted: &|| Ok(()) };
-        let begun = start_by_rules(of.disk, &data(), limits(), settings, of_feed, end);
+        let begun = start(of.disk, &data(), limits(), settings, of_feed, end);
         let mut begun = begun.map_err(|error| printed(&error))?;
         let segment_allocator = begun.journal.segment_allocator();
         let vote = StoredVote::open(of.disk, &data()).map_err(|error| printed(&error))?;

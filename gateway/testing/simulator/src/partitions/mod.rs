@@ -9,7 +9,7 @@ mod services;
 pub use file::{DIRECT, SYMBOLS, USD};
 
 use crate::administration::node::Caller;
-use admin::envelope::{Operation, Relay, Request};
+use admin::request::{Operation, Relay, Request};
 use engine::log::RULES_VERSION;
 use engine::log::simulated::Faults;
 use serde_json::{Value, json};

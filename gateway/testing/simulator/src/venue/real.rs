@@ -223,7 +223,12 @@ impl Store for Real {
             file_messages: FEED_FILE_MESSAGES,
             ..storage::derived::feed_history::Settings::new(1, 1)
         };
-        let begun = recovery::start(&self.disk, &data(), limits(), settings, of_feed);
+        let end = recovery::EndRules {
+            expected: None,
+            synced_before_power_loss: None,
+            on_accepted: &|| Ok(()),
+        };
+        let begun = recovery::start(&self.disk, &data(), limits(), settings, of_feed, end);
         let mut begun = begun.map_err(|error| error.to_string())?;
         let to = begun.journal.recovered().commands;
         if (proven.saturating_add(1)..=history.committed_seq()).contains(&(to + 1)) {

@@ -61,7 +61,7 @@ impl<D: Disk> MessageStores<D> {
     ///
     /// # Errors
     /// An error of the kernel, or missing or damaged details.
-    pub fn insert_details(
+    pub(crate) fn insert_details(
         &mut self,
         id: MessageStoreId,
         events: &mut [Event],

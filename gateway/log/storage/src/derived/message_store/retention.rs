@@ -5,7 +5,7 @@
 
 use super::packed::BLOCK_MESSAGES;
 use super::{GENERATIONS_KEPT, MessageStoreId, MessageStores};
-use crate::derived::chores::{Chore, run_chores};
+use crate::derived::chores::Chore;
 use engine::{Engine, Event};
 use sbe_schemas::journal::SequenceSkipped;
 use sbe_schemas::types::{EventFlags, EventHead, EventKind};
@@ -74,8 +74,14 @@ impl<D: Disk> MessageStores<D> {
     ///
     /// # Errors
     /// An error of the kernel.
-    pub fn keep_last(&mut self, id: MessageStoreId, next: u64, count: u64) -> io::Result<()> {
-        run_chores(&self.disk, &self.hide_all_but_last(id, next, count)?)
+    #[cfg(test)]
+    pub(crate) fn keep_last(
+        &mut self,
+        id: MessageStoreId,
+        next: u64,
+        count: u64,
+    ) -> io::Result<()> {
+        crate::derived::chores::run_chores(&self.disk, &self.hide_all_but_last(id, next, count)?)
     }
 
     /// Hides those blocks from readers, and returns what deletes them.
@@ -135,7 +141,7 @@ impl<D: Disk> MessageStores<D> {
     ///
     /// # Errors
     /// An error of the kernel.
-    pub fn expired_until(&self, id: MessageStoreId, number: u64) -> io::Result<Option<u64>> {
+    pub(crate) fn expired_until(&self, id: MessageStoreId, number: u64) -> io::Result<Option<u64>> {
         let (segment, later) = self.locate(id, number)?;
         let first = self.messages_in(segment, number)?.map_or(Ok(0), |it| it.first_kept())?;
         // After a loss of commands, a later segment can have new messages with expired numbers.

@@ -249,7 +249,7 @@ impl Detector {
 
     /// Whether the host has a leader now, and is not behind. A host without a leader proves nothing.
     /// Unlike the verdict, this also fails for a moment during an election.
-    pub fn is_proven_current(&self) -> bool {
+    pub(crate) fn is_proven_current(&self) -> bool {
         self.verdict() == Verdict::Current && self.leadership == Leadership::Led
     }
 

@@ -85,7 +85,7 @@ impl Responses {
     }
 
     /// Whether the probes of all hosts except `host` have ended.
-    pub fn is_complete_without(&self, host: usize) -> bool {
+    pub(crate) fn is_complete_without(&self, host: usize) -> bool {
         self.except(host).all(|response| response.is_some())
     }
 

@@ -91,7 +91,7 @@ impl HostWatch {
     }
 
     /// See [`Detector::is_proven_current`].
-    pub fn is_proven_current(&self) -> bool {
+    pub(crate) fn is_proven_current(&self) -> bool {
         self.0.lock().detector.is_proven_current()
     }
 

@@ -111,7 +111,7 @@ impl Connection {
     }
 
     /// Why the first message was rejected. Can be taken once.
-    pub fn take_rejected(&mut self) -> Option<RejectedLogon> {
+    pub(crate) fn take_rejected(&mut self) -> Option<RejectedLogon> {
         self.rejected.take()
     }
 
@@ -151,7 +151,7 @@ impl Connection {
 
     /// For a connection that has not logged on and has nothing on the way into the log: its
     /// deadline, and what it has shown.
-    pub fn as_pending_logon(&self) -> Option<(u64, Shown)> {
+    pub(crate) fn as_pending_logon(&self) -> Option<(u64, Shown)> {
         match self.state {
             State::AwaitLogon { deadline, is_known: false } => Some((deadline, Shown::Nothing)),
             State::AwaitLogon { deadline, is_known: true } => Some((deadline, Shown::RightSecret)),
@@ -161,7 +161,7 @@ impl Connection {
     }
 
     /// Whether the logon awaits its response. Until then nothing is read.
-    pub fn waits_for_response(&self) -> bool {
+    pub(crate) fn waits_for_response(&self) -> bool {
         matches!(self.state, State::Checking { .. } | State::Entering)
     }
 }

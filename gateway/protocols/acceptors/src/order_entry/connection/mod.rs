@@ -303,7 +303,7 @@ impl Connection {
     }
 
     /// The log may know the connection: its Logon is on the way or was accepted.
-    pub fn is_known_to_log(&self) -> bool {
+    pub(crate) fn is_known_to_log(&self) -> bool {
         matches!(self.state, State::Entering | State::Live(_))
     }
 

@@ -138,7 +138,7 @@ impl TagSet {
 
     /// The lowest tag of `self` that `other` lacks.
     #[inline]
-    pub fn first_not_in(&self, other: &Self) -> Option<u16> {
+    pub(crate) fn first_not_in(&self, other: &Self) -> Option<u16> {
         let lacking = |(at, (mine, theirs)): (usize, (&u64, &u64))| {
             let left = mine & !theirs;
             (left != 0).then(|| (at * 64 + left.trailing_zeros() as usize) as u16)

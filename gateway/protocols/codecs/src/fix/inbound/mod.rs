@@ -52,11 +52,11 @@ use sbe_schemas::types::{
 
 /// Cancel on disconnect, set at logon: `Y`, `L` (not after a Logout of the client) or `N`. A tag of
 /// the venue's own.
-pub const TAG_CANCEL_ON_DISCONNECT: u16 = 8013;
+pub(crate) const TAG_CANCEL_ON_DISCONNECT: u16 = 8013;
 // FIX reserves these numbers for users.
 const _: () = assert!(TAG_CANCEL_ON_DISCONNECT >= 5000 && TAG_CANCEL_ON_DISCONNECT <= 9999);
 /// Dead-man timer in milliseconds, set at logon. A tag of the venue's own.
-pub const TAG_DEAD_MAN_MS: u16 = 5023;
+pub(crate) const TAG_DEAD_MAN_MS: u16 = 5023;
 
 /// `Y` at logon: messages to this client include the venue's own tags. Otherwise they have only
 /// tags that stock FIX 4.4 dictionaries know. A tag of the venue's own.

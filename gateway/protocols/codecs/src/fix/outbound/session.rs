@@ -131,7 +131,7 @@ pub fn logout_with_numbers(w: &mut Writer<'_>, text: &[u8], expected: u64, recei
 }
 
 /// Logout (5) with a text of several parts.
-pub fn logout_joined(w: &mut Writer<'_>, parts: &[&[u8]]) {
+pub(crate) fn logout_joined(w: &mut Writer<'_>, parts: &[&[u8]]) {
     let mut joined = [0; 120];
     let length = join(&mut joined, parts);
     w.text(tag::TEXT, joined.get(..length).unwrap_or(&[]));

@@ -68,7 +68,7 @@ pub fn reject_text(reason: u8) -> &'static [u8] {
 pub(crate) const LIST_TOO_LONG: u8 = 0;
 
 /// What follows the name of a field that rejects its request.
-pub fn field_fault(fault: FieldFault) -> &'static [u8] {
+pub(crate) fn field_fault(fault: FieldFault) -> &'static [u8] {
     match fault {
         FieldFault::None | FieldFault::OtherOrder => b"",
         FieldFault::Unsupported => b"is not supported",
@@ -198,7 +198,7 @@ pub fn rejected(reason: OrdRejReason) -> &'static [u8] {
 }
 
 /// Text (58) of an OrderCancelReject if the cancel names another Symbol or Side than the order has.
-pub const CANCEL_OF_ANOTHER: &[u8] = b"Symbol or Side is not that of the order";
+pub(crate) const CANCEL_OF_ANOTHER: &[u8] = b"Symbol or Side is not that of the order";
 
 /// Text (58) of an OrderCancelReject, by CxlRejReason (102).
 pub fn cancel_rejected(reason: CxlRejReason) -> &'static [u8] {
@@ -251,7 +251,7 @@ fn empty_response_text(result: AccountResult) -> &'static [u8] {
 }
 
 /// Text (58) of a response without positions (AO).
-pub fn no_positions(result: AccountResult) -> &'static [u8] {
+pub(crate) fn no_positions(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Nothing => b"no positions and no open orders",
         other => empty_response_text(other),
@@ -259,7 +259,7 @@ pub fn no_positions(result: AccountResult) -> &'static [u8] {
 }
 
 /// Text (58) of a response without trades (AQ).
-pub fn no_trades(result: AccountResult) -> &'static [u8] {
+pub(crate) fn no_trades(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Nothing => b"no trades on this trading day",
         other => empty_response_text(other),
@@ -267,7 +267,7 @@ pub fn no_trades(result: AccountResult) -> &'static [u8] {
 }
 
 /// Text (58) of a response without balances (BG).
-pub fn no_balances(result: AccountResult) -> &'static [u8] {
+pub(crate) fn no_balances(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Nothing => b"no balances",
         other => empty_response_text(other),
@@ -315,7 +315,7 @@ pub fn restated(cause: RestateCause) -> &'static [u8] {
 }
 
 /// Text (58) of an OrderMassCancelReport, by MassCancelRejectReason (532).
-pub fn mass_cancel_rejected(reason: MassRejReason) -> &'static [u8] {
+pub(crate) fn mass_cancel_rejected(reason: MassRejReason) -> &'static [u8] {
     match reason {
         MassRejReason::None => b"",
         MassRejReason::InvalidScope => b"this session may not use this scope",

@@ -84,7 +84,7 @@ pub fn parse_timestamp(bytes: &[u8]) -> Result<u64, TimeError> {
 
 /// Whether this is a valid timestamp, even if its year is outside the range of nanoseconds.
 #[inline]
-pub fn is_timestamp(bytes: &[u8]) -> bool {
+pub(crate) fn is_timestamp(bytes: &[u8]) -> bool {
     bytes.split_first_chunk::<8>().is_some_and(|(date, rest)| {
         matches!(rest, [b'-', time @ ..] if parse_date(date).is_ok() && parse_time(time).is_ok())
     })
@@ -112,7 +112,7 @@ pub fn parse_time(bytes: &[u8]) -> Result<u64, TimeError> {
 /// # Errors
 /// Only [`TimeError::Format`].
 #[inline]
-pub fn parse_date(bytes: &[u8]) -> Result<i64, TimeError> {
+pub(crate) fn parse_date(bytes: &[u8]) -> Result<i64, TimeError> {
     let date: &[u8; 8] = bytes.try_into().map_err(|_| TimeError::Format)?;
     let [century, _, year, _, month, _, day, _] = pairs(date, b"00000000")?;
     let year = u32::from(century) * 100 + u32::from(year);
@@ -131,7 +131,7 @@ pub fn parse_date(bytes: &[u8]) -> Result<i64, TimeError> {
 }
 
 /// Whether `bytes` is a MonthYear: `YYYYMM`, `YYYYMMDD` or `YYYYMMwN` with N from 1 to 5.
-pub fn is_month_year(bytes: &[u8]) -> bool {
+pub(crate) fn is_month_year(bytes: &[u8]) -> bool {
     let Some((&[y1, y2, y3, y4, m1, m2], rest)) = bytes.split_first_chunk::<6>() else {
         return false;
     };

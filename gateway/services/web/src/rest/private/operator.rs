@@ -8,8 +8,8 @@ use crate::rest::parameters::Parameters;
 use admin::Caller;
 use admin::command::Command;
 use admin::current_problems::CurrentProblem;
-use admin::envelope::{Operation, Request};
-use admin::secrets::{hex, sha256};
+use admin::request::{Operation, Request};
+use admin::secrets::sha256;
 use admin::words::parse_market_command;
 use app::operator;
 use engine::Engine;
@@ -192,7 +192,7 @@ pub(super) async fn command(
 fn request_id(key: &str, credentials: &Credentials) -> Option<String> {
     let Credentials::Signed { message, .. } = credentials else { return None };
     let digest = sha256(&[sha256(key.as_bytes()), sha256(message)].concat());
-    Some(format!("web-{}", hex(&digest[..20])))
+    Some(format!("web-{}", hex::encode(&digest[..20])))
 }
 
 /// Queries the venue on this host, if there is one. Its response has a field named as the query.

@@ -193,7 +193,7 @@ fn lived(seed: u64) -> (SimDisk, Vec<Committed>) {
 
 /// The log without its snapshots, if no segment has been reused.
 fn reopened(disk: &SimDisk, seed: u64) -> Result<Journal<SimDisk>, OpenError> {
-    Journal::open(disk.clone(), &data(), Plan::new(seed, Durability::Disk).settings(), None)
+    Journal::open(disk.clone(), &data(), Plan::new(seed, Durability::Disk).settings(), None, None)
 }
 
 /// Position of a batch: its segment, and the offset of its header there.

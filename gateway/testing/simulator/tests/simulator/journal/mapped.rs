@@ -27,7 +27,7 @@ impl MappedLog {
         let path = directory(name);
         let settings =
             Settings { segment_bytes: SEGMENT_BYTES, ..Settings::new(1, Durability::Process) };
-        let mut journal = Journal::open(RealDisk, &path, settings, None).unwrap();
+        let mut journal = Journal::open(RealDisk, &path, settings, None, None).unwrap();
         let pages = journal.page_preparer().unwrap();
         let segments = journal.segment_allocator();
         lead(&mut journal);
@@ -85,7 +85,7 @@ fn a_busy_log_needs_no_write_call_across_its_segments_and_a_quiet_one_uses_pwrit
     assert_eq!(log.append(3), 3);
 
     let settings = Settings::new(1, Durability::Process).for_log_in(&RealDisk, &log.path).unwrap();
-    let reopened = Journal::open(RealDisk, &log.path, settings, None).unwrap();
+    let reopened = Journal::open(RealDisk, &log.path, settings, None, None).unwrap();
     assert_eq!(reopened.recovered().commands, log.batches);
 }
 
@@ -146,7 +146,7 @@ fn a_batch_whose_page_is_taken_away_is_written_by_pwrite_without_a_signal() {
 
     log.first_file().set_len(SEGMENT_BYTES).unwrap();
     let settings = Settings::new(1, Durability::Process).for_log_in(&RealDisk, &log.path).unwrap();
-    let reopened = Journal::open(RealDisk, &log.path, settings, None).unwrap();
+    let reopened = Journal::open(RealDisk, &log.path, settings, None, None).unwrap();
     assert_eq!(reopened.recovered().commands, log.batches);
 }
 

@@ -37,7 +37,7 @@ fn remove(path: &Path) {
 }
 
 fn try_open(path: &Path, durability: Durability) -> Result<Journal, OpenError> {
-    let mut journal = Journal::open(RealDisk, path, Settings::new(1, durability), None)?;
+    let mut journal = Journal::open(RealDisk, path, Settings::new(1, durability), None, None)?;
     journal.allocate_segments_on_thread(false);
     journal.write_on_thread();
     Ok(journal)

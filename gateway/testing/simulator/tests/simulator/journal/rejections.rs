@@ -26,7 +26,7 @@ fn segment(number: u64) -> PathBuf {
 
 fn open(disk: &SimDisk, begin: Option<Tail>) -> Result<Journal<SimDisk>, OpenError> {
     let begin = begin.map(|tail| Begin { tail, snapshot: b"snapshot".to_vec() });
-    Journal::open(disk.clone(), &data(), settings(1), begin)
+    Journal::open(disk.clone(), &data(), settings(1), begin, None)
 }
 
 /// A journal that leads, with its segment allocator.
@@ -163,7 +163,7 @@ fn a_log_that_begins_after_the_snapshot_or_without_one() {
 #[test]
 fn the_log_of_another_partition() {
     let (disk, _) = log();
-    let error = Journal::open(disk, &data(), settings(7), None).err().expect("refused");
+    let error = Journal::open(disk, &data(), settings(7), None, None).err().expect("refused");
     let text = error.to_string();
     assert!(matches!(error, OpenError::Partition { seen: 1, expected: 7, .. }), "{text}");
     assert!(text.contains("log of partition 1") && text.contains("000000000000.log"), "{text}");

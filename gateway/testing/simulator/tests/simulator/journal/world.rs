@@ -162,7 +162,7 @@ impl World {
             snapshot: batches.to_string().into_bytes(),
         });
         let from = from.unwrap_or(0);
-        let mut journal = match Journal::open(disk.clone(), &data(), plan.settings(), begin) {
+        let mut journal = match Journal::open(disk.clone(), &data(), plan.settings(), begin, None) {
             Ok(journal) => journal,
             Err(OpenError::Io { error, .. }) if error.to_string().contains("(planned)") => {
                 return Ok(Death::DiskFailed);

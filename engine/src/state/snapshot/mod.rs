@@ -1,5 +1,9 @@
 //! Saves and restores the engine: the order of a snapshot's sections (docs/wire/snapshot.md).
 
+mod extensions;
+mod protection_additions;
+mod request_additions;
+
 use crate::limits::Limits;
 use crate::log::Rules;
 use crate::snapshot::{

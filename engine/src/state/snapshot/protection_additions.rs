@@ -6,7 +6,7 @@ use crate::state::engine::Engine;
 use crate::state::partitions::link::StalledLog;
 
 impl Engine {
-    pub(super) fn save_protection_additions(&self, w: &mut Writer<'_>) {
+    pub(crate) fn save_protection_additions(&self, w: &mut Writer<'_>) {
         for session in &self.sessions {
             w.u64(session.last_probe_response);
             if self.rules.separates_all_responses() {

@@ -3,10 +3,13 @@
 //! A host of an earlier version reads only `operation`. So what that cannot express travels as
 //! `typed`, beside the nearest thing that such a host understands.
 
+mod arguments;
+
+pub use arguments::*;
+
 use crate::command::Command;
 use crate::entity::fields_of;
 use crate::inspect::{Search, Subject};
-use crate::request::{Caller, Paging, Query};
 use crate::state_table::{StateTable, TableName};
 use serde::{Deserialize, Serialize, Serializer};
 

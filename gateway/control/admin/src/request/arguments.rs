@@ -29,11 +29,11 @@ pub enum Query {
     Get(Key),
     /// A [`Page`](crate::response::Page) of entities, ordered by id.
     List(Kind, Paging),
-    /// A page of [`AuditEntry`](crate::audit_entry::AuditEntry), oldest first.
+    /// A page of [`AuditEntry`](crate::audit::AuditEntry), oldest first.
     Audit(Paging),
     /// The audit entry of the request with this id.
     Request(String),
-    /// The [`Booking`](crate::booking::Booking) with this reference.
+    /// The [`Booking`](crate::response::Booking) with this reference.
     Ledger(String),
     /// A [`Table`](crate::response::Table) of the trading state, by the words after `show`.
     Show(String, Paging),

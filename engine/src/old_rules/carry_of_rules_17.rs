@@ -1,4 +1,4 @@
-//! The steps of `carry.rs` as logs of rules 17 need them, and the change to rules 18.
+//! The steps of `rules/session/carry.rs` as logs of rules 17 need them, and the change to rules 18.
 
 use crate::log::output::Output;
 use crate::state::engine::Engine;
@@ -6,7 +6,7 @@ use crate::state::indices::SessionIndex;
 use crate::state::tasks::Carry;
 
 impl Engine {
-    pub(super) fn carry_guessed_after_logon(
+    pub(crate) fn carry_guessed_after_logon(
         &mut self,
         session: SessionIndex,
         has_new_numbers: bool,
@@ -21,7 +21,7 @@ impl Engine {
         self.sessions[session].undelivered.note_logon(self.now);
     }
 
-    pub(super) fn drop_guessed_carry(&mut self, session: SessionIndex) {
+    pub(crate) fn drop_guessed_carry(&mut self, session: SessionIndex) {
         let state = &mut self.sessions[session];
         let has_all = state.undelivered.has_sent_all_before(state.generation);
         if has_all && state.undelivered.carries_at_logon && !state.finished_sending {
@@ -31,7 +31,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn begin_guessed_carry(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
+    pub(crate) fn begin_guessed_carry(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         if self.sessions[session].undelivered.has_overflowed {
             self.report_dropped_reports(session, sink);
         }

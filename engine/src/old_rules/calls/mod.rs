@@ -1,6 +1,6 @@
 //! The auction rules before rules 19. They serve only the replay of such logs, and never change.
 //!
-//! Today's rule is `../call.rs`.
+//! Today's rule is `rules/market/call.rs`.
 
 pub(crate) mod curves;
 mod extension;

@@ -3,9 +3,9 @@
 //! An uncross counts each market order at its limit. To see what an extension would change,
 //! the same rules are applied with the market orders moved beyond their edge.
 
+use crate::old_rules::calls::curves::{BestPrices, Curve, surplus_at};
 use crate::rules::market::auction_side::{AuctionSide, better_limit, reaches, worse_limit};
 use crate::rules::market::call::Level;
-use crate::rules::market::earlier_calls::curves::{BestPrices, Curve, surplus_at};
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, opposite};
 use crate::state::engine::Engine;

@@ -5,8 +5,8 @@
 //! range, or of all prices, and an extension never widens that range.
 
 use crate::log::output::Output;
+use crate::old_rules::calls::curves::{BestPrices, Curve, surplus_at};
 use crate::rules::market::auction_side::{AuctionSide, reaches};
-use crate::rules::market::earlier_calls::curves::{BestPrices, Curve, surplus_at};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::{Indicative, Instrument};

@@ -1,7 +1,11 @@
 //! The audit trail: who sent which command when, what it changed, and its result.
 //!
 //! The leader logs [`Note`]s with a request, and the engine keeps them with its result. Neither
-//! contains a credential. Next: `audit_entry.rs`, which reads them.
+//! contains a credential. Next: `entry.rs`, which reads them.
+
+mod entry;
+
+pub use entry::*;
 
 use crate::entity::Fields;
 use crate::response::{Change, Problem};

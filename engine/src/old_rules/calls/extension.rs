@@ -1,4 +1,4 @@
-//! What `../extension.rs` does differently before rules 19.
+//! What `rules/market/extension.rs` does differently before rules 19.
 
 use crate::log::Rules;
 use crate::log::output::Output;

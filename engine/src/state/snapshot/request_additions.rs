@@ -13,7 +13,7 @@ impl Engine {
         to_accounts.chain(self.trade_subscriptions.all().iter().map(|it| it.third_party))
     }
 
-    pub(super) fn save_request_additions(&self, w: &mut Writer<'_>) {
+    pub(crate) fn save_request_additions(&self, w: &mut Writer<'_>) {
         for queued in self.backlog.requests.up_to(u64::MAX) {
             w.flag(queued.is_list_cancelled);
         }

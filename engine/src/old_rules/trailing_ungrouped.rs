@@ -2,7 +2,7 @@
 //!
 //! There each order rests among the other stops, and every move changes its place and its exposure.
 
-use super::trailing::stop_behind;
+use crate::rules::orders::matching::trailing::stop_behind;
 use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
@@ -13,7 +13,7 @@ use sbe_schemas::types::Side;
 
 impl Engine {
     /// Moves the orders that the last trades have left behind. `false`: there are none.
-    pub(super) fn move_each_trailing_stop(&mut self, instrument: InstrumentIndex) -> bool {
+    pub(crate) fn move_each_trailing_stop(&mut self, instrument: InstrumentIndex) -> bool {
         let (low, high) = self.instruments[instrument].traded;
         if self.trailing.settled[instrument.place()]
             .is_some_and(|(from, to)| from <= low && high <= to)
