@@ -77,7 +77,7 @@ check loom                 slow     computing job env RUSTFLAGS="--cfg loom" car
 check alert-rules          full     computing job_with promtool promtool test rules docs/examples/alerts_test.yml
 check inhibit-rules        full     computing job scripts/tools/test-inhibit-rules
 check benchmark-rules      full     computing job python3 -B -m unittest \
-    scripts.perf.test_{rules,rate,quick,fan_out,availability,faults}
+    perf.benchmarks.test_{rules,rate,quick,fan_out,availability,faults}
 check test-runner          slow     computing job python3 -B -m unittest scripts.tools.test_runner
 check instructions-growth  full     computing job_with valgrind scripts/instructions-growth
 check instructions         full     computing instructions_job
@@ -99,7 +99,7 @@ check compare-release      slow     4a        job $lifecycle/compare-release --b
 check damage-files         slow     4a        job $lifecycle/damage-files --bin "$programs"
 check first-run            slow     4a        job scripts/tools/test-first-run
 check package              slow     5a        package_job
-check perf-hosts           slow     5a        job python3 -B -m scripts.perf.hosts.test_namespaces "$programs"
+check perf-hosts           slow     5a        job python3 -B -m perf.benchmarks.hosts.test_namespaces "$programs"
 check aws                  slow     5b        aws_job
 check guests-oldest-kernel slow     6a        guests_job 6.1
 check guests               slow     6b        guests_job 6.12

@@ -1,4 +1,4 @@
-"""Role: a host of `deploy bench`. The first is the client. It runs scripts/benchmark hosts, which reaches all by ssh."""
+"""Role: a host of `deploy bench`. The first is the client: its `benchmark hosts` reaches all by ssh."""
 
 import fcntl
 import hashlib

@@ -1,4 +1,4 @@
-"""`deploy bench`: scripts/benchmark hosts on temporary hosts in a cluster placement group, which it deletes in any case."""
+"""`deploy bench`: `benchmark hosts` on temporary hosts in a cluster placement group, which it deletes in any case."""
 
 import contextlib
 import re
@@ -30,7 +30,10 @@ OPTIONS = {
     "Out": ("", ".*", "A new or empty directory for the report. By default bench-DATE-TIME"),
 }
 """Default, pattern and description of the parameters that are not the template's."""
-HARNESS = ("benchmark", "perf", "rig", "tune-host", "tools/install", "tools/python.txt")
+HARNESS = (
+    "perf/benchmarks",
+    *(f"scripts/{name}" for name in ("benchmark", "rig", "tune-host", "tools/install", "tools/python.txt")),
+)
 COMMAND_TIMEOUT_MAX_S = 48 * 3600
 """Of Systems Manager."""
 TIMED_OUT = (124, 137)
@@ -115,7 +118,7 @@ def upload_harness(aws: Aws) -> None:
     with tempfile.NamedTemporaryFile() as file:
         with tarfile.open(file.name, "w:gz", compresslevel=1) as archive:
             for name in HARNESS:
-                archive.add(FOLDER.parent / name, f"scripts/{name}")
+                archive.add(FOLDER.parent.parent / name, name)
         aws.upload(Path(file.name), f"{NAME}/harness.tar.gz")
 
 

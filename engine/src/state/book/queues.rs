@@ -20,7 +20,7 @@ impl Books {
 
     /// Adds an order with `lots` open at the back of the queue at its price, showing `display_lots`
     /// at a time (`None`: all). `false`: there is no memory for its price
-    /// ([`Self::has_price_room`]), and nothing has changed.
+    /// (`Self::has_price_room`), and nothing has changed.
     #[inline(always)]
     #[expect(clippy::too_many_arguments, reason = "a place and what stands there")]
     pub fn rest(

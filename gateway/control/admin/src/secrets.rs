@@ -78,19 +78,19 @@ fn nonce(id: &str) -> Nonce {
 
 /// Names the HMAC key of a session without containing it.
 pub fn fingerprint(id: &str, key: &[u8]) -> String {
-    format!("{FINGERPRINT}{}", hex::encode(&mac(key, format!("{FINGERPRINT}{id}").as_bytes())))
+    format!("{FINGERPRINT}{}", hex::encode(mac(key, format!("{FINGERPRINT}{id}").as_bytes())))
 }
 
 /// The stored form of an admin token. Tokens are long and random, so a fast hash suffices.
 pub fn token_hash(token: &str) -> String {
-    format!("sha256:{}", hex::encode(&sha256(token.as_bytes())))
+    format!("sha256:{}", hex::encode(sha256(token.as_bytes())))
 }
 
 /// A new request id.
 pub fn random_id() -> String {
     let mut bytes = [0; 12];
     getrandom::fill(&mut bytes).expect("the kernel has random bytes");
-    hex::encode(&bytes)
+    hex::encode(bytes)
 }
 
 /// SHA-256.

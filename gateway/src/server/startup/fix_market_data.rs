@@ -1,6 +1,6 @@
 //! Starts the FIX market data gateway from its configuration.
 
-use acceptors::auth::{AuthClient, Checker, SecretsSender, auth_ways_of};
+use acceptors::auth::{AuthClient, Checker, SecretsSender, auth_ways};
 use acceptors::fix_market_data::remote::FeedEntrance;
 use acceptors::fix_market_data::{FixFeed, Packets, Stop, transport_limits};
 use acceptors::reference::Reference;
@@ -43,7 +43,7 @@ pub(super) fn open_following(
     config: &Config,
     reference: &Arc<Reference>,
 ) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
-    let (mut clients, checker) = auth_ways_of(Arc::clone(reference), 1);
+    let (mut clients, checker) = auth_ways(Arc::clone(reference), 1);
     let mut opened = open(config, clients.remove(0), checker)?;
     opened.iter_mut().for_each(|(opened, _)| opened.feed.follow_reference(Arc::clone(reference)));
     Ok(opened)

@@ -16,7 +16,7 @@ use crate::server::monitoring::metrics::Metrics;
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::sandbox_loop;
 use crate::server::threads::{EdgePart, EnginePart, Flags, run_engine, run_fused, run_split};
-use acceptors::auth::auth_ways_of;
+use acceptors::auth::auth_ways;
 use acceptors::message_log;
 use acceptors::order_entry::Gateway;
 use acceptors::order_entry::stage_times::StageReader;
@@ -280,7 +280,7 @@ impl OrderEntry {
         let addresses = allocations_of(|| listen(config, &mut host.transports))?;
         let bells = host.gateway_doorbells();
         let transports = std::mem::take(&mut host.transports);
-        let (auth, checker) = auth_ways_of(Arc::clone(&admin.reference), transports.len());
+        let (auth, checker) = auth_ways(Arc::clone(&admin.reference), transports.len());
         let ends = rings.gateways.into_iter().zip(message_stores).zip(auth);
         let ends = ends.map(|(((commands, events), message_store), auth)| Ends {
             commands,

@@ -1,6 +1,7 @@
 //! Whatever a TLS client sends, the venue reads only what it has encrypted, and serves the next client.
 //!
 //! Random bytes never get past a handshake, so the input is a script for a real client: see [`Step`].
+#![allow(clippy::unwrap_used, reason = "a test")]
 
 use net::stream::sim::{Delivery, SimClient, SimNet};
 use net::stream::tls::TlsTransport;

@@ -157,7 +157,7 @@ fn check_web_credentials(host: &Venue) {
     let [active, closed] = ["ann", "revoked"].map(|key| {
         let query = format!("recvWindow=60000&timestamp={}", testkit::fix::now_ns() / 1_000_000);
         let mac = Hmac::<sha2::Sha256>::new_from_slice(b"the-secret-of-ann").unwrap();
-        let signature = hex::encode(&mac.chain_update(&query).finalize().into_bytes());
+        let signature = hex::encode(mac.chain_update(&query).finalize().into_bytes());
         let path = format!("/api/v3/account?{query}&signature={signature}");
         http::send(&address, "GET", &path, &[("X-MBX-APIKEY", key)], "").unwrap()
     });

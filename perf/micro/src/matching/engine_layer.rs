@@ -470,11 +470,6 @@ fn qty_of(lots: u64) -> Decimal8 {
     Decimal8::new(i64::try_from(lots).unwrap_or(i64::MAX).saturating_mul(LOT))
 }
 
-/// The ClOrdID of an order of the flow.
-pub(crate) fn order_name(id: u32) -> [u8; 36] {
-    name(ORDER_NAME, id.into())
-}
-
 /// A ClOrdID of fixed length that contains a number.
 pub(crate) fn name(kind: u8, mut number: u64) -> [u8; 36] {
     let mut name = [0; 36];

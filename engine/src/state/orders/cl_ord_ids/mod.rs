@@ -83,7 +83,7 @@ pub struct Outcome {
 pub enum Meaning {
     /// The current name of an open order.
     Open(OrderId),
-    /// The last name of a finished order: see [`Ids::outcome`].
+    /// The last name of a finished order: see `outcome`.
     Finished,
     /// A name that no longer refers to an order: it was replaced by a later one, or belongs to a
     /// cancel request.

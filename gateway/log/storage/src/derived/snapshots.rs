@@ -31,9 +31,9 @@ const KEPT: usize = 2;
 #[derive(Clone, Copy, Debug, FromBytes, IntoBytes, Immutable, KnownLayout, Unaligned)]
 #[repr(C)]
 pub struct FileHeader {
-    /// [`FILE_MAGIC`].
+    /// `FILE_MAGIC`.
     pub magic: U32,
-    /// [`FILE_VERSION`].
+    /// `FILE_VERSION`.
     pub version: U16,
     /// Highest bits of the batch's number.
     pub batch_high: U16,

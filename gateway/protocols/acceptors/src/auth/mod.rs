@@ -193,22 +193,15 @@ pub struct Checker {
 
 /// Creates both ends for one gateway. `secrets` are keyed by CompID, padded with NUL.
 pub fn auth_way(secrets: HashMap<[u8; 24], Secret>) -> (AuthClient, Checker) {
-    let (mut clients, checker) = auth_ways(secrets, 1);
+    let reference = Arc::<Reference>::default();
+    reference.replace_secrets(secrets);
+    let (mut clients, checker) = auth_ways(reference, 1);
     (clients.remove(0), checker)
 }
 
-/// [`auth_way`] for several gateways, which share the checking thread.
-pub(crate) fn auth_ways(
-    secrets: HashMap<[u8; 24], Secret>,
-    gateways: usize,
-) -> (Vec<AuthClient>, Checker) {
-    let reference = Arc::<Reference>::default();
-    reference.replace_secrets(secrets);
-    auth_ways_of(reference, gateways)
-}
-
-/// [`auth_ways`] with secrets that change: each check reads the current access from `reference`.
-pub fn auth_ways_of(reference: Arc<Reference>, gateways: usize) -> (Vec<AuthClient>, Checker) {
+/// [`auth_way`] for several gateways, which share the checking thread. Each check reads the current
+/// access from `reference`.
+pub fn auth_ways(reference: Arc<Reference>, gateways: usize) -> (Vec<AuthClient>, Checker) {
     let (request, requests) = sync_channel(gateways * (QUEUE_MAX + REJECTED_MAX) + 1);
     let rejected = Arc::<AtomicUsize>::default();
     let (clients, responses) = (0..gateways)

@@ -68,7 +68,7 @@ pub struct List {
     /// SecurityResponseID (322).
     pub response: u64,
     /// Only this instrument; `None`: all. Those of other partitions have numbers from
-    /// [`ELSEWHERE`] on.
+    /// `ELSEWHERE` on.
     pub only: Option<u32>,
     /// Instruments up to this number were sent.
     pub sent_up_to: u32,

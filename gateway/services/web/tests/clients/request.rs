@@ -101,5 +101,5 @@ pub(crate) fn signed_at(
 
 pub(crate) fn signature(key: &str, message: &str) -> String {
     let mac = Hmac::<Sha256>::new_from_slice(key.to_lowercase().as_bytes()).unwrap();
-    hex::encode(&mac.chain_update(message).finalize().into_bytes())
+    hex::encode(mac.chain_update(message).finalize().into_bytes())
 }

@@ -3,7 +3,7 @@
 
 use super::AdminFault;
 use super::files::{ROTATED, password, password_hash};
-use acceptors::auth::{AuthClient, Checker, Credentials, Proof, Secret, auth_ways_of};
+use acceptors::auth::{AuthClient, Checker, Credentials, Proof, Secret, auth_ways};
 use acceptors::operator_responses::OperatorResponse;
 use acceptors::reference::{Access, Reference};
 use config::planning::memory::Bytes;
@@ -215,7 +215,7 @@ impl Node {
     /// Whether this host's gateways accept a password of the session whose password is replaced.
     pub(crate) fn accepts(&mut self, generation: u32) -> bool {
         let (client, checker) = self.auth.get_or_insert_with(|| {
-            let (mut clients, checker) = auth_ways_of(Arc::clone(&self.setup.reference), 1);
+            let (mut clients, checker) = auth_ways(Arc::clone(&self.setup.reference), 1);
             (clients.remove(0), checker)
         });
         let password = fill_text(password(generation).as_bytes()).unwrap();

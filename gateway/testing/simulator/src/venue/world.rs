@@ -11,7 +11,7 @@ use crate::venue::checks;
 use crate::venue::client::{self, CLIENTS, Client, LISTENERS};
 use crate::venue::history::{Batch, End, History, ReadWitness, Start, Witness};
 use acceptors::admission::transport_limits;
-use acceptors::auth::{Checker, Secret, auth_way, auth_ways_of};
+use acceptors::auth::{Checker, Secret, auth_way, auth_ways};
 use acceptors::back_pressure::{Health, StallWatch};
 use acceptors::command_ring::CommandReceivers;
 use acceptors::order_entry::connection::{ConnectionLimits, WireProtocol};
@@ -636,7 +636,7 @@ impl<S: Store> Life<S> {
         let (venue, (auth_client, checker)) = match from {
             ReferenceSource::Fixed(cast) => (&cast.venue, auth_way(cast.secrets.clone())),
             ReferenceSource::File(config) => {
-                let (mut clients, checker) = auth_ways_of(Arc::clone(&reference), 1);
+                let (mut clients, checker) = auth_ways(Arc::clone(&reference), 1);
                 (&config.venue.comp_id, (clients.remove(0), checker))
             }
         };

@@ -1,6 +1,6 @@
 """scripts/benchmark hosts between network namespaces. Checks structure and counts, and no speed.
 
-  python3 -B -m scripts.perf.hosts.test_namespaces DIRECTORY_WITH_PROGRAMS
+  python3 -B -m perf.benchmarks.hosts.test_namespaces DIRECTORY_WITH_PROGRAMS
 
 Exit status 75: namespaces cannot be created here.
 """

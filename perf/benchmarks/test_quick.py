@@ -131,7 +131,7 @@ class Namespace(Planted):
     def output_inside(self, statements: str) -> str:
         if not network.can_enter_namespace():
             self.skipTest("this user may not create a network namespace")
-        program = f"import os\nfrom scripts.perf import network\nnetwork.isolate(downloads=False)\n{statements}"
+        program = f"import os\nfrom perf.benchmarks import network\nnetwork.isolate(downloads=False)\n{statements}"
         return subprocess.check_output([sys.executable, "-B", "-c", program], cwd=ROOT, text=True)
 
     def test_the_route_exists_only_in_the_namespace(self) -> None:
