@@ -45,7 +45,7 @@ impl Risk {
     }
 
     /// Defines the next instrument, or changes the rules of a known one: `Done`, `OutOfRange` (see
-    /// [`define_pair`](super::balances::Money::define_pair)), `CapacityReached`; `InUse`: a fixed
+    /// `Money::define_pair`), `CapacityReached`; `InUse`: a fixed
     /// setting would change, or an asset while orders are open.
     pub fn define_instrument(&mut self, at: u32, i: &InstrumentMoney) -> AdminResult {
         if i.tick_size <= 0 || i.lot_size <= 0 || i.notional_max < 0 {
