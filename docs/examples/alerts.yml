@@ -2,7 +2,7 @@
 # With several partitions, give each target of the venue the label `partition`. alertmanager.yml has inhibit rules.
 #
 # The first three groups check from outside what no process can report itself. The last has an alert for each kind of
-# `portcullis_problem`. It is silent for programs of release 0.3.0 or earlier, which lack that metric.
+# `portcullis_problem`.
 groups:
   - name: portcullis
     rules:
