@@ -7,7 +7,6 @@ from contextlib import ExitStack
 from . import cluster, rivals, tables, waiting
 from .bench import WARM_UP_S, Bench, Result
 from .open_loop import Point
-from .processes import run, warn
 
 RATES = (1000, 10_000)
 SECONDS = 10
@@ -20,14 +19,11 @@ Round = dict[str, Result]
 
 
 def generate(bench: Bench, rates: Sequence[int], seconds: float) -> str:
-    has_floor = FLOOR_OPTION in run([bench.perf, "load", "--help"])
-    if not has_floor:
-        warn(f"the floor is left out, because {bench.perf} has no {FLOOR_OPTION}")
     rounds: dict[int, list[Round]] = {rate: [] for rate in rates}
     for _ in bench.each_round("cluster latency"):
         aeron = measure_aeron(bench, rates, seconds) if rivals.has_java() else {}
         for rate in rates:
-            rounds[rate].append(measure_own(bench, rate, seconds, has_floor=has_floor) | aeron.get(rate, {}))
+            rounds[rate].append(measure_own(bench, rate, seconds) | aeron.get(rate, {}))
     rows = [row(name, rate, rounds[rate]) for rate in rates for name in rounds[rate][0]]
     table = tables.table(["requests/s", "cluster", "p50 µs", "p99 µs", "p50 / floor", "p99 / floor"], rows)
     banner = rounds[rates[0]][0]["portcullis, SBE"]["venue"]
@@ -39,15 +35,12 @@ def generate(bench: Bench, rates: Sequence[int], seconds: float) -> str:
     return f"{table}\n\n{notes}"
 
 
-def measure_own(bench: Bench, rate: int, seconds: float, *, has_floor: bool) -> Round:
+def measure_own(bench: Bench, rate: int, seconds: float) -> Round:
     load = f"--hosts {cluster.MEMBERS} --sessions 1 --mix order-cancel --arrivals poisson --rate {rate}"
     options = [*bench.new_venue("process"), *load.split()]
     sbe = bench.load([*options, "--protocol", "sbe"], seconds=seconds)
-    fix = bench.load([*options, *(["--with-floor", FLOOR_OPTION] if has_floor else [])], seconds=seconds)
-    results = {"portcullis, SBE": sbe, "portcullis, FIX": fix}
-    if has_floor:
-        results[FLOOR] = fix["floor"]
-    return results
+    fix = bench.load([*options, "--with-floor", FLOOR_OPTION], seconds=seconds)
+    return {"portcullis, SBE": sbe, "portcullis, FIX": fix, FLOOR: fix["floor"]}
 
 
 def measure_aeron(bench: Bench, rates: Sequence[int], seconds: float) -> dict[int, Round]:
@@ -72,7 +65,7 @@ def row(name: str, rate: int, rounds: Sequence[Round]) -> list[str]:
         return tables.latencies_us([results[server] for results in rounds], percentile)
 
     saturation = Point(rate, [results[name] for results in rounds]).saturation
-    has_ratio = name != FLOOR and FLOOR in rounds[0]
+    has_ratio = name != FLOOR
     return [
         tables.whole(rate),
         f"{name} ({saturation})" if saturation else name,

@@ -64,7 +64,6 @@ class Rows(Planted):
         super().setUp()
         self.enterContext(patch.object(Bench, "new_venue", return_value=[]))
         self.is_in_memory = self.enterContext(patch.object(quick, "is_in_memory", return_value=False))
-        self.help = self.enterContext(patch.object(quick, "run", return_value=quick.WRITING_FLOOR))
         self.load.return_value = measured()
 
     def titles(self, rounds: int = 1) -> list[str]:
@@ -76,10 +75,6 @@ class Rows(Planted):
         expected = ["realistic flow, 30 s", "floor", "durability `disk`, 10 s", "floor that writes"]
         self.assertEqual(self.titles(), expected)
         self.assertEqual([quick.WRITING_FLOOR in call.args[0] for call in self.load.call_args_list], [False, True])
-
-    def test_the_floor_of_an_earlier_release_is_not_said_to_write(self) -> None:
-        self.help.return_value = ""
-        self.assertEqual(self.titles()[-1], "floor that does not write")
 
     def test_a_directory_in_memory_leaves_out_disk(self) -> None:
         self.is_in_memory.return_value = True

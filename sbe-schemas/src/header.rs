@@ -78,8 +78,8 @@ pub enum DecodeError {
     },
 }
 
-/// The block of a message without groups and var-data. A message that has grown has one for each
-/// of its versions. Only generated code implements this trait.
+/// The block of a message without groups and var-data, with the fields of all its versions. Only
+/// generated code implements this trait.
 pub trait Message:
     FromBytes + IntoBytes + Immutable + KnownLayout + Unaligned + Copy + 'static
 {
@@ -91,6 +91,8 @@ pub trait Message:
     const VERSION: u16;
     /// Length of the written block: `size_of::<Self>()`, plus padding if the schema has any.
     const BLOCK_LENGTH: u16;
+    /// Length of the fields that every version of the message has.
+    const REQUIRED_BYTES: usize = size_of::<Self>();
     /// Bytes on the wire between header and this block: the head of a report. It is not part of
     /// this struct, because it is stored in another form (order-entry.xml).
     const HEAD_LENGTH: u16 = 0;
@@ -104,6 +106,7 @@ pub trait Message:
 
     /// Reads the message at the start of `bytes` (header first). Returns it with the header and the
     /// bytes after the block. If a newer peer sends a longer block, the unknown part is skipped.
+    /// The shorter block of an older peer needs [`Self::decode_owned`].
     ///
     /// # Errors
     /// `Short`, `Schema`, `Template` or `Block`, in this order.
@@ -114,19 +117,27 @@ pub trait Message:
         Ok((base(block)?, header, rest))
     }
 
-    /// Reads the message at the start of `bytes` from a sender of any version. Fields that are not
-    /// in its block are as in [`Self::ZERO`].
+    /// The same as a copy, also from an older peer. Fields that were appended after its version are
+    /// zero.
+    ///
+    /// # Errors
+    /// `Short`, `Schema`, `Template` or `Block`, in this order.
+    #[inline]
+    fn decode_owned(bytes: &[u8]) -> Result<(Self, &MessageHeader, &[u8]), DecodeError> {
+        let (header, rest) = split(bytes, Self::SCHEMA_ID, Self::TEMPLATE_ID)?;
+        let (block, rest) = cut(rest, usize::from(header.block_length.get()))?;
+        Ok((completed(block, Self::REQUIRED_BYTES)?, header, rest))
+    }
+
+    /// Reads the message at the start of `bytes`, however short its block is. Fields that are not
+    /// in the block are as in [`Self::ZERO`].
     ///
     /// # Errors
     /// `Short`, `Schema` or `Template`.
     fn read(bytes: &[u8]) -> Result<Self, DecodeError> {
         let (header, rest) = split(bytes, Self::SCHEMA_ID, Self::TEMPLATE_ID)?;
         let (block, _) = cut(rest, usize::from(header.block_length.get()))?;
-        let mut message = Self::ZERO;
-        for (field, byte) in message.as_mut_bytes().iter_mut().zip(block) {
-            *field = *byte;
-        }
-        Ok(message)
+        completed(block, 0)
     }
 
     /// Writes header and block to the start of `out` and returns their length in bytes. `None`:
@@ -195,7 +206,7 @@ pub(crate) fn cut(bytes: &[u8], length: usize) -> Result<(&[u8], &[u8]), DecodeE
     bytes.split_at_checked(length).ok_or(DecodeError::Short { missing })
 }
 
-/// Reads the fields that every version has, at the start of `block`. Error: `Block`.
+/// Reads the fields at the start of `block` in place. Error: `Block`.
 #[inline]
 pub(crate) fn base<T: FromBytes + Immutable + KnownLayout + Unaligned>(
     block: &[u8],
@@ -208,6 +219,22 @@ pub(crate) fn base<T: FromBytes + Immutable + KnownLayout + Unaligned>(
             Err(DecodeError::Block { seen: block.len() as u16, least: size_of::<T>() as u16 })
         }
     }
+}
+
+/// Copies the fields at the start of `block`, and leaves those zero that it lacks. Error: `Block`.
+#[inline]
+pub(crate) fn completed<T: FromBytes + IntoBytes>(
+    block: &[u8],
+    required_bytes: usize,
+) -> Result<T, DecodeError> {
+    if block.len() < required_bytes {
+        return Err(DecodeError::Block { seen: block.len() as u16, least: required_bytes as u16 });
+    }
+    let mut fields = T::new_zeroed();
+    for (field, byte) in fields.as_mut_bytes().iter_mut().zip(block) {
+        *field = *byte;
+    }
+    Ok(fields)
 }
 
 /// The text of a char array: the bytes before the first NUL, or all of them.

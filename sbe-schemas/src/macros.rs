@@ -301,13 +301,12 @@ macro_rules! sbe_blocks {
 #[macro_export]
 macro_rules! sbe_messages {
     (
-        schema $schema:literal, version $version:literal, groups [$($grouped:ident),*]
-            $(, grown [$($grown:ident of $released:ident),*])?;
+        schema $schema:literal, version $version:literal, groups [$($grouped:ident),*];
         $(
             $(#[$meta:meta])*
             pub struct $name:ident = $id:literal, $bytes:literal $(+ $padding:literal)? bytes
-                $(, version $own:literal)? $(, head $head:literal)? $(, gaps $gaps:tt)?
-                { $($fields:tt)* }
+                $(, required $required:literal)? $(, version $own:literal)?
+                $(, head $head:literal)? $(, gaps $gaps:tt)? { $($fields:tt)* }
         )*
     ) => {
         /// `schemaId` in the headers of these messages.
@@ -315,13 +314,22 @@ macro_rules! sbe_messages {
         /// Version that the encoders write, except for messages that have one of their own.
         pub const VERSION: u16 = $version;
 
-        $crate::sbe_message_structs! {
-            $(
-                $(#[$meta])*
-                pub struct $name = $id, $bytes $(+ $padding)? bytes
-                    $(, version $own)? $(, head $head)? $(, gaps $gaps)? { $($fields)* }
-            )*
-        }
+        $(
+            $crate::sbe_fields! { $(#[$meta])* pub struct $name { $($fields)* } }
+
+            impl $crate::header::Message for $name {
+                const TEMPLATE_ID: u16 = $id;
+                const SCHEMA_ID: u16 = SCHEMA_ID;
+                const VERSION: u16 = [$($own,)? VERSION][0];
+                const BLOCK_LENGTH: u16 = $bytes $(+ $padding)?;
+                const NAME: &'static str = stringify!($name);
+                // This does not compile if the fields are not as long as the schema says.
+                const ZERO: Self = ::zerocopy::transmute!([0_u8; $bytes]);
+                $(const REQUIRED_BYTES: usize = $required;)?
+                $(const HEAD_LENGTH: u16 = $head;)?
+                $(const GAPS: &'static [(usize, usize)] = &$gaps;)?
+            }
+        )*
 
         /// Name of the message with this template id.
         pub fn name(template_id: u16) -> Option<&'static str> {
@@ -340,9 +348,6 @@ macro_rules! sbe_messages {
         pub fn describe(bytes: &[u8], out: &mut dyn ::core::fmt::Write) -> ::core::fmt::Result {
             use $crate::header::{DecodeError, Message, header};
             let written = header(bytes).and_then(|header| match header.template_id.get() {
-                $($($grown::TEMPLATE_ID if header.version.get() >= $grown::VERSION => {
-                    $grown::read(bytes).map(|message| write!(out, "{} {message}", $released::NAME))
-                })*)?
                 $($id => $name::read(bytes)
                     .map(|message| write!(out, "{} {message}", stringify!($name))),)*
                 $($grouped::TEMPLATE_ID => $grouped::view(bytes)
@@ -354,44 +359,14 @@ macro_rules! sbe_messages {
     };
 }
 
-/// Defines the structs of `sbe_messages!`. A call of its own has those of the messages that have
-/// grown, which `sbe_messages!` lists as `grown [PingV2 of Ping, PingV1 of Ping]`.
-#[doc(hidden)]
-#[macro_export]
-macro_rules! sbe_message_structs {
-    ($(
-        $(#[$meta:meta])*
-        pub struct $name:ident = $id:literal, $bytes:literal $(+ $padding:literal)? bytes
-            $(, version $own:literal)? $(, head $head:literal)? $(, gaps $gaps:tt)?
-            { $($fields:tt)* }
-    )*) => {
-        $(
-            $crate::sbe_fields! { $(#[$meta])* pub struct $name { $($fields)* } }
-
-            impl $crate::header::Message for $name {
-                const TEMPLATE_ID: u16 = $id;
-                const SCHEMA_ID: u16 = SCHEMA_ID;
-                const VERSION: u16 = [$($own,)? VERSION][0];
-                const BLOCK_LENGTH: u16 = $bytes $(+ $padding)?;
-                const NAME: &'static str = stringify!($name);
-                // This does not compile if the fields are not as long as the schema says.
-                const ZERO: Self = ::zerocopy::transmute!([0_u8; $bytes]);
-                $(const HEAD_LENGTH: u16 = $head;)?
-                $(const GAPS: &'static [(usize, usize)] = &$gaps;)?
-            }
-        )*
-    };
-}
-
 /// Defines view and encoder of a message with more than one block, or of a group's entries.
-/// `sbe_blocks!` defines the structs of its blocks. The list begins with the block that every
-/// version has, then those of later versions, then groups and var-data. Each part advances the
-/// encoder from one number of written parts to the next. `= 1`: template id, with a version if the
-/// message has a later one than others; entries have none.
+/// `sbe_blocks!` defines the struct of its block. The list has the block, then groups and var-data.
+/// Each part advances the encoder from one number of written parts to the next. `= 1`: template id,
+/// with a version if the message has a later one than others; entries have none. `required`: the
+/// block has grown, and every version has this many bytes.
 ///
 /// ```text
-/// Quote = 1, QuoteView, QuoteEncoder to 3: 48 bytes, gaps [(9, 12)];
-/// v1: QuoteV1 since 1, byte 36, gaps [];
+/// Quote = 1, QuoteView, QuoteEncoder to 3: 48 bytes, required 31, gaps [(9, 12)];
 /// 1 to 2 legs: group { QuoteLegsView, QuoteLegsEncoder to 3, 10 bytes, widths (2, 2) };
 /// 2 to 3 text: data { width 2 }, since 1;
 /// ```
@@ -400,9 +375,7 @@ macro_rules! sbe_message_structs {
 macro_rules! sbe_tail {
     (
         $name:ident $(= $id:literal $(version $own:literal)?)?, $view:ident, $encoder:ident to $end:literal:
-            $bytes:literal bytes, gaps $gaps:tt;
-        $($later:ident: $added:ident since $version:literal,
-            byte $offset:literal, gaps $unused:tt;)*
+            $bytes:literal bytes $(, required $required:literal)?, gaps $gaps:tt;
         $(
             $(#[doc = $doc:literal])*
             $from:literal to $to:literal $part:ident $(=> $wire:ident)?: $kind:ident $terms:tt
@@ -412,12 +385,8 @@ macro_rules! sbe_tail {
         #[doc = concat!("All of a [`", stringify!($name), "`], checked.")]
         #[derive(Clone, Copy, Debug)]
         pub struct $view<'a> {
-            /// The fields that every version has.
-            pub block: &'a $name,
-            $(
-                #[doc = concat!("Added in version ", $version, "; `None` from an older sender.")]
-                pub $later: Option<&'a $added>,
-            )*
+            /// The fixed fields. Those that an older sender lacks are zero.
+            pub block: $crate::sbe_part!(block type 'a, $name $(, $required)?),
             $(
                 #[doc = $crate::sbe_doc!($part $($wire)?; $($doc)*)]
                 $(#[doc = concat!("Added in version ", $since, "; `None` from an older sender.")])?
@@ -430,10 +399,8 @@ macro_rules! sbe_tail {
                 at: &mut $crate::tail::Cursor<'a>,
                 block_length: u16,
             ) -> Result<Self, $crate::header::DecodeError> {
-                let (block, _whole) = at.block(block_length)?;
                 Ok(Self {
-                    block,
-                    $($later: at.extension($version, _whole, $offset),)*
+                    block: $crate::sbe_part!(block take at, block_length $(, $required)?)?,
                     $($part: $crate::sbe_part!(take at, $kind $terms $(, since $since)?)?,)*
                 })
             }
@@ -442,9 +409,6 @@ macro_rules! sbe_tail {
         impl ::core::fmt::Display for $view<'_> {
             fn fmt(&self, f: &mut ::core::fmt::Formatter<'_>) -> ::core::fmt::Result {
                 write!(f, "{}", self.block)?;
-                $(if let Some(added) = self.$later {
-                    write!(f, " {added}")?;
-                })*
                 $(if let Some(value) = $crate::sbe_part!(option self.$part $(, since $since)?) {
                     let name = $crate::sbe_name!($part $($wire)?);
                     write!(f, " {name}={}", $crate::sbe_part!(shown value, $kind))?;
@@ -460,12 +424,8 @@ macro_rules! sbe_tail {
 
         impl<'a> $encoder<'a, 0> {
             /// Writes all fixed fields. Bytes that the schema leaves unused are zero.
-            pub fn block(mut self, block: &$name $(, $later: &$added)*) -> $encoder<'a, 1> {
-                use ::zerocopy::IntoBytes;
-                self.0.block(
-                    $bytes,
-                    &[(0, block.as_bytes(), &$gaps), $(($offset, $later.as_bytes(), &$unused)),*],
-                );
+            pub fn block(mut self, block: &$name) -> $encoder<'a, 1> {
+                self.0.block($bytes, ::zerocopy::IntoBytes::as_bytes(block), &$gaps);
                 $encoder(self.0)
             }
         }
@@ -570,9 +530,14 @@ macro_rules! sbe_shown {
 
 /// The code for a group or var-data of `sbe_tail!`: its `type` in a view, how a cursor can `take`
 /// it, its value as an `option`, how it is `shown`, and the encoder function that can `write` it.
+/// The `block` is read in place, or copied if it has grown.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! sbe_part {
+    (block type $a:lifetime, $name:ident) => { &$a $name };
+    (block type $a:lifetime, $name:ident, $required:literal) => { $name };
+    (block take $at:expr, $length:expr) => { $at.block($length) };
+    (block take $at:expr, $length:expr, $required:literal) => { $at.grown_block($length, $required) };
     (type $a:lifetime, group { $view:ident, $($terms:tt)* }) => {
         $crate::tail::Group<$a, $view<$a>>
     };

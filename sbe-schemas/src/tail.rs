@@ -1,4 +1,4 @@
-//! The parts after a message's first block: fields of later versions, repeating groups, var-data.
+//! The parts after a message's first block: repeating groups and var-data.
 //!
 //! Reading: generated views implement [`Take`] and are read with a [`Cursor`]. It checks the whole
 //! message before it returns the view, so later access cannot fail. Writing: generated encoders
@@ -9,9 +9,9 @@
 use core::fmt;
 use core::marker::PhantomData;
 
-use zerocopy::{FromBytes, Immutable, KnownLayout, Unaligned};
+use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
 
-use crate::header::{DecodeError, base, cut, split};
+use crate::header::{DecodeError, base, completed, cut, split};
 
 /// A view of a message or of a group's entry: its block and its tail, read with a [`Cursor`].
 pub trait Take<'a>: Sized {
@@ -56,27 +56,27 @@ impl<'a> Cursor<'a> {
         Ok(self.bytes(width)?.iter().rev().fold(0, |high, byte| (high << 8) | u32::from(*byte)))
     }
 
-    /// Reads a block. Returns the fields that every version has, and the whole block.
+    /// Reads a block in place.
     ///
     /// # Errors
     /// `Short` or `Block`.
-    pub fn block<T>(&mut self, block_length: u16) -> Result<(&'a T, &'a [u8]), DecodeError>
+    pub fn block<T>(&mut self, block_length: u16) -> Result<&'a T, DecodeError>
     where
         T: FromBytes + Immutable + KnownLayout + Unaligned,
     {
-        let block = self.bytes(usize::from(block_length))?;
-        Ok((base(block)?, block))
+        base(self.bytes(usize::from(block_length))?)
     }
 
-    /// The fields that `version` added at `offset` of `block`; `None` if the sender is older.
-    pub fn extension<T>(&self, version: u16, block: &'a [u8], offset: usize) -> Option<&'a T>
-    where
-        T: FromBytes + Immutable + KnownLayout + Unaligned,
-    {
-        if self.version < version {
-            return None;
-        }
-        T::ref_from_prefix(block.get(offset..)?).ok().map(|(fields, _)| fields)
+    /// Copies a block of which every version has `required_bytes`. Absent fields are zero.
+    ///
+    /// # Errors
+    /// `Short` or `Block`.
+    pub fn grown_block<T: FromBytes + IntoBytes>(
+        &mut self,
+        block_length: u16,
+        required_bytes: usize,
+    ) -> Result<T, DecodeError> {
+        completed(self.bytes(usize::from(block_length))?, required_bytes)
     }
 
     /// Reads a part of the tail that `version` added; `None` if the sender is older.
@@ -170,9 +170,6 @@ impl<'a, E: Take<'a> + fmt::Display> fmt::Display for Group<'a, E> {
     }
 }
 
-/// A part of a block: its offset, its bytes, and the ranges (start, end) of unused ones.
-pub type Part<'p> = (usize, &'p [u8], &'p [(usize, usize)]);
-
 /// The writing position in a message.
 #[derive(Debug)]
 pub struct Writer<'a> {
@@ -221,20 +218,18 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Writes a block of `length` bytes. Bytes outside of all `parts` are zero.
-    pub fn block(&mut self, length: u16, parts: &[Part<'_>]) {
+    /// Writes a block of `length` bytes that begins with `fields`. Its padding and its `gaps`, as
+    /// (start, end), are zero.
+    pub fn block(&mut self, length: u16, fields: &[u8], gaps: &[(usize, usize)]) {
         let Some(block) = self.reserve(usize::from(length)) else { return };
-        for (offset, bytes, gaps) in parts {
-            let Some(place) = block.get_mut(*offset..).and_then(|rest| rest.get_mut(..bytes.len()))
-            else {
-                // The generator places every part inside its block.
-                self.failed = true;
-                return;
-            };
-            place.copy_from_slice(bytes);
-            for (start, end) in *gaps {
-                place.get_mut(*start..*end).unwrap_or_default().fill(0);
-            }
+        let Some(place) = block.get_mut(..fields.len()) else {
+            // The generator places all fields inside their block.
+            self.failed = true;
+            return;
+        };
+        place.copy_from_slice(fields);
+        for (start, end) in gaps {
+            place.get_mut(*start..*end).unwrap_or_default().fill(0);
         }
     }
 

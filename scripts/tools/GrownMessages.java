@@ -32,8 +32,8 @@ final class GrownMessages {
     private static final short SBE_ENCODING = (short) 0xEB50;
 
     public static void main(String[] arguments) throws Exception {
-        checkImage(Path.of(arguments[0], "market-data-LeaseRequest.hex"), 0);
-        checkImage(Path.of(arguments[0], "market-data-LeaseRequestV1.hex"), 1);
+        checkImage(Path.of(arguments[0], "earlier/market-data-LeaseRequest-0.hex"), 0);
+        checkImage(Path.of(arguments[0], "market-data-LeaseRequest.hex"), 1);
         var venue = new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[1]));
         if (HAS_LINES_ONLY) {
             checkLinesOnlyLease(venue);

@@ -12,6 +12,9 @@ use sbe_schemas::order_entry as oe;
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
 pub const RULES_VERSION: u16 = 22;
 
+/// What to do about a peer that knows only rules before [`Rules::OLDEST_SERVED`].
+pub const FIX_FOR_OLD_PEER: &str = "upgrade to 0.7.0 first, or stop all hosts and upgrade them";
+
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rules(u32);
@@ -19,6 +22,8 @@ pub struct Rules(u32);
 impl Rules {
     /// The rules of a log before its first `RulesBegin`.
     pub const FIRST: Self = Self(1);
+    /// A venue serves only under these rules or later ones. Earlier ones only replay.
+    pub const OLDEST_SERVED: Self = Self(21);
     /// The rules of [`RULES_VERSION`].
     pub const NEWEST: Self = Self(RULES_VERSION as u32);
 
@@ -30,6 +35,11 @@ impl Rules {
     /// The version number.
     pub const fn version(self) -> u32 {
         self.0
+    }
+
+    /// Whether a venue may serve under these rules.
+    pub const fn are_served(self) -> bool {
+        self.0 >= Self::OLDEST_SERVED.0
     }
 
     /// Whether only a newer program can apply these rules.

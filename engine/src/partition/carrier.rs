@@ -6,7 +6,7 @@
 //! the greeting. Next: `frame.rs`, `stalls.rs`, `state/partitions/link.rs`, `rules/partitions/`.
 
 use super::frame::{
-    Definitions, ENTRY_BYTES_MAX, Frame, FrameHead, Introduction, VERSION, VERSION_MIN,
+    Definitions, ENTRY_BYTES_MAX, Frame, FrameHead, Introduction, VERSION,
 };
 use super::stalls::{Signal, Stall};
 use super::turn::Inputs;
@@ -15,7 +15,8 @@ use crate::log::command::{CommandBuffer, Commands, append_slot, head};
 use crate::log::packed_reports::append_packed;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
-use crate::state::partitions::incarnation::{Incarnation, rules_of_peer};
+use crate::log::{FIX_FOR_OLD_PEER, Rules};
+use crate::state::partitions::incarnation::Incarnation;
 use crate::state::partitions::link::{Link, Position, StalledLog, first_entries};
 use crate::state::recovery::Causes;
 use sbe_schemas::header::Message;
@@ -62,6 +63,8 @@ pub enum LinkError {
     Outdated,
     /// Another process of that partition is linked.
     Rival,
+    /// The peer has rules under which no venue serves any more.
+    OldRelease,
 }
 
 impl fmt::Display for LinkError {
@@ -78,6 +81,9 @@ impl fmt::Display for LinkError {
             Self::Outdated => {
                 "the peer is an old copy or a former leader of its partition. If its log was \
                  restored or truncated, raise venue.link_epoch"
+            }
+            Self::OldRelease => {
+                return write!(f, "the peer runs a release before 0.7.0; {FIX_FOR_OLD_PEER}");
             }
             Self::Rival => "another process of that partition is linked",
             Self::Definitions => "sessions or instruments differ. See `operate drift`",
@@ -110,7 +116,6 @@ pub struct Carrier {
 }
 
 struct Connection {
-    version: u8,
     /// The sender of the last frame.
     sender: j::LinkPeer,
     is_sender_logged: bool,
@@ -171,10 +176,10 @@ impl Carrier {
         }
     }
 
-    /// Ends the previous connection, and begins a new one in this version of the protocol.
-    pub fn connect(&mut self, now: u64, version: u8) {
+    /// Ends the previous connection, and begins a new one.
+    pub fn connect(&mut self, now: u64) {
         self.close();
-        self.connection = Some(Connection::new(version, now));
+        self.connection = Some(Connection::new(now));
     }
 
     /// Checks whether the sender of a greeting on a second connection may replace the current peer.
@@ -184,10 +189,9 @@ impl Carrier {
     pub fn check_rival(
         &self,
         engine: &Engine,
-        version: u8,
-        greeting: &[u8],
+            greeting: &[u8],
     ) -> Result<(), LinkError> {
-        let greeting = Frame::parse(greeting, version).ok_or(LinkError::Protocol)?;
+        let greeting = Frame::parse(greeting).ok_or(LinkError::Protocol)?;
         let link = check_peer(engine, self.peer, greeting.head)?;
         compare_definitions(engine, greeting.head.definitions)?;
         check_greeting(engine, link, &greeting)?;
@@ -252,7 +256,7 @@ impl Carrier {
         self.connection = Some(Connection {
             sender: before.sender,
             stall: Some(Stall::new(log, deadline)),
-            ..Connection::new(before.version, before.received_ns)
+            ..Connection::new(before.received_ns)
         });
         if before.is_up {
             self.log_stall(Some(log));
@@ -327,7 +331,7 @@ impl Carrier {
         let Some(connection) = &mut self.connection else { return Ok(()) };
 
         // 1. Check the peer and its definitions.
-        let frame = Frame::parse(frame, connection.version).ok_or(LinkError::Protocol)?;
+        let frame = Frame::parse(frame).ok_or(LinkError::Protocol)?;
         let Frame { head: peer_head, entries, .. } = frame;
         let link = check_peer(engine, self.peer, peer_head)?;
         let counts = [peer_head.definitions.sessions, peer_head.definitions.instruments];
@@ -523,15 +527,12 @@ impl Carrier {
         connection.is_recovering = engine.recovery.is_active();
         let own = head_for(engine, link, connection.own.map(|own| own.definitions));
         let own = connection.own.insert(FrameHead {
-            version: connection.version,
             is_suspended: is_suspended.into(),
             ..own
         });
         frame.clear();
         frame.extend_from_slice(own.as_bytes());
-        if own.version > VERSION_MIN {
-            frame.extend_from_slice(Introduction::new(self.own, engine).as_bytes());
-        }
+        frame.extend_from_slice(Introduction::new(self.own, engine).as_bytes());
         frame.extend_from_slice(entries);
         if ends_own_stall && link.stall == Some(StalledLog::Own) {
             // If the link stays down now, partition 1 has stalled too.
@@ -596,9 +597,8 @@ impl Inputs for Carrier {
 }
 
 impl Connection {
-    fn new(version: u8, now: u64) -> Self {
+    fn new(now: u64) -> Self {
         Self {
-            version,
             sender: j::LinkPeer::ZERO,
             is_sender_logged: false,
             catalog: 0,
@@ -639,6 +639,9 @@ fn check_greeting(engine: &Engine, link: &Link, greeting: &Frame<'_>) -> Result<
     if !greeting.entries.is_empty() {
         return Err(LinkError::Protocol);
     }
+    if engine.rules.are_served() && !Rules::new(greeting.sender().rules.get()).are_served() {
+        return Err(LinkError::OldRelease);
+    }
     let position =
         Position { count: greeting.head.received.get(), chain: greeting.head.chain.get() };
     let offset = link.offset_after(position).ok_or(LinkError::SetBack)?;
@@ -648,8 +651,7 @@ fn check_greeting(engine: &Engine, link: &Link, greeting: &Frame<'_>) -> Result<
     let is_current = match (Incarnation::of(&greeting.sender()), Incarnation::of(&link.last_peer)) {
         (_, None) => true,
         (Some(sender), Some(last)) => sender.continues(last),
-        // A cluster can return to a host of the earlier release until its rules have changed.
-        (None, Some(_)) => !rules_of_peer(engine, link.peer).fences_links(),
+        (None, Some(_)) => false,
     };
     if is_current { Ok(offset) } else { Err(LinkError::Outdated) }
 }

@@ -1,4 +1,4 @@
-//! The frames that two partitions exchange (docs/wire/link.md): a head, followed by entries.
+//! The frames that two partitions exchange (docs/wire/link.md): a head, an introduction, and entries.
 
 use crate::log::command::Commands;
 use crate::rules::partitions::is_valid_entry;
@@ -10,9 +10,7 @@ use sbe_schemas::types::BooleanCode;
 use zerocopy::little_endian::{U16, U32, U64};
 use zerocopy::{FromBytes, FromZeros, Immutable, IntoBytes, KnownLayout, Unaligned};
 
-/// The version of the link's protocol that release 0.2.0 speaks.
-pub const VERSION_MIN: u8 = 1;
-/// The newest version. An introduction of the sender follows each head.
+/// The version of the link's protocol.
 pub const VERSION: u8 = 2;
 
 /// Most bytes of entries in a frame. With its head it fits one encrypted record.
@@ -72,7 +70,7 @@ pub(super) struct Introduction {
     timeline: U32,
     rules: U16,
     is_replicated: u8,
-    /// 1: the sender is in recovery. Release 0.3.0 sends 0.
+    /// 1: the sender is in recovery.
     pub(super) is_recovering: u8,
 }
 
@@ -93,21 +91,17 @@ impl Introduction {
 
 pub(super) struct Frame<'a> {
     pub(super) head: &'a FrameHead,
-    /// Zero in version 1.
-    pub(super) introduction: Introduction,
+    pub(super) introduction: &'a Introduction,
     pub(super) entries: &'a [u8],
 }
 
 impl<'a> Frame<'a> {
     /// `None`: the bytes are not a head of this version followed by valid entries.
-    pub(super) fn parse(bytes: &'a [u8], version: u8) -> Option<Self> {
+    pub(super) fn parse(bytes: &'a [u8]) -> Option<Self> {
         let (head, rest) = FrameHead::ref_from_prefix(bytes).ok()?;
-        let (introduction, entries) = match version {
-            VERSION_MIN => (Introduction::new_zeroed(), rest),
-            _ => Introduction::read_from_prefix(rest).ok()?,
-        };
+        let (introduction, entries) = Introduction::ref_from_prefix(rest).ok()?;
         let mut commands = Commands::new(entries);
-        let is_valid = head.version == version
+        let is_valid = head.version == VERSION
             && entries.len() <= ENTRY_BYTES_MAX
             && commands.all(|entry| is_valid_entry(entry, head.sender))
             && commands.rest().is_empty();
@@ -117,7 +111,7 @@ impl<'a> Frame<'a> {
     /// The command that logs its sender.
     pub(super) fn sender(&self) -> LinkPeer {
         let Introduction { log_id, term, process, timeline, rules, is_replicated, .. } =
-            self.introduction;
+            *self.introduction;
         LinkPeer {
             log_id,
             term,

@@ -86,8 +86,8 @@ impl Instrument {
         self.definition.as_ref()
     }
 
-    /// Its assets, price range, tick table, limits and status. `None`: not received yet, or the
-    /// venue runs rules 15 or earlier.
+    /// Its assets, price range, tick table, limits and status. `None`: not received yet, or
+    /// absent from a recording of an early release.
     pub fn description(&self) -> Option<&Description> {
         self.description.get()
     }

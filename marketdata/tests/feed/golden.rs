@@ -262,9 +262,7 @@ fn the_published_dissector_knows_every_message_of_the_schema() {
         buffer.push(&image, day.len() as u64 + 1, 0);
         day.push((0, Line::A, buffer.finish().to_vec()));
         buffer.clear();
-        // The struct of a grown message has the version after the message's name.
-        let message = name.rsplit_once('V').filter(|(_, version)| version.parse::<u16>().is_ok());
-        expected.insert(message.map_or(name, |(message, _)| message).to_string());
+        expected.insert(name.to_string());
     }
     let capture = capture(&day);
     let path = std::env::temp_dir().join(format!("portcullis-{}.pcap", std::process::id()));

@@ -16,7 +16,7 @@ from scripts.rig.programs import Command
 
 from .. import realistic, tables
 from ..bench import Bench, Cores, Result, add_bin, add_data, core_pair, is_in_memory, open_bench, plain_parser, within
-from ..processes import fail, run, timed_progress, warn
+from ..processes import fail, timed_progress, warn
 from . import goals
 from .docs import machine
 
@@ -75,14 +75,8 @@ def choose_loads(bench: Bench) -> list[Load]:
         warn(f"not measured: `disk`, because {bench.scratch.parent} is in memory; give --data a directory on a disk")
         return [flow]
     options = [*bench.new_venue("disk"), "--mix", "order-cancel", "--rate", str(DISK_RATE)]
-    # --bin may name the programs of an earlier release.
-    if WRITING_FLOOR in run([bench.perf, "load", "--help"]):
-        options += [WRITING_FLOOR, bench.scratch]
-        floor_title = "floor that writes"
-    else:
-        warn(f"the floor of `disk` does not write, because {bench.perf} has no {WRITING_FLOOR}")
-        floor_title = "floor that does not write"
-    return [flow, Load("disk", "durability `disk`", floor_title, options, bench.seconds * DISK_TIME_SHARE)]
+    options += [WRITING_FLOOR, bench.scratch]
+    return [flow, Load("disk", "durability `disk`", "floor that writes", options, bench.seconds * DISK_TIME_SHARE)]
 
 
 def report(bench: Bench, cores: Cores | None, out: Path | None) -> None:

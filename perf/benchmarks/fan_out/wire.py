@@ -68,7 +68,6 @@ def control_packet(template: int, body: bytes) -> bytes:
 
 
 def lease_request(token: int, *, lines_only: bool = False) -> bytes:
-    """A venue before 0.7.0 ignores the last field."""
     return control_packet(LEASE_REQUEST, struct.pack("<IIHQ?", 1, 0, LEASE_S, token, lines_only))
 
 

@@ -463,7 +463,7 @@ impl Session {
     }
 }
 
-fn get<M: Message>(message: &[u8]) -> Result<&M, String> {
-    let read = M::decode(message).map(|(message, ..)| message);
+fn get<M: Message>(message: &[u8]) -> Result<M, String> {
+    let read = M::decode_owned(message).map(|(message, ..)| message);
     read.map_err(|error| format!("{} cannot be read: {error:?}", M::NAME))
 }

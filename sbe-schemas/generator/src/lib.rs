@@ -68,7 +68,10 @@ pub fn outputs(room: &Path) -> Result<Vec<(PathBuf, String)>> {
         }
     }
     outputs.extend(published(room)?);
-    outputs.extend(client_messages(room)?);
+    let clients = client_messages(&room.join("schemas/order-entry.xml"))?;
+    let libraries = room.join("../gateway/clients");
+    outputs.push((libraries.join("c/include/portcullis_messages.h"), clients.c_header));
+    outputs.push((libraries.join("python/src/portcullis/messages.py"), clients.python_module));
     outputs.push(request_fields(room)?);
     Ok(outputs)
 }
@@ -97,19 +100,26 @@ fn request_fields(room: &Path) -> Result<(PathBuf, String)> {
 }
 
 /// The typed messages of the C and Python libraries.
-fn client_messages(room: &Path) -> Result<[(PathBuf, String); 2]> {
-    let file = "schemas/order-entry.xml";
-    let schema = schema::read(file, &fs::read_to_string(room.join(file)).context(file)?)?;
-    ensure!(
-        !rust::has_grown_message(&schema),
-        "{file}: a message has grown, which would change a released structure of C and Python; \
-         let `clients/` write a further one, as `rust/versions.rs` does"
-    );
-    let libraries = room.join("../gateway/clients");
-    Ok([
-        (libraries.join("c/include/portcullis_messages.h"), clients::c::header(&schema)?),
-        (libraries.join("python/src/portcullis/messages.py"), clients::python::module(&schema)?),
-    ])
+#[derive(Debug)]
+pub struct ClientMessages {
+    /// The text of `portcullis_messages.h`.
+    pub c_header: String,
+    /// The text of `messages.py`.
+    pub python_module: String,
+}
+
+/// Generates the client libraries' messages from a version of the schema of order entry.
+///
+/// # Errors
+/// The schema cannot be read, or has something that the libraries lack.
+pub fn client_messages(path: &Path) -> Result<ClientMessages> {
+    let file = path.display().to_string();
+    let schema = schema::read(&file, &fs::read_to_string(path).context(file.clone())?)?;
+    clients::check(&schema)?;
+    Ok(ClientMessages {
+        c_header: clients::c::header(&schema)?,
+        python_module: clients::python::module(&schema)?,
+    })
 }
 
 /// Rust modules for `schemas`, given as (file name, XML text): `types` first, then one per schema

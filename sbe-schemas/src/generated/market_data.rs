@@ -7,7 +7,7 @@ use super::macros::*;
 use super::types::*;
 
 sbe_messages! {
-    schema 2, version 0, groups [], grown [LeaseRequestV1 of LeaseRequest];
+    schema 2, version 0, groups [];
 
     /// Sent when defined and again at every start.
     pub struct InstrumentDefinition = 10, 78 bytes {
@@ -389,7 +389,7 @@ sbe_messages! {
     }
 
     /// UDP: send the lines to where this comes from, for a while.
-    pub struct LeaseRequest = 55, 18 bytes {
+    pub struct LeaseRequest = 55, 19 bytes, required 18, version 1 {
         request_id: U32 => requestId,
         /// 0: the one that holds.
         epoch: U32,
@@ -397,6 +397,8 @@ sbe_messages! {
         seconds: U16,
         /// From the last Lease; 0: none yet.
         token: U64,
+        /// 1: send no snapshots. Any other value: send them too.
+        lines_only: u8 => linesOnly,
     }
 
     /// Answer to a LeaseRequest.
@@ -537,21 +539,5 @@ sbe_messages! {
         field_id: U32 => fieldId,
         /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
         total: WideDecimal8 as block,
-    }
-}
-
-sbe_message_structs! {
-    /// [`LeaseRequest`] with the fields of version 1. `read` takes the message of any version, and
-    /// leaves absent fields zero.
-    pub struct LeaseRequestV1 = 55, 19 bytes, version 1 {
-        request_id: U32 => requestId,
-        /// 0: the one that holds.
-        epoch: U32,
-        /// For how long; 0: no more.
-        seconds: U16,
-        /// From the last Lease; 0: none yet.
-        token: U64,
-        /// 1: send no snapshots. Any other value: send them too.
-        lines_only: u8 => linesOnly,
     }
 }

@@ -505,7 +505,7 @@ sbe_messages! {
     }
 
     /// The state of an order: 150=I.
-    pub struct ExecutionReportStatus = 45, 174 bytes, version 2, head 33 {
+    pub struct ExecutionReportStatus = 45, 174 bytes, required 149, version 2, head 33 {
         order_id: U64 => orderId,
         /// ClOrdID (11), NUL padded.
         cl_ord_id: [u8; 36] as text => clOrdId,
@@ -655,7 +655,7 @@ sbe_messages! {
     }
 
     /// One answer to an InstrumentListRequest.
-    pub struct InstrumentInfo = 52, 161 bytes, version 9, head 33 {
+    pub struct InstrumentInfo = 52, 161 bytes, required 62, version 9, head 33 {
         request_id: U64 => requestId,
         /// 0: there is none such.
         instrument: U32,
@@ -810,7 +810,7 @@ sbe_messages! {
 
     /// One answer to an AccountRequest for positions: an instrument in which the account has a
     /// position or open orders.
-    pub struct PositionReport = 56, 138 bytes, version 8, head 33 {
+    pub struct PositionReport = 56, 138 bytes, required 90, version 8, head 33 {
         /// ClOrdID (11), NUL padded.
         request_id: [u8; 36] as text => requestId,
         /// Account (1), NUL padded.
@@ -838,7 +838,7 @@ sbe_messages! {
     }
 
     /// One answer to an AccountRequest for balances: an asset that the account has.
-    pub struct BalanceReport = 57, 151 bytes, version 9, head 33 {
+    pub struct BalanceReport = 57, 151 bytes, required 94, version 9, head 33 {
         /// ClOrdID (11), NUL padded.
         request_id: [u8; 36] as text => requestId,
         /// Account (1), NUL padded.

@@ -103,10 +103,7 @@ def main():
         root = ElementTree.parse(HERE / f"../../schemas/{schema}.xml").getroot()
         types = {node.get("name"): node for group in root.iter("types") for node in group}
         for message in root.iter("{http://fixprotocol.io/2016/sbe}message"):
-            # Order entry has had one struct for each message until version 9.
-            newest = max(int(field.get("sinceVersion", 0)) for field in [message, *message])
-            has_grown = newest > max(int(message.get("sinceVersion", 0)), 9 if schema == "order-entry" else 0)
-            file = HERE / f"{schema}-{message.get('name')}{f'V{newest}' if has_grown else ''}.hex"
+            file = HERE / f"{schema}-{message.get('name')}.hex"
             if file.exists():
                 continue  # Published: programs were written against it.
             values, block, pairs = Values(), b"", []

@@ -1,7 +1,7 @@
 //! The published messages, byte for byte and in both directions, and what happens to broken ones.
 //!
 //! `golden/*.hex` holds one image per message, written by `golden/make.py`, which shares nothing
-//! with the generator. Images never change; a new message adds one, and one that grows another.
+//! with the generator. Images never change; that of a message that grows moves to `earlier/`.
 //! Groups, var-data and later versions are in `tail.rs`.
 
 use std::fmt::Write;
@@ -74,14 +74,9 @@ fn every_message() -> Vec<Known> {
         grouped!("order-entry" order_entry NewOrderList NewOrderListEncoder: orders),
     ];
     messages.extend(every_block());
-    messages.extend(every_grown_message());
     messages
 }
 
-/// The further structs of messages that have grown.
-fn every_grown_message() -> Vec<Known> {
-    all! { "market-data" market_data: LeaseRequestV1; }
-}
 
 fn every_block() -> Vec<Known> {
     all! {
@@ -148,7 +143,7 @@ fn every_message_has_a_golden_image_and_every_image_a_message() {
     let messages = every_message();
     let named = [journal::name, order_entry::name, market_data::name];
     let named = named.map(|name| (0..=u16::MAX).filter(|id| name(*id).is_some()).count());
-    assert_eq!(messages.len(), named.iter().sum::<usize>() + every_grown_message().len());
+    assert_eq!(messages.len(), named.iter().sum::<usize>());
     let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
     let images = fs::read_dir(golden).unwrap().filter(|entry| {
         entry.as_ref().unwrap().path().extension().is_some_and(|extension| extension == "hex")
@@ -172,8 +167,11 @@ fn an_image_of_an_earlier_version_says_the_same() {
     let earlier = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden/earlier");
     for image in fs::read_dir(earlier).unwrap() {
         let file = image.unwrap().file_name().into_string().unwrap();
-        let describe: Describe =
-            if file.starts_with("journal") { journal::describe } else { order_entry::describe };
+        let describe: Describe = match file.split('-').next() {
+            Some("journal") => journal::describe,
+            Some("market") => market_data::describe,
+            _ => order_entry::describe,
+        };
         let (description, bytes) = golden(&format!("earlier/{file}"));
         let now = described(describe, &bytes);
         assert!(now.starts_with(&format!("{description} ")), "{now}");

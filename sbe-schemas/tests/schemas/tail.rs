@@ -10,8 +10,7 @@ use crate::test_schema::{v0, v1};
 use proptest::prelude::*;
 use sbe_schemas::header::{DecodeError, Message};
 use v1::quotes::{
-    Basket, BasketEncoder, BasketParts, Ping, PingV1, Quote, QuoteEncoder, QuoteLegs,
-    QuoteLegsFills, QuoteLegsV1, QuoteV1, QuoteView,
+    Basket, BasketEncoder, BasketParts, Ping, Quote, QuoteEncoder, QuoteLegs, QuoteLegsFills, QuoteView,
 };
 use v1::types::{
     Cents, CentsNull, Clock, Delta, Flags, Kind, KindCode, Level, Origin, Region, Side,
@@ -32,6 +31,10 @@ fn quote() -> Quote {
             region: Region::West.into(),
             clock: Clock::new(9),
         },
+        gap_2: [0xEE; 5],
+        level: Level::new(Some(5)),
+        gap_3: [0xEE; 2],
+        flags: Flags::HIDDEN,
     }
 }
 
@@ -49,13 +52,12 @@ fn fill(qty: u32) -> QuoteLegsFills {
 }
 
 fn write_new(out: &mut [u8], legs: &[Leg]) -> Option<usize> {
-    let later = QuoteV1 { level: Level::new(Some(5)), gap_1: [0xEE; 2], flags: Flags::HIDDEN };
     QuoteEncoder::new(out)
-        .block(&quote(), &later)
+        .block(&quote())
         .legs(legs, |entry, (symbol, fills, note)| {
-            let limit = QuoteLegsV1 { limit: Cents::new(199) };
+            let limit = Cents::new(199);
             entry
-                .block(&QuoteLegs { symbol: **symbol, ratio: Delta::new(None) }, &limit)
+                .block(&QuoteLegs { symbol: **symbol, ratio: Delta::new(None), limit })
                 .fills(*fills, |entry, (qty, memo)| entry.block(&fill(*qty)).memo(memo))
                 .note(note)
         })
@@ -141,11 +143,9 @@ fn a_reader_of_the_same_version_sees_everything() {
     let bytes = new_bytes();
     let view = Quote::view(&bytes).unwrap();
     let origin = Origin { gap_1: [0; 2], ..quote().origin };
-    assert_eq!(*view.block, Quote { gap_1: [0; 3], origin, ..quote() });
-    let later = view.v1.unwrap();
-    assert_eq!((later.level.get(), later.flags), (Some(5), Flags::HIDDEN));
+    assert_eq!(view.block, Quote { gap_1: [0; 3], origin, gap_2: [0; 5], gap_3: [0; 2], ..quote() });
     assert_eq!(view.legs.len(), 3);
-    assert!(view.legs.iter().all(|leg| leg.v1.is_some_and(|later| later.limit.get() == 199)));
+    assert!(view.legs.iter().all(|leg| leg.block.limit.get() == 199));
     assert!(view.legs.iter().all(|leg| leg.block.ratio.get().is_none()));
     assert_eq!(legs(&view), expected_legs());
     assert_eq!((view.text, view.trail), (&b"text"[..], Some(&b"\x01\x02"[..])));
@@ -166,12 +166,13 @@ fn an_old_reader_skips_what_a_new_writer_added() {
 }
 
 #[test]
-fn a_new_reader_sees_that_an_old_writer_has_not_what_was_added() {
+fn a_new_reader_has_zeros_for_the_fields_that_an_old_writer_lacks() {
     let bytes = old_bytes();
     let view = Quote::view(&bytes).unwrap();
     assert_eq!(view.block.price.get(), None);
-    assert!(view.v1.is_none() && view.trail.is_none());
-    assert!(view.legs.iter().all(|leg| leg.v1.is_none()));
+    assert_eq!((view.block.level.get(), view.block.flags), (Some(0), Flags::EMPTY));
+    assert!(view.trail.is_none());
+    assert!(view.legs.iter().all(|leg| leg.block.limit.get() == 0));
     assert_eq!(legs(&view), expected_legs());
     assert_eq!(view.text, b"text");
 }
@@ -190,12 +191,12 @@ fn an_old_block_that_ends_with_its_last_field_is_enough() {
 }
 
 #[test]
-fn a_new_version_with_a_block_too_short_for_an_addition_has_it_not() {
+fn a_block_that_ends_between_appended_fields_has_the_earlier_ones() {
     let mut bytes = new_bytes();
-    bytes.drain(8 + 43..8 + 48);
-    bytes[0] = 43;
+    bytes.drain(8 + 40..8 + 48);
+    bytes[0] = 40;
     let view = Quote::view(&bytes).unwrap();
-    assert!(view.v1.is_none());
+    assert_eq!((view.block.level.get(), view.block.flags), (Some(5), Flags::EMPTY));
     assert_eq!(legs(&view), expected_legs());
 }
 
@@ -228,6 +229,8 @@ fn a_group_added_later_is_absent_from_an_older_message_and_skipped_by_an_older_r
 
 #[test]
 fn a_plain_message_writes_its_gaps_and_padding_as_zero() {
+    use v0::quotes::Ping;
+    use v0::types::Flags;
     let ping = Ping {
         gap_1: [0xEE; 2],
         at: 5.into(),
@@ -248,26 +251,21 @@ fn a_plain_message_writes_its_gaps_and_padding_as_zero() {
 }
 
 #[test]
-fn a_message_that_has_grown_keeps_its_struct_and_is_read_by_both_versions() {
+fn a_message_that_has_grown_is_read_by_both_versions() {
     let released = v0::quotes::Ping { at: 5.into(), ..Message::ZERO };
-    let short = written(|out| released.encode(out));
-    assert_eq!(written(|out| Ping { at: 5.into(), ..Ping::ZERO }.encode(out)), short);
-    assert_eq!(PingV1::read(&short), Ok(PingV1 { at: 5.into(), ..PingV1::ZERO }));
+    let mut short = written(|out| released.encode(out));
+    let read = |bytes: &[u8]| Ping::decode_owned(bytes).map(|(ping, ..)| ping);
+    assert_eq!(read(&short), Ok(Ping { at: 5.into(), ..Ping::ZERO }));
+    short[0] = 11;
+    assert_eq!(read(&short), Err(DecodeError::Block { seen: 11, least: 12 }));
 
-    let grown = PingV1 { at: 5.into(), hops: 9.into(), ..PingV1::ZERO };
+    let grown = Ping { at: 5.into(), hops: 9.into(), ..Ping::ZERO };
     let long = written(|out| grown.encode(out));
     assert_eq!(long[..8], [20, 0, 3, 0, 77, 0, 1, 0]);
     assert_eq!(long[24..], [9, 0, 0, 0]);
-    assert_eq!(PingV1::read(&long), Ok(grown));
-    let (read, _, rest) = v0::quotes::Ping::decode(&long).unwrap();
-    assert_eq!((*read, rest), (released, &[][..]));
-
-    for (bytes, has_hops) in [(short, false), (long, true)] {
-        let mut text = String::new();
-        v1::quotes::describe(&bytes, &mut text).unwrap();
-        assert!(text.starts_with("Ping at=5 "), "{text}");
-        assert_eq!(text.ends_with(" hops=9"), has_hops, "{text}");
-    }
+    assert_eq!(read(&long), Ok(grown));
+    let (old, _, rest) = v0::quotes::Ping::decode(&long).unwrap();
+    assert_eq!((*old, rest), (released, &[][..]));
 }
 
 #[test]
@@ -309,10 +307,10 @@ fn a_group_or_data_longer_than_its_length_can_say_is_none() {
     let write = |fills: usize, memo: usize| {
         let memo = vec![b'm'; memo];
         QuoteEncoder::new(&mut vec![0; 100_000])
-            .block(&Quote::ZERO, &QuoteV1::ZERO)
+            .block(&Quote::ZERO)
             .legs([()], |entry, ()| {
                 entry
-                    .block(&QuoteLegs::ZERO, &QuoteLegsV1::ZERO)
+                    .block(&QuoteLegs::ZERO)
                     .fills(0..fills, |entry, _| entry.block(&fill(1)).memo(&memo))
                     .note(b"")
             })

@@ -118,14 +118,8 @@ def start() -> None:
 
 def founding_options(founding: str) -> str:
     """The options of host a, for its first start only."""
-    options = ["--first-host"]
-    if founding == "from-copy":
-        known = run("portcullis", "serve", "--help")
-        # Up to release 0.7.0, --restored does not halt. Hosts b and c get the halt with the log.
-        options += [option for option in ("--restored", "--halted") if option in known]
-        if "--restored" not in options:
-            print("warning: this release lacks --restored, and may repeat the ids of lost trades", file=sys.stderr)
-    return " ".join(options)
+    # In release 0.7.0, --restored does not halt. Hosts b and c get the halt with the log.
+    return "--first-host --restored --halted" if founding == "from-copy" else "--first-host"
 
 
 def has_joined(needs_vote: bool) -> bool:

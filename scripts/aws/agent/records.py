@@ -8,7 +8,7 @@ from typing import Any
 
 from .configuration import LOG_PORT, Table, to_toml
 from .release import Release
-from .system import Failure, check_running, download, require, retry, run, secret, settings, wait, write, write_unit
+from .system import check_running, download, require, retry, run, secret, settings, wait, write, write_unit
 
 UNIT = "portcullis-records"
 CREDENTIALS = f"file:/run/credentials/{UNIT}.service"
@@ -50,24 +50,13 @@ def install(release: Release) -> None:
     write("/etc/portcullis/keys/database", address(f":{secret(known['DATABASE_LOGIN'])}"), 0o600)
     if known["KAFKA_LOGIN"]:
         write("/etc/portcullis/keys/kafka", json.loads(secret(known["KAFKA_LOGIN"]))["password"], 0o600)
-    shared_topics = wants_shared_topics(known) and accepts_shared_topics()
-    write("/etc/portcullis/records.toml", to_toml(configuration(known, shared_topics)))
+    write("/etc/portcullis/records.toml", to_toml(configuration(known, wants_shared_topics(known))))
 
 
 def wants_shared_topics(known: dict[str, str]) -> bool:
     if not known["KAFKA"]:
         return False
     return (known.get("SHARED_TOPICS") or download(INHERITED_SHARED_TOPICS).strip()) == "yes"
-
-
-def accepts_shared_topics() -> bool:
-    """Whether the installed recorder knows that key. Release 0.2.0 does not start with it."""
-    try:
-        # This file is incomplete, so every release rejects it before it connects to anything.
-        run("portcullis-records", "status", "/dev/stdin", stdin="[[store]]\nshared_topics = true\n")
-    except Failure as failure:
-        return "unknown field `shared_topics`" not in str(failure)
-    return True
 
 
 def configuration(known: dict[str, str], shared_topics: bool = False) -> Table:
@@ -145,14 +134,7 @@ def recorded(trade_id: int, symbol: str, partition: int = 1) -> dict[str, Any]:
     return {"hasTrade": rows.split() == [symbol], "stores": stores, "sharedTopics": shares_topics(stores, partition)}
 
 
-def has_shared_topics(recorder: Table) -> bool:
-    return any(store.get("shared_topics") for store in recorder["store"])
-
-
 def shares_topics(stores: list[dict[str, Any]], partition: int) -> bool:
-    """Whether a further partition is known to write to the venue's topics."""
-    name = f"kafka-p{partition}"
-    for store in stores:
-        if store["store"] == name and "problems" in store:  # Release 0.3.0 has no list.
-            return all(problem["subject"] != f"{name}: topics" for problem in store["problems"])
-    return has_shared_topics(installed_configuration())
+    """False if the recorder reports that a further partition writes only to its own topics."""
+    subject = f"kafka-p{partition}: topics"
+    return all(problem["subject"] != subject for store in stores for problem in store["problems"])

@@ -44,19 +44,14 @@ def prepare(place: Place) -> None:
 
 
 def install_feed_routes() -> None:
-    """Makes every boot add the routes, if the installed package can: version 0.4.0 lacks the option."""
-    if "--feed-routes" not in run(TUNE_HOST, "--help"):
-        FEED_ROUTES.unlink(missing_ok=True)
-        return
+    """Makes every boot add the routes."""
     command = f"{TUNE_HOST} --apply --feed-routes /etc/portcullis/venue.toml"
-    # With "-", the unit still starts after an older agent has installed an older package and left this file.
+    # With "-", a route that cannot be added does not fail the unit, which has tuned the host.
     write(FEED_ROUTES, f"[Service]\nExecStart=-{command}\nExecReload={command}\n")
 
 
 def add_feed_routes() -> None:
     """For an upgrade, during which the unit stays active. Restarting it would undo all tuning for a moment."""
-    if not FEED_ROUTES.exists():
-        return
     try:
         run("systemctl", "reload", "portcullis-tune-host")
     except Failure:

@@ -5,7 +5,7 @@ import json
 from agent.partitions import copy_key, founding_key, prefix
 from agent.system import Failure
 
-from . import earlier, link_epoch, parameters, partitions, release, stacks, venue_file
+from . import link_epoch, parameters, partitions, release, stacks, venue_file
 from .cli import Aws, AwsFailure, say
 from .hosts import NAMES, OPERATE, Cluster, package, release_of
 from .parameters import Parameters
@@ -69,7 +69,7 @@ def deploy_partition(aws: Aws, number: int, values: Parameters, before: Stack | 
         must_be_whole = not (problems := Cluster(aws, number).survey())
         for problem in problems.values():
             say(f"warning: {problem}")
-        stack = update(aws, number, values, before)
+        stack = update(aws, number, values)
     else:
         must_be_whole = True
         aws.write_object(founding_key(number), json.dumps(beginning))
@@ -80,9 +80,9 @@ def deploy_partition(aws: Aws, number: int, values: Parameters, before: Stack | 
     return stack
 
 
-def update(aws: Aws, number: int, values: Parameters, before: Stack) -> Stack:
+def update(aws: Aws, number: int, values: Parameters) -> Stack:
     forbid_founding(aws, number)
-    return stacks.apply(aws, stacks.of_partition(number), earlier.core(aws, before) | values)
+    return stacks.apply(aws, stacks.of_partition(number), values)
 
 
 def forbid_founding(aws: Aws, number: int) -> None:

@@ -1,88 +1,69 @@
-"""What must happen before today's templates can update a stack that earlier ones have created."""
+"""Refuses a deployment from before release 0.7.0. Only the `deploy` of that release can migrate one.
 
-import contextlib
-import tempfile
-import tomllib
-from collections.abc import Iterator
-from pathlib import Path
+Changes nothing. Stored data of every release continues, so volumes, archives and topics are not checked.
+"""
 
-from agent.records import INHERITED_SHARED_TOPICS, has_shared_topics
+import json
+import re
+from typing import Any
+
+from agent.records import INHERITED_SHARED_TOPICS
 from agent.system import Failure
 
-from . import partitions, stacks
-from .cli import Aws, AwsFailure, say
-from .hosts import NAMES, of_group
+from . import stacks
+from .cli import Aws
 from .stacks import Stack
 
-
-def core(aws: Aws, stack: Stack) -> dict[str, str]:
-    """That stack attaches the volumes itself, and would detach them from the running hosts. Returns their sizes."""
-    if "DiskOfA" in stack.parameters:
-        return {}
-    if "ZoneA" not in stacks.required(aws, "network").outputs:
-        stacks.apply(aws, "network", {"Venue": aws.venue})
-    text = aws.json("cloudformation", "get-template", "--stack-name", f"{aws.venue}-core")["TemplateBody"]
-    attachment = "    Type: AWS::EC2::VolumeAttachment\n"
-    # A change of the policy alone may count as no change.
-    retained = attachment + "    DeletionPolicy: Retain\n    Metadata: { Retained: true }\n"
-    if text.count(attachment) != len(NAMES):
-        raise Failure("the template of core has been edited\n  fix: give its volume attachments DeletionPolicy: Retain")
-    with tempfile.TemporaryDirectory() as work:
-        file = Path(work, "core.yaml")
-        file.write_text(text.replace(retained, attachment).replace(attachment, retained))
-        stacks.apply(aws, "core", {"Venue": aws.venue}, file)
-    return {f"DiskOf{name.upper()}": stack.parameters["Size"] for name in NAMES}
+OLDEST_RELEASE = "0.7.0"
+FIX = f"run the upgrade with release {OLDEST_RELEASE}'s `deploy` first"
+REQUIRED_PARAMETERS = {
+    "core": {"DiskOfA", "ProxyProtocol"},  # Without DiskOfA, an update would detach the volumes from running hosts.
+    "web": {"Sessions", "History"},  # Without Sessions, the old services hold the sessions that the new one needs.
+    "edge": {"Venue"},  # Without it, the stack does not send the header that web demands.
+    "stream": {"StartingPosition"},  # Without it, an update would replace the pipes.
+}
+"""A stack has these once release 0.7.0 has created or updated it."""
 
 
-def keep_shared_topics(aws: Aws) -> None:
-    """The agent of 0.3.0 always set `shared_topics`, and that of 0.2.0 never. Today's continues what it finds here."""
-    if not aws.has_object(INHERITED_SHARED_TOPICS):
-        aws.write_object(INHERITED_SHARED_TOPICS, "yes" if recorder_shares_topics(aws) else "no")
+def check_deployment(aws: Aws) -> None:
+    """Runs before a command's first change. Does not wait for a stack that is busy."""
+    found = {name: stacks.describe(aws, name) for name in [*REQUIRED_PARAMETERS, "records"]}
+    created = {name: stack for name, stack in found.items() if stack and stack.status not in stacks.NEVER_CREATED}
+    for name, stack in created.items():
+        check_stack(name, stack)
+    if "core" in created:
+        check_release("the published package is", json.loads(aws.read_object("release.json") or "{}"))
+    # Release 0.7.0 has noted in this object whether the recorder of such a stack writes to the venue's topics.
+    if "records" in created and "SharedTopics" not in created["records"].parameters:
+        if not aws.has_object(INHERITED_SHARED_TOPICS):
+            raise stack_refusal("records")
 
 
-def recorder_shares_topics(aws: Aws) -> bool:
-    stack = stacks.existing(aws, "records")
-    if not stack or not stack.parameters.get("Kafka"):
-        return False
-    if stack.parameters.get("HostsOf2", partitions.NO_HOSTS) == partitions.NO_HOSTS:
-        return False  # A partition that is added later has no topics of its own.
-    try:
-        text = of_group(aws, "records", "Recorder").run(["cat", "/etc/portcullis/records.toml"])
-        return has_shared_topics(tomllib.loads(text))
-    except AwsFailure:
-        raise
-    except Failure as failure:
-        # A lost recorder must not block a repair. This lifecycle rule came with release 0.3.0.
-        template = aws.json("cloudformation", "get-template", "--stack-name", f"{aws.venue}-records")["TemplateBody"]
-        is_shared = "Id: log-partition-2" in template
-        say(f"warning: {failure}\n  By the release of its stack, shared_topics is {'on' if is_shared else 'off'}.")
-        say("  `deploy records SharedTopics=…` changes that")
-        return is_shared
+def check_stack(name: str, stack: Stack) -> None:
+    if not REQUIRED_PARAMETERS.get(name, set()) <= stack.parameters.keys():
+        raise stack_refusal(name)
 
 
-def check_edge(edge: Stack) -> None:
-    if "Venue" not in edge.parameters:
-        raise Failure("the edge stack does not send the header that web demands\n  fix: deploy edge first")
+def stack_refusal(name: str) -> Failure:
+    fix = f"{FIX}, and deploy each stack with it"
+    return Failure(f"the stack {name} is from before release {OLDEST_RELEASE}\n  fix: {fix}")
 
 
-@contextlib.contextmanager
-def web(aws: Aws, stack: Stack | None) -> Iterator[None]:
-    """That stack has two services with fixed sessions, which the new service needs before they are deleted."""
-    if not stack or "Sessions" in stack.parameters:
-        yield
-        return
-    cluster = stacks.resource(aws, "web", "Cluster")
-    services = [stacks.resource(aws, "web", name) for name in ("First", "Second")]
+def check_release(subject: str, manifest: dict[str, Any]) -> None:
+    """An empty manifest passes: an interrupted `deploy files` or upgrade leaves one."""
+    if manifest and is_unsupported(manifest["version"]):
+        raise Failure(f"{subject} version {manifest['version']}\n  fix: {FIX}")
 
-    def scale(count: str) -> None:
-        for service in services:
-            aws.text("ecs", "update-service", "--cluster", cluster, "--service", service, "--desired-count", count)
 
-    say("web: orders over HTTP pause until the new containers are ready")
-    try:
-        scale("0")
-        yield
-    except Failure:
-        if "Sessions" not in stacks.required(aws, "web").parameters:
-            scale("1")
-        raise
+def check_package(subject: str, version: str) -> None:
+    """The agent gives a package the options and keys of release 0.7.0."""
+    if is_unsupported(version):
+        raise Failure(f"{subject} is version {version}\n  fix: publish a package of release {OLDEST_RELEASE} or later")
+
+
+def is_unsupported(version: str) -> bool:
+    return major_and_minor(version) < major_and_minor(OLDEST_RELEASE)
+
+
+def major_and_minor(version: str) -> list[int]:
+    return [int(number) for number in re.findall(r"\d+", version)[:2]]

@@ -8,7 +8,7 @@ from typing import Any
 from agent.partitions import PARTITIONS_MAX, prefix
 from agent.system import START_TIMEOUT_S, Failure
 
-from . import stacks
+from . import earlier, stacks
 from .cli import POLL_S, Aws, AwsFailure, say
 
 NAMES = ("a", "b", "c")
@@ -79,7 +79,7 @@ def release_of(host: Host) -> dict[str, Any]:
         raise
     except Failure as failure:
         fix = f"deploy replace {host.name}" if host.name in EVERY_NAME else "deploy its stack"
-        raise Failure(f"{failure}\n  fix: if the host is lost, or was created by earlier templates: {fix}") from failure
+        raise Failure(f"{failure}\n  fix: if the host is lost: {fix}. If it has no agent: {earlier.FIX}") from failure
 
 
 def install(host: Host) -> None:

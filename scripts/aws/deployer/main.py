@@ -30,7 +30,7 @@ from pathlib import Path
 
 from agent.system import Failure
 
-from . import bench, cli, declarations, partitions, provision, release, rolling, standby, trial
+from . import bench, cli, declarations, earlier, partitions, provision, release, rolling, standby, trial
 from .cli import REGION, Aws, say
 from .hosts import EVERY_NAME
 from .stacks import FOLDER, LABS, Stack
@@ -47,6 +47,8 @@ FORMS = {
     "delete": f"{'|'.join(STACKS)} VENUE",
 }
 HELP = {"-h", "--help"}
+FOR_ANY_RELEASE = {"delete", *LABS}
+"""The commands that also work beside a deployment that `earlier.py` refuses."""
 
 
 class Usage(Exception):
@@ -67,6 +69,8 @@ def main(words: list[str], aws: Aws | None = None) -> int:
     try:
         command = parse(words)
         aws = aws or from_environment()
+        if words[0] not in FOR_ANY_RELEASE:
+            earlier.check_deployment(aws)
         result = command(aws)
         if isinstance(result, Stack):
             for number, stack in partitions.every(aws, result).items():

@@ -16,8 +16,6 @@ Parameters = dict[str, str]
 DEBIAN = "/aws/service/debian/release/12/latest/"
 FINAL = {"core": ["Zones", "Xdp"], "network": ["Range", "ZoneIds"], "stream": ["StartingPosition"]}
 """A change would move or replace all hosts at once, or create a second pipe with the consumer group of the first."""
-EARLIER = {"stream": {"StartingPosition": "LATEST"}}
-"""What a stack has that was created before the parameter existed, where that is not today's default."""
 BY_REPLACE = [f"{kind}Of{name.upper()}" for kind in ("Version", "Disk", "Volume") for name in NAMES]
 FURTHER_VOLUME = re.compile(r"VolumeOf(\d)([ABC])")
 """`VolumeOf2A` of `deploy core` is `VolumeOfA` of the stack `core-2`."""
@@ -41,7 +39,7 @@ def validate(name: str, given: Parameters, stack: Stack | None) -> Parameters:
         if OF_PARTITIONS.fullmatch(key):
             raise Failure(f"deploy sets {key}\n  fix: leave it out; `deploy core Partitions=…` adds partitions")
     before = {key: one["Default"] for key, one in known.items() if "Default" in one}
-    before |= EARLIER.get(name, {}) | stack.parameters if stack else {}
+    before |= stack.parameters if stack else {}
     if missing := [key for key in known if key not in before | given and key not in ("Files", "Venue")]:
         lines = [f"{name} needs {', '.join(missing)}", *(f"{key}: {known[key]['Description']}" for key in missing)]
         fix = "standby REGION, in the first region" if name == "second-region" else f"{name} {'=… '.join(missing)}=…"
@@ -85,8 +83,6 @@ def complete(aws: Aws, name: str, given: Parameters, stack: Stack | None) -> Par
         check_lock(aws, values, stack)
     if name == "core":
         derived |= for_core(given, values, stack)
-    elif name == "stream":
-        derived["StartingPosition"] = values["StartingPosition"]
     elif name == "feed":
         derived |= for_feed(aws, values)
     elif name == "records":
@@ -212,7 +208,7 @@ def for_web(aws: Aws, values: Parameters, stack: Stack | None) -> Parameters:
     derived = {"SpareSessions": yes_no(sessions >= 2 * most)}
     if key := secrets.get(aws, f"keys/{release.SECRETS_KEY}"):
         derived["SecretsKey"] = key.arn
-    if not stack or "History" not in stack.parameters:
+    if not stack:
         records = stacks.existing(aws, "records")
         derived["History"] = yes_no(records and "ReaderLogin" in records.outputs)
     if values["Edge"] == "yes":

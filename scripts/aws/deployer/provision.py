@@ -39,7 +39,7 @@ def deploy(aws: Aws, name: str, given: Parameters, *, has_preflight: bool = True
     # With its own copy, the second region does not depend on us-east-1.
     if (name == "edge" or "EdgeAddresses" in values) and not secrets.get(aws, "origin"):
         if name == "web" and (edge := stacks.existing(aws.at("us-east-1"), "edge")):
-            earlier.check_edge(edge)
+            earlier.check_stack("edge", edge)
         elif name == "web":
             say("warning: with Edge=yes, no client reaches the web gateway until you deploy edge in us-east-1")
         secrets.put(aws, "origin", secrets.generated(aws.at("us-east-1"), "origin").value)
@@ -47,9 +47,6 @@ def deploy(aws: Aws, name: str, given: Parameters, *, has_preflight: bool = True
         release.upload_programs(aws)
     if name == "core":
         stack = core.deploy(aws, values, before)
-    elif name == "web":
-        with earlier.web(aws, before):
-            stack = stacks.apply(aws, name, values)
     else:
         stack = stacks.apply(aws, name, values)
     for one in stacks_of(name, stack):

@@ -17,6 +17,7 @@ from typing import Any
 
 from agent.configuration import SECRET, Place, Table, secret_fields, to_toml
 from agent.partitions import count, for_host
+from agent.records import INHERITED_SHARED_TOPICS
 from agent.system import Failure, run, write
 
 from . import earlier, partitions, secrets, stacks, venue_file
@@ -71,6 +72,7 @@ def check_partitions(aws: Aws, number: int) -> None:
 
 def published(aws: Aws) -> dict[str, Any]:
     if manifest := json.loads(aws.read_object("release.json") or "{}"):
+        earlier.check_package("the published package", manifest["version"])
         return dict(manifest)
     raise Failure(f"{aws.bucket} has no complete release\n  fix: deploy files VENUE.toml, in {aws.region}")
 
@@ -109,8 +111,8 @@ def create_bucket(aws: Aws) -> None:
 
 def upload_programs(aws: Aws, folder: str = "hosts") -> None:
     """What hosts and containers run. They must match the templates, so each stack that needs them uploads them."""
-    if folder == "hosts":
-        earlier.keep_shared_topics(aws)
+    if folder == "hosts" and not aws.has_object(INHERITED_SHARED_TOPICS):
+        aws.write_object(INHERITED_SHARED_TOPICS, "no")  # A new deployment inherits nothing.
     places = [f"{programs().name}/hosts", f"s3://{aws.bucket}/{folder}"]
     aws.text("s3", "cp", "--only-show-errors", "--recursive", *places)
 
@@ -146,6 +148,7 @@ def inspect(package: Path) -> tuple[str, str]:
     glibc = re.search(r"libc6 \(>= (\d+)\.(\d+)", fields.get("Depends", ""))
     if glibc and (int(glibc[1]), int(glibc[2])) > HOST_GLIBC:
         raise Failure(f"{package} needs glibc {glibc[1]}.{glibc[2]}\n  fix: build it on Debian 12, which the hosts run")
+    earlier.check_package(str(package), fields["Version"])
     return fields["Architecture"], fields["Version"]
 
 

@@ -4,7 +4,7 @@ import dataclasses
 
 from agent.system import Failure
 
-from . import core, hosts, parameters, partitions, preflight, provision, proxy, release, stacks, standby
+from . import core, earlier, hosts, parameters, partitions, preflight, provision, proxy, release, stacks, standby
 from .cli import Aws, say
 from .hosts import EVERY_NAME, NAMES, Cluster, install, package, release_of
 from .parameters import Parameters
@@ -32,14 +32,17 @@ def replace(aws: Aws, host_name: str) -> None:
     if is_lost or (is_running and not is_outage):
         cluster.require_others(name)
     silent = [other for other in cluster.silent if other != name]
+    for other, host in cluster.hosts.items():
+        if other != name and other not in silent:
+            earlier.check_release(f"{host.name} runs", release_of(host))
 
     # Everything that can fail without consequence comes before the termination.
     preflight.replacement(aws, stack.parameters | values, name, instance)
     release.upload_programs(aws)
-    disk, size = stack.parameters.get(f"DiskOf{letter}", stack.parameters["Size"]), stack.parameters["Size"]
+    disk, size = stack.parameters[f"DiskOf{letter}"], stack.parameters["Size"]
     if is_lost:
         say(f"the volume of {host_name} is lost: the new host copies the log from the others")
-        stack = core.update(aws, number, values | {f"VolumeOf{letter}": "none"}, stack)
+        core.update(aws, number, values | {f"VolumeOf{letter}": "none"})
         values |= {f"VolumeOf{letter}": "", f"DiskOf{letter}": size}
     elif stack.parameters.get(f"VolumeOf{letter}"):
         say(f"{host_name} keeps the size of its volume, which is not the stack's")
@@ -47,7 +50,7 @@ def replace(aws: Aws, host_name: str) -> None:
         say(f"{host_name} keeps its volume of size {disk}: volumes cannot shrink")
     else:
         values[f"DiskOf{letter}"] = size
-    core.update(aws, number, values, stack)
+    core.update(aws, number, values)
     # The same launch template once more: only another version makes another host.
     template = stacks.resource(aws, cluster.stack, "Template")
     command = ["create-launch-template-version", "--launch-template-id", template]
@@ -103,6 +106,8 @@ def upgrade(aws: Aws, given: Parameters) -> None:
     every = partitions.every(aws, first)
     clusters = {number: Cluster(aws, number) for number in every}
     running = {host.name: release_of(host) for cluster in clusters.values() for host in cluster.hosts.values()}
+    for name, one in running.items():
+        earlier.check_release(f"{name} runs", one)
     has_web = stacks.existing(aws, "web") is not None
     if given and not has_web:
         raise Failure("Image is for the web stack, which does not exist\n  fix: leave it out")
@@ -122,10 +127,8 @@ def upgrade(aws: Aws, given: Parameters) -> None:
         provision.deploy(aws, "web", given)
     sends_headers = any(one.parameters.get("ProxyProtocol") == "yes" for one in every.values())
     ends_headers = sends_headers and not parameters.trusts_balancer(aws, manifest)
-    # An earlier stack lacks the parameter, and `proxy.enable` must not be the first to update it.
-    lacks_parameter = "proxies" in manifest and "ProxyProtocol" not in first.parameters
     changes_tls = any(one.parameters.get("HostTls") != parameters.yes_no(manifest["tls"]) for one in every.values())
-    if ends_headers or lacks_parameter or changes_tls:
+    if ends_headers or changes_tls:
         first = provision.deploy(aws, "core", {})
 
     current = {

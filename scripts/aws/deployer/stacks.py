@@ -108,12 +108,12 @@ def make_usable(aws: Aws, name: str) -> None:
         raise Failure("\n  ".join([f"{name} is {stack.status}, and needs repair by hand", *reasons(aws, name)]))
 
 
-def apply(aws: Aws, name: str, parameters: dict[str, str], template: Path | None = None) -> Stack:
+def apply(aws: Aws, name: str, parameters: dict[str, str]) -> Stack:
     """Creates or updates. Parameters that are not named keep their values."""
     make_usable(aws, name)
     say(f"{name}: deploying in {aws.region}")
     command = ["deploy", "--stack-name", f"{aws.venue}-{name}", "--capabilities", "CAPABILITY_IAM"]
-    command += ["--template-file", str(template or template_of(name)), "--no-fail-on-empty-changeset"]
+    command += ["--template-file", str(template_of(name)), "--no-fail-on-empty-changeset"]
     command += ["--parameter-overrides", *(f"{key}={value}" for key, value in parameters.items())]
     try:
         aws.text("cloudformation", *command)

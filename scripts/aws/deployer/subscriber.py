@@ -4,17 +4,15 @@ It needs only a shell there, because the host may have the agent of an earlier r
 """
 
 import json
-import re
 from dataclasses import dataclass
 from typing import Any
 
 from agent.configuration import FEED_PORT
 
-from .hosts import Host, release_of
+from .hosts import Host
 
 DURATIONS_S = (3, 15, 90)
 """Of successive attempts. A late joiner waits for up to two snapshot cycles, and large books make them long."""
-LAST_RELEASE_WITHOUT_SNAPSHOTS = (0, 5, 0)
 LISTEN = r"""
 address=$(getent ahostsv4 "$1" | head -n 1 | cut -d " " -f 1)
 portcullis listen --tcp --replay "$address:$2" --seconds "$3" --json 2>&1 | awk '
@@ -60,9 +58,3 @@ def build_books(client: Host, address: str, seconds: int) -> Books:
     counts, _, complaint = output.partition("\n")
     found = json.loads(counts)
     return Books(found["books"], found["live"], found["summary"], complaint.strip())
-
-
-def predates_snapshots(host: Host) -> bool:
-    """Whether the host's release neither sends nor requests snapshots over TCP."""
-    numbers = re.findall(r"\d+", release_of(host).get("version", ""))
-    return tuple(map(int, numbers[:3])) <= LAST_RELEASE_WITHOUT_SNAPSHOTS

@@ -163,8 +163,6 @@ class Verification:
         problem = f"{source} sends the feed, but {books.live} of {books.count} order books are live after {seconds} s"
         if books.has_snapshots:
             raise Failure(f"{problem}\n  fix: lower feed.snapshot_ms, or raise feed.snapshot_kib_per_s")
-        if any(map(subscriber.predates_snapshots, (client, self.clusters[number].leading()))):
-            raise Caveat(f"{problem}\n  fix: upgrade: releases up to 0.5.0 have no snapshots over TCP")
         raise Failure(f"{problem}: no snapshot has arrived\n  {books.complaint}".rstrip())
 
     def multicast(self) -> str:
@@ -199,8 +197,7 @@ class Verification:
     def recorded(self, recorder: Host, number: int) -> Any:
         """What the recorder's host knows of a partition's test trade, and of its stores."""
         trade = self.test_trade(number)
-        further = [str(number)] if number > 1 else []  # The agents of earlier releases take no number.
-        return recorder.ask("recorded", str(trade["tradeId"]), trade["symbol"], *further)
+        return recorder.ask("recorded", str(trade["tradeId"]), trade["symbol"], str(number))
 
     def database_of(self, number: int) -> str:
         recorder = hosts.of_group(self.aws, "records", "Recorder")
@@ -251,7 +248,7 @@ class Verification:
         def problem() -> str:
             found = self.recorded(recorder, number)
             if number > 1 and not found.get("sharedTopics"):
-                fix = "upgrade from 0.2.0, let no consumer read both topics, and deploy records SharedTopics=yes"
+                fix = "let no consumer read both topics, and deploy records SharedTopics=yes"
                 raise Failure(f"the recorder lacks shared_topics, so the pipes miss this partition\n  fix: {fix}")
             store = next((one for one in found["stores"] if one["store"] == name), None)
             if store is None:
@@ -288,14 +285,13 @@ class Verification:
     def copy_of(self, number: int, follower: Host) -> str:
         sequence, cluster = self.test_trade(number)["sequence"], self.clusters[number]
         leader = cluster.hosts[cluster.leader or NAMES[0]]
-        partition = [str(number)] if number > 1 else []  # An earlier agent takes no number.
         lag = 0
 
         def problem() -> str:
             nonlocal lag
             # In this order, commands that arrive between the two questions do not count as lag.
             newest = json.loads(leader.run([*hosts.OPERATE, "cluster"]))["cluster"]["sequence"]
-            position = follower.ask("position", *partition, timeout_s=600)
+            position = follower.ask("position", str(number), timeout_s=600)
             lag = max(0, newest - position)
             return "" if position >= sequence else f"its copy ends with command {position}, {lag} behind"
 

@@ -86,7 +86,7 @@ class Cloud:
     def __init__(self, machines):
         self.machines, machines.cloud = machines, self
         self.stacks, self.buckets, self.secrets, self.instances, self.volumes = {}, {}, {}, {}, {}
-        self.endpoints, self.replicas, self.alarm_actions, self.firing, self.desired = [], [], [], [], {}
+        self.endpoints, self.replicas, self.alarm_actions, self.firing = [], [], [], []
         self.is_subscribed, self.alarms_may_publish, self.ready_containers = True, True, 2
         self.invocations, self.calls, self.count = {}, [], 0
         self.quotas, self.unoffered, self.other_instances = {"L-1216C47A": 256}, set(), []
@@ -172,9 +172,7 @@ class Cloud:
             for key, one in kinds.items()
             if template.holds(template.content["Resources"][key].get("Condition"))
         }
-        for key, one in parse(old.text)["Resources"].items() if old.text else []:
-            if one["Type"] == "AWS::EC2::VolumeAttachment" and key not in kinds:
-                assert one.get("DeletionPolicy") == "Retain", f"{key} is detached from its running host"
+        for key in parse(old.text)["Resources"] if old.text else []:
             if key not in kinds:
                 new.ids.pop(key, None)
         for key, one in kinds.items():
@@ -275,9 +273,6 @@ class Cloud:
     def cloudformation_describe_stack_events(self, stack_name, **_):
         keys = ("LogicalResourceId", "ResourceStatus", "ResourceStatusReason")
         return {"StackEvents": [dict(zip(keys, event, strict=True)) for event in self.stack(stack_name).events]}
-
-    def cloudformation_get_template(self, stack_name, **_):
-        return {"TemplateBody": self.stack(stack_name).text}
 
     def cloudformation_continue_update_rollback(self, stack_name):
         self.stack(stack_name).status = "UPDATE_ROLLBACK_COMPLETE"
@@ -545,9 +540,6 @@ class Cloud:
             is_trading = self.machines.is_trading(self.region, owner.parameters.get("PartitionNumber", ""))
             states = ["healthy" if is_trading else "unhealthy", "unhealthy", "unhealthy"]
         return {"TargetHealthDescriptions": [{"TargetHealth": {"State": state}} for state in states]}
-
-    def ecs_update_service(self, service, desired_count, **_):
-        self.desired[service] = desired_count
 
     def ec2_describe_managed_prefix_lists(self, filters, **_):
         return {"PrefixLists": [{"PrefixListId": f"pl-{len(filters)}"}]}

@@ -105,8 +105,6 @@ class Model:
         match shlex.split(script.split(" && ")[-1]):
             case ["echo", word]:
                 return 0, word, ""
-            case ["cat", "/etc/portcullis/records.toml"]:
-                return 0, "[[store]]\n" + "shared_topics = true\n" * self.shares_topics, ""
             case [_, "operate", *_] if instance.name in self.crashed:
                 return 1, "", "no venue runs in this data directory"
             case [_, "operate", *_, "cluster"]:
@@ -127,7 +125,7 @@ class Model:
                     if name.startswith("archive") and self.archives:
                         bucket["venue/progress.json"] = b'{"position": 500}'
                 response = {"symbol": "PORTCULLIS-TEST", "tradeId": 7, "sequence": 500}
-            case [_, "recorded", "7", "PORTCULLIS-TEST"]:
+            case [_, "recorded", "7", "PORTCULLIS-TEST", "1"]:
                 response = self.recorded(self.has_row)
             case [_, "proxied"]:
                 response = self.passes_proxied_checks

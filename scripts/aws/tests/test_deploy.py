@@ -16,6 +16,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+from agent.records import INHERITED_SHARED_TOPICS
 from cloud import ACCOUNT, FREE_TYPES, SEEN, Cloud, Exports
 from deployer import declarations, parameters, venue_file
 from deployer.cli import Aws
@@ -456,23 +457,82 @@ class Stacks(Case):
         headers = [one["SecretString"] for name, one in cloud.secrets.items() if name.endswith("portcullis/origin")]
         self.assertEqual(headers, 2 * headers[:1])
 
-    def test_an_earlier_core_keeps_its_volumes_attached_and_their_size(self):
-        cloud = after(*CORE)
-        core = stack(cloud, "core")
-        attachments = "".join(f"  DataOf{name}:\n    Type: AWS::EC2::VolumeAttachment\n" for name in "ABC")
-        core.text = core.text.replace("DiskOf", "Earlier").replace("Resources:\n", f"Resources:\n{attachments}")
-        core.parameters = {key.replace("DiskOf", "Earlier"): value for key, value in core.parameters.items()}
-        deploy(cloud, "core Size=production")
-        self.assertEqual({volume["Size"] for volume in cloud.volumes.values()}, {"500"})
 
-    def test_an_earlier_web_frees_its_sessions_and_gets_them_back_after_a_failure(self):
+class EarlierReleases(Case):
+    """A deployment of release 0.7.0 upgrades. An older one is refused before any change."""
+
+    FIX = "\n  fix: run the upgrade with release 0.7.0's `deploy` first"
+    COMMANDS = ("files venue.toml", "upgrade Image=web:2", "replace a", "core", "web", "stream", f"standby {SECOND}")
+
+    def publish_version(self, cloud: Cloud, version: str) -> None:
+        manifest = json.loads(cloud.buckets[BUCKET]["release.json"])
+        cloud.buckets[BUCKET]["release.json"] = json.dumps(manifest | {"version": version}).encode()
+
+    def assert_stack_refused(self, cloud: Cloud, name: str) -> None:
+        for command in self.COMMANDS:
+            with self.subTest(stack=name, command=command):
+                self.assert_refused(cloud, command, f"the stack {name} is from before release 0.7.0{self.FIX}")
+
+    def test_release_0_7_0_upgrades(self) -> None:
+        cloud = after(*WHOLE, *STREAM)
+        deploy(cloud, "files venue.toml", "upgrade Image=web:2", "replace a", PACKAGE=package("0.7.0"))
+        for version in ("0.8.0", "0.10.0"):
+            output = deploy(cloud, "files venue.toml", "upgrade Image=web:3", PACKAGE=package(version))
+            self.assertIn(f"all hosts run version {version}", output)
+
+    def test_an_older_stack_is_refused(self) -> None:
+        for name, parameter in [
+            ("core", "DiskOfA"),
+            ("core", "ProxyProtocol"),
+            ("web", "Sessions"),
+            ("web", "History"),
+            ("stream", "StartingPosition"),
+        ]:
+            cloud = after(*WHOLE, *STREAM)
+            del stack(cloud, name).parameters[parameter]
+            self.assert_stack_refused(cloud, name)
+
+    def test_an_older_stack_can_be_deleted(self) -> None:
         cloud = after(*WHOLE)
         del stack(cloud, "web").parameters["Sessions"]
-        stack(cloud, "web").ids |= {"First": "first", "Second": "second"}
-        attempt(cloud, "web", execute=lambda words: (254, "", "no") if words[1] == "deploy" else cloud.execute(words))
-        self.assertEqual(cloud.desired, {"first": "1", "second": "1"})
-        deploy(cloud, "web")
-        self.assertEqual(cloud.desired, {"first": "0", "second": "0"})
+        deploy(cloud, "delete web portcullis", "core")
+
+    def test_a_recorder_with_unknown_topics_is_refused(self) -> None:
+        cloud = after(*WHOLE, *STREAM)
+        del stack(cloud, "records").parameters["SharedTopics"]
+        del cloud.buckets[BUCKET][INHERITED_SHARED_TOPICS]
+        self.assert_stack_refused(cloud, "records")
+
+    def test_an_older_edge_is_refused_in_both_regions(self) -> None:
+        cloud = after(*WHOLE)
+        deploy(cloud, "edge Name=x Zone=Z Certificate=arn:aws:acm:us-east-1:c Origin=o", region="us-east-1")
+        del stack(cloud, "edge", "us-east-1").parameters["Venue"]
+        reason = f"the stack edge is from before release 0.7.0{self.FIX}"
+        self.assert_refused(cloud, "web Edge=yes", reason)
+        self.assert_refused(cloud, "edge", reason, region="us-east-1")
+
+    def test_an_older_published_release_is_refused(self) -> None:
+        cloud = after(*CORE)
+        self.publish_version(cloud, "0.6.0")
+        for command in self.COMMANDS:
+            with self.subTest(command):
+                self.assert_refused(cloud, command, f"the published package is version 0.6.0{self.FIX}")
+
+    def test_without_a_core_an_older_published_release_can_be_replaced(self) -> None:
+        cloud = after(*READY)
+        self.publish_version(cloud, "0.6.0")
+        self.assert_refused(cloud, "core", "fix: publish a package of release 0.7.0 or later")
+        deploy(cloud, "files venue.toml", "core")
+
+    def test_an_older_host_is_refused(self) -> None:
+        cloud = after(*CORE)
+        cloud.machines.releases[host(cloud, "b").id]["version"] = "0.6.0"
+        for command in ("upgrade", "replace a"):
+            self.assert_refused(cloud, command, f"b runs version 0.6.0{self.FIX}")
+
+    def test_an_older_package_is_refused(self) -> None:
+        for command in ("files venue.toml", "try", "bench"):
+            self.assert_refused(Cloud(Model()), command, "is version 0.6.0\n  fix: ", PACKAGE=package("0.6.0"))
 
 
 class Defaults(Case):
@@ -491,16 +551,15 @@ class Defaults(Case):
             self.assertEqual(self.placement(after(*READY, f"core {options}")), expected)
         self.assert_refused(after(*READY), "core Zones=three Reserved=yes", "Zones=one")
 
-    def test_an_earlier_core_keeps_its_placement(self):
+    def test_an_existing_core_keeps_its_placement(self) -> None:
         cloud = after(*READY, "core Reserved=no")
-        for key in ("Reserved", "ProxyProtocol"):
-            del stack(cloud, "core").parameters[key]
         deploy(cloud, "core Size=production")
         self.assertEqual((self.placement(cloud), len(cloud.instances)), (["one", "no"], 3))
 
-    def test_earlier_pipes_are_not_replaced(self):
+    def test_existing_pipes_are_not_replaced(self) -> None:
         cloud = after(*READY, "stream")
-        self.assertEqual(stack(cloud, "stream").parameters.pop("StartingPosition"), "TRIM_HORIZON")
+        self.assertEqual(stack(cloud, "stream").parameters["StartingPosition"], "TRIM_HORIZON")
+        stack(cloud, "stream").parameters["StartingPosition"] = "LATEST"
         self.assert_refused(cloud, "stream StartingPosition=TRIM_HORIZON", "cannot change")
         deploy(cloud, "stream")
         self.assertEqual(stack(cloud, "stream").parameters["StartingPosition"], "LATEST")
@@ -529,7 +588,6 @@ class ProxyProtocol(Case):
 
     def test_headers_begin_after_an_upgrade_and_end_before_a_rollback(self):
         cloud = after(*CORE)
-        del stack(cloud, "core").parameters["ProxyProtocol"]
         self.assertIn("once `deploy upgrade`", deploy(cloud, "files venue.toml", "core", venue=PROXIED))
         deploy(cloud, "upgrade")
         self.assertTrue(cloud.machines.sends_headers)
@@ -802,20 +860,17 @@ class Verify(Case):
         self.assertEqual(passed, ["shells", "quorum", "trade", "feed"])
 
     def test_the_feed_passes_only_with_live_books(self) -> None:
-        for version, summary, live_after_s, expected in [
-            ("0.6.0", {"packetsSnapshot": 9}, 60, "ok"),
-            ("0.6.0", {"packetsSnapshot": 9}, 1000, "FAILED"),
-            ("0.6.0", {"packetsSnapshot": 9, "checksumsFailed": 1}, 0, "FAILED"),
-            ("0.10.0", {"messages": 9}, 1000, "FAILED"),
-            ("0.5.0", {"messages": 9}, 0, "ok"),
-            ("0.5.0", {"messages": 9}, 1000, "warn"),
-            ("0.5.0", {}, 1000, "FAILED"),
+        for summary, live_after_s, expected in [
+            ({"packetsSnapshot": 9}, 60, "ok"),
+            ({"packetsSnapshot": 9}, 1000, "FAILED"),
+            ({"packetsSnapshot": 9, "checksumsFailed": 1}, 0, "FAILED"),
+            ({"messages": 9}, 0, "ok"),
+            ({"messages": 9}, 1000, "FAILED"),
+            ({}, 1000, "FAILED"),
         ]:
-            with self.subTest(version=version, summary=summary):
+            with self.subTest(summary=summary, live_after_s=live_after_s):
                 cloud = after(*CORE)
                 cloud.machines.feed_summary, cloud.machines.books_live_after_s = summary, live_after_s
-                for manifest in cloud.machines.releases.values():
-                    manifest["version"] = version
                 self.assertEqual(self.results(cloud)["feed"], expected)
 
     def test_multicast_without_a_receiver_is_a_warning(self) -> None:

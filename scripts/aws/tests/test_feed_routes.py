@@ -180,7 +180,7 @@ class Script(unittest.TestCase):
 class Agent(unittest.TestCase):
     def setUp(self) -> None:
         self.drop_in = Path(self.enterContext(tempfile.TemporaryDirectory()), "feed-routes.conf")
-        self.commands = mock.Mock(return_value=subprocess.check_output([TUNE_HOST, "--help"], text=True))
+        self.commands = mock.Mock()
         self.enterContext(mock.patch.multiple(tuning, FEED_ROUTES=self.drop_in, run=self.commands))
         names = "run write wait secret settings apt_install Path SECRETS ONLY FIRST_HOST".split()
         for name in names:
@@ -197,15 +197,8 @@ class Agent(unittest.TestCase):
             self.assertRegex(self.drop_in.read_text(), f"{key}=.* --apply --feed-routes /etc/portcullis/venue.toml")
         self.commands.assert_called_with("systemctl", "reload", "portcullis-tune-host")
 
-    def test_an_older_package_does_not_get_the_option(self) -> None:
-        self.upgrade()
-        self.commands.return_value = "usage: portcullis-tune-host [--apply]"
-        self.upgrade()
-        self.assertFalse(self.drop_in.exists())
-        self.commands.assert_called_with(tuning.TUNE_HOST, "--help")
-
     def test_a_failure_is_only_a_warning(self) -> None:
-        self.commands.side_effect = [mock.DEFAULT, Failure("reload")]
+        self.commands.side_effect = Failure("reload")
         with contextlib.redirect_stderr(io.StringIO()) as errors:
             self.upgrade()
         self.assertIn("may lack its routes", errors.getvalue())

@@ -123,32 +123,25 @@ class Configuration(unittest.TestCase):
         self.assertEqual(kafka["kafka"], "b-1:9096,b-2:9096")
         self.assertEqual(kafka["kafka_settings"]["security.protocol"], "sasl_ssl")
 
-    def test_only_a_recorder_that_knows_shared_topics_gets_the_key_and_only_on_request(self) -> None:
+    def test_the_recorder_gets_shared_topics_only_on_request(self) -> None:
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         known = defaultdict(str, DAYS="40", KAFKA="b-1:9094", ETC=str(work))
         replacements = {
             "settings": lambda: known,
             "secret": str,
             "write": lambda path, text, *_: (work / Path(path).name).write_text(text),
-            "get": lambda _: "[]",
-            "psql": lambda: ["true"],
         }
         self.enterContext(mock.patch.multiple(records, **replacements))
-        self.enterContext(mock.patch.dict(os.environ, PATH=f"{work}:/usr/bin:/bin"))
-        for error, inherited, parameter, expected in [
-            ("missing field `name`", "no", "", False),
-            ("missing field `name`", "yes", "", True),
-            ("missing field `name`", "no", "yes", True),
-            ("missing field `name`", "yes", "no", False),
-            ("unknown field `shared_topics`", "yes", "yes", False),
+        for inherited, parameter, expected in [
+            ("no", "", False),
+            ("yes", "", True),
+            ("no", "yes", True),
+            ("yes", "no", False),
         ]:
             known["SHARED_TOPICS"] = parameter
-            (work / "portcullis-records").write_text(f"#!/bin/sh\necho '{error}' >&2\nexit 1\n")
-            (work / "portcullis-records").chmod(0o755)
             with mock.patch.object(records, "download", return_value=inherited):
                 records.install(mock.Mock())
             self.assertEqual("shared_topics" in records.installed_configuration()["store"][-1], expected)
-            self.assertEqual(records.recorded(1, "A")["sharedTopics"], expected)
 
     def test_a_partition_without_topics_of_its_own_needs_no_shared_topics(self) -> None:
         stores = [{"store": "kafka-p2", "problems": [{"subject": "kafka-p2: topics"}]}]
@@ -295,14 +288,9 @@ portcullis_consumer_problem{consumer="recorder records",kind="RetentionFails",se
 
 
 class Founding(unittest.TestCase):
-    def test_a_copy_is_served_as_restored_if_the_release_has_the_option(self) -> None:
-        for founding, help_text, expected in [
-            ("empty", "--restored", "--first-host"),
-            ("from-copy", "--halted --restored", "--first-host --restored --halted"),
-            ("from-copy", "--halted", "--first-host --halted"),
-        ]:
-            with mock.patch.object(exchange, "run", return_value=help_text), contextlib.redirect_stderr(io.StringIO()):
-                self.assertEqual(exchange.founding_options(founding), expected)
+    def test_only_a_copy_is_served_as_restored_and_halted(self) -> None:
+        self.assertEqual(exchange.founding_options("empty"), "--first-host")
+        self.assertEqual(exchange.founding_options("from-copy"), "--first-host --restored --halted")
 
 
 class Export(unittest.TestCase):

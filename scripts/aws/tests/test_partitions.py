@@ -42,35 +42,21 @@ def second(cloud):
 
 
 class SharedTopics(unittest.TestCase):
-    def earlier_cloud(self) -> Cloud:
-        cloud = after(TWO, "core", *OTHERS, *test_deploy.STREAM)
-        self.assertEqual(cloud.buckets[test_deploy.BUCKET].pop(INHERITED_SHARED_TOPICS), b"no")
-        return cloud
-
-    def inherited(self, cloud: Cloud) -> bytes:
-        deploy(cloud, "files venue.toml", venue=TWO)
-        return cloud.buckets[test_deploy.BUCKET][INHERITED_SHARED_TOPICS]
-
     def recorder(self, cloud: Cloud) -> Instance:
         return next(one for one in cloud.instances.values() if (one.stack, one.state) == ("records", "running"))
 
-    def test_later_recorders_inherit_the_setting_from_before_the_upgrade(self) -> None:
-        for is_shared, expected in [(True, b"yes"), (False, b"no")]:
-            cloud = self.earlier_cloud()
-            cloud.machines.shares_topics = is_shared
-            self.assertEqual(self.inherited(cloud), expected)
-            cloud.machines.shares_topics = not is_shared
-            self.assertEqual(self.inherited(cloud), expected)
+    def test_a_new_deployment_inherits_nothing(self) -> None:
+        self.assertEqual(after(TWO).buckets[test_deploy.BUCKET][INHERITED_SHARED_TOPICS], b"no")
 
-    def test_without_a_recorder_the_template_decides(self) -> None:
-        for rule, expected in [("log-partition-2", b"yes"), ("log-p2", b"no")]:
-            cloud = self.earlier_cloud()
-            cloud.terminate(self.recorder(cloud))
-            stack(cloud, "records").text = stack(cloud, "records").text.replace("log-partition-2", rule)
-            self.assertEqual(self.inherited(cloud), expected)
+    def test_what_release_0_7_0_has_noted_outlasts_an_upgrade(self) -> None:
+        cloud = after(TWO, "core", *OTHERS, *test_deploy.STREAM)
+        cloud.buckets[test_deploy.BUCKET][INHERITED_SHARED_TOPICS] = b"yes"
+        del stack(cloud, "records").parameters["SharedTopics"]
+        deploy(cloud, "files venue.toml", "upgrade Image=web:2", "records", venue=TWO, PACKAGE=package("2"))
+        self.assertEqual(cloud.buckets[test_deploy.BUCKET][INHERITED_SHARED_TOPICS], b"yes")
 
     def test_the_parameter_reaches_the_recorder(self) -> None:
-        cloud = self.earlier_cloud()
+        cloud = after(TWO, "core", *OTHERS, *test_deploy.STREAM)
         self.assertNotIn("SHARED_TOPICS", self.recorder(cloud).settings)
         deploy(cloud, "records SharedTopics=no", "records")
         self.assertEqual(self.recorder(cloud).settings["SHARED_TOPICS"], "no")

@@ -5,7 +5,7 @@ use crate::state::engine::Engine;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Boolean;
 
-/// The rules of every peer that speaks version 1 of the link.
+/// The rules of a peer that an old log records without any.
 pub(crate) const RULES_OF_FIRST_LINK: u16 = 16;
 
 /// One leader of one log.

@@ -5,7 +5,6 @@ use super::venue::{limits, partition, restored, routed_venue};
 use engine::Engine;
 use engine::log::simulated::Faults;
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
-use engine::partition::frame::{VERSION, VERSION_MIN};
 use engine::state::partitions::incarnation::{Incarnation, rules_of_peer};
 use sbe_schemas::journal as j;
 
@@ -14,14 +13,13 @@ fn verdict(
     rig: &mut Rig,
     copy: &Engine,
     sender: Incarnation,
-    version: u8,
 ) -> Result<(), LinkError> {
     let mut carrier = Carrier::new(sender, 1, LINK_TIMEOUT_NS);
     let mut greeting = Vec::new();
-    carrier.connect(1, version);
+    carrier.connect(1);
     assert_eq!(carrier.next_frame(copy, 1, &mut greeting), Ok(true));
     let first = restored(rig.venue.engine(0), limits());
-    rig.venue.hosts[0].carrier(2).unwrap().check_rival(&first, version, &greeting)
+    rig.venue.hosts[0].carrier(2).unwrap().check_rival(&first, &greeting)
 }
 
 fn in_term(term: u64) -> Incarnation {
@@ -43,11 +41,10 @@ fn a_copy_never_ends_a_link_and_an_elected_successor_does() {
         (Incarnation { log_id: 2, ..elected(3) }, Err(LinkError::Outdated)),
         (elected(3), Ok(())),
     ] {
-        assert_eq!(verdict(&mut rig, &copy, sender, VERSION), expected, "{sender:?}");
+        assert_eq!(verdict(&mut rig, &copy, sender), expected, "{sender:?}");
     }
-    assert_eq!(verdict(&mut rig, &copy, elected(3), VERSION_MIN), Err(LinkError::Outdated));
     rig.buy(1, "a", 2);
-    assert_eq!(verdict(&mut rig, &copy, elected(3), VERSION), Err(LinkError::SetBack));
+    assert_eq!(verdict(&mut rig, &copy, elected(3)), Err(LinkError::SetBack));
 }
 
 #[test]
@@ -64,21 +61,7 @@ fn another_timeline_needs_a_new_epoch_also_while_the_link_is_down() {
         }
         rig.venue.run(40);
         let copy = restored(rig.venue.engine(1), limits());
-        assert_eq!(verdict(&mut rig, &copy, sender, VERSION), expected);
+        assert_eq!(verdict(&mut rig, &copy, sender), expected);
     }
 }
 
-#[test]
-fn a_link_of_the_first_version_trades_and_is_upgraded() {
-    let mut venue = routed_venue(3, 7, Faults::default());
-    venue.link_version = VERSION_MIN;
-    let mut rig = Rig::of(venue);
-    for (id, version) in [("a", VERSION_MIN), ("b", VERSION)] {
-        rig.venue.link_version = version;
-        rig.venue.crash(1, 0);
-        rig.venue.settle();
-        rig.buy(1, id, 2);
-        rig.expect(1, &["ExecutionReportNew"]);
-        assert_eq!(rules_of_peer(rig.venue.engine(0), 2).fences_links(), version == VERSION);
-    }
-}

@@ -75,23 +75,7 @@ pub(crate) fn local_encoded(
     request: &Request,
     line: Result<String, Failure>,
 ) -> Value {
-    let mut result = line.and_then(|line| call_socket(data, &line));
-    // A venue of an earlier version takes only the words, and has rejected the line as a whole.
-    if let Ok(response) = &result
-        && response["ok"] == false
-        && response["outcome"].is_null()
-    {
-        result = match &request.operation {
-            Operation::Words(line) if !request.dry_run && !request.is_id_given => {
-                // No id is returned, because a retry would not be safe.
-                return call_socket(data, line)
-                    .unwrap_or_else(|failure| json!(failure.response(request.is_command())));
-            }
-            _ => Err(Failure::Unreachable(
-                "the venue runs an earlier version; upgrade it first".into(),
-            )),
-        };
-    }
+    let result = line.and_then(|line| call_socket(data, &line));
     result.unwrap_or_else(|failure| json!(request.failed(failure)))
 }
 

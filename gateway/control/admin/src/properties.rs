@@ -13,8 +13,6 @@ use serde_json::Value;
 pub enum Property {
     /// Its text is a decimal; of a table, each value.
     Decimal,
-    /// A host under earlier rules rejects it.
-    Since(u32),
     /// The role `market-operations` may set it.
     Operational,
     /// It decides what needs an approval, so only an administrator may set it.
@@ -102,14 +100,6 @@ impl Property {
     }
 }
 
-/// A field of an entity that a host under these rules would reject.
-pub fn field_newer_than(rules: u32, kind: Kind, entity: &Fields) -> Option<&'static str> {
-    let items = kind.list_field().and_then(|list| entity.get(list)?.as_array());
-    let tables = || items.into_iter().flatten().filter_map(Value::as_object).chain([entity]);
-    let is_newer = |property: &Property| matches!(property, Since(first) if *first > rules);
-    let newer = declared(kind).iter().filter(|(_, all)| all.iter().any(is_newer));
-    newer.map(|(name, _)| *name).find(|name| tables().any(|table| table.contains_key(*name)))
-}
 
 #[cfg(test)]
 mod tests {

@@ -86,13 +86,33 @@ fn query(arguments: &[&str]) -> anyhow::Result<Option<Query>> {
     }))
 }
 
-/// Parses the commands that act on the market and need no secret.
+/// Parses the commands that [`parse_operation`] leaves to the venue. They need no secret.
 ///
 /// # Errors
 /// See [`parse_operation`].
 pub fn parse_market_command(line: &str) -> anyhow::Result<Command> {
     let arguments: Vec<&str> = line.split_whitespace().collect();
+    let decision = |id| number(id).map(|approval| Decision { approval });
     Ok(match arguments[..] {
+        ["cancel", "order", ref rest @ ..] => match rest.join(" ").parse() {
+            Ok(order_id) => Command::CancelOrder(CancelOrder { order_id }),
+            Err(_) => bail!("write: cancel order ORDERID; `show orders` lists them"),
+        },
+        ["uncross", symbol, price] => {
+            Command::Uncross(Uncross { instrument: symbol.into(), price: price.into() })
+        }
+        ["uncross", ..] => bail!("write: uncross SYMBOL PRICE; `show instruments` has the price"),
+        ["reopen"] => Command::Reopen(Reopen {}),
+        ["reopen", ..] => bail!("write: reopen; `resume SYMBOL` lifts the halt of an instrument"),
+        ["resume", symbol] => Command::Resume(Resume { instrument: symbol.into() }),
+        ["resume", ..] => bail!("write: resume SYMBOL|*"),
+        ["reverse", ref rest @ ..] => Command::Reverse(ledger("reverse", rest)?),
+        ["ledger", ref rest @ ..] if names_partition(rest) => Command::Transfer(transfer(rest)?),
+        ["approve", id] => Command::Approve(decision(id)?),
+        ["reject", id] => Command::Reject(decision(id)?),
+        [verb @ ("approve" | "reject"), ..] => {
+            bail!("write: {verb} ID; `show approvals` lists them")
+        }
         ["phase", symbol, phase] => {
             Command::Phase(SetPhase { instrument: symbol.into(), phase: choice(phase, "phase")? })
         }
@@ -112,37 +132,6 @@ pub fn parse_market_command(line: &str) -> anyhow::Result<Command> {
     })
 }
 
-/// Parses the commands that reach a host of 0.1.0 as a line. `None`: the line is none of them.
-pub fn later_command(line: &str) -> Option<anyhow::Result<Command>> {
-    let arguments: Vec<&str> = line.split_whitespace().collect();
-    let decision = |id| number(id).map(|approval| Decision { approval });
-    Some(match arguments[..] {
-        ["cancel", "order", ref rest @ ..] => match rest.join(" ").parse() {
-            Ok(order_id) => Ok(Command::CancelOrder(CancelOrder { order_id })),
-            Err(_) => Err(anyhow!("write: cancel order ORDERID; `show orders` lists them")),
-        },
-        ["uncross", symbol, price] => {
-            Ok(Command::Uncross(Uncross { instrument: symbol.into(), price: price.into() }))
-        }
-        ["uncross", ..] => {
-            Err(anyhow!("write: uncross SYMBOL PRICE; `show instruments` has the price"))
-        }
-        ["reopen"] => Ok(Command::Reopen(Reopen {})),
-        ["reopen", ..] => {
-            Err(anyhow!("write: reopen; `resume SYMBOL` lifts the halt of an instrument"))
-        }
-        ["resume", symbol] => Ok(Command::Resume(Resume { instrument: symbol.into() })),
-        ["resume", ..] => Err(anyhow!("write: resume SYMBOL|*")),
-        ["reverse", ref rest @ ..] => ledger("reverse", rest).map(Command::Reverse),
-        ["ledger", ref rest @ ..] if names_partition(rest) => transfer(rest).map(Command::Transfer),
-        ["approve", id] => decision(id).map(Command::Approve),
-        ["reject", id] => decision(id).map(Command::Reject),
-        [verb @ ("approve" | "reject"), ..] => {
-            Err(anyhow!("write: {verb} ID; `show approvals` lists them"))
-        }
-        _ => return None,
-    })
-}
 
 fn mass_action(action: Action, arguments: &[&str]) -> anyhow::Result<MassAction> {
     let (scope, target, mut filter) = match arguments {

@@ -41,13 +41,12 @@ pub(crate) fn plan_uncross(
 }
 
 impl Catalog {
-    /// Whether auctions wait for the operator although the catalog does not say so, and could.
+    /// Whether auctions wait for the operator although the catalog does not say so.
     pub(crate) fn has_inherited_setting(&self, engine: &Engine) -> bool {
         let lacks_field = |venue: Fields| !venue.contains_key(WAIT_FOR_OPERATOR);
-        engine.active_rules().ends_extensions()
+        engine.active_rules().are_served()
             && waits_for_operator(engine)
             && !self.fixed.config.is_further_partition()
-            && oldest_rules_of_copies(engine).ends_extensions()
             && self.store.get(&Key::new(Kind::Venue, "")).is_some_and(lacks_field)
     }
 }

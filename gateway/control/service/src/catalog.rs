@@ -18,7 +18,6 @@ use anyhow::ensure;
 use config::planning::draft::Draft;
 use config::planning::file::{FileKeys, HostFile, host_part};
 use config::planning::plan::Plan;
-use config::planning::plan::mixed_versions::FINISH_UPGRADE;
 use config::planning::store::{Names, Store, fields, typed};
 use config::{Config, ConfigError};
 use engine::log::admin_request::encode;
@@ -138,7 +137,7 @@ impl Catalog {
             file_keys,
             without_key: BTreeSet::new(),
             withheld: BTreeSet::new(),
-            rules: Rules::FIRST,
+            rules: Rules::OLDEST_SERVED,
             backlogs: BTreeMap::new(),
             names: Arc::default(),
             admin_keys: Arc::default(),
@@ -169,7 +168,7 @@ impl Catalog {
         // A further partition takes only the first settings from its file.
         let is_copy = self.fixed.config.is_further_partition() && self.store.file_digest.is_some();
         let mut runs =
-            if is_alone && !is_copy { self.merge_alone(engine, rules, now)? } else { Vec::new() };
+            if is_alone && !is_copy { self.merge_alone(engine, now)? } else { Vec::new() };
         // No client gets in before these runs have been applied, so their result is published now.
         let uses_file = !runs.is_empty() || self.store.file_digest.is_none();
         let merged = uses_file.then(|| self.publish_file(&Arc::clone(&self.file), engine));
@@ -197,11 +196,7 @@ impl Catalog {
         })
     }
 
-    fn merge_alone(&self, engine: &Engine, rules: Rules, now: u64) -> anyhow::Result<Vec<Vec<u8>>> {
-        if !rules.has_admin_requests() {
-            ensure!(!engine.sessions().is_empty(), "a new cluster needs this version on all hosts");
-            return Ok(Vec::new());
-        }
+    fn merge_alone(&self, engine: &Engine, now: u64) -> anyhow::Result<Vec<Vec<u8>>> {
         let mut draft = self.file.merge(&self.store, engine);
         draft.rules = Some(self.rules);
         draft.now = now;
@@ -209,15 +204,7 @@ impl Catalog {
         self.fixed.check_own_host(&mut plan);
         if !plan.problems.is_empty() {
             let line = |problem| format!("{}: {problem}", self.fixed.config.file);
-            let problems = plan.problems.iter().map(line).collect::<Vec<_>>().join("\n");
-            // The others' new rules are known only once this partition runs and links to them.
-            let awaits_partitions = oldest_rules_of_copies(engine) < self.rules
-                && plan.problems.iter().all(|problem| problem.fix == FINISH_UPGRADE);
-            ensure!(awaits_partitions, problems);
-            tracing::warn!(
-                "the file is applied when all partitions have the new version: {problems}"
-            );
-            return Ok(Vec::new());
+            anyhow::bail!(Vec::from_iter(plan.problems.iter().map(line)).join("\n"));
         }
         plan.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
         if plan.steps.is_empty() {

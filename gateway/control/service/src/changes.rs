@@ -1,7 +1,7 @@
 //! Executes a change of reference data: drafts, plans, logs and publishes it.
 
 use crate::catalog::{Catalog, Fixed};
-use crate::commands::{Header, LOGGED_BUT_BEHIND, UPGRADE_FIRST};
+use crate::commands::{Header, LOGGED_BUT_BEHIND};
 use crate::queries::CHANGES_MAX;
 use crate::{Core, Handled, bounds};
 use admin::command::Command;
@@ -56,9 +56,6 @@ impl Core {
         dry_run: bool,
         draft: impl FnOnce(&Catalog, &Engine) -> Draft + Send + 'static,
     ) -> Handled<Response> {
-        if !self.has_requests() {
-            return Err(Response::unavailable(UPGRADE_FIRST).into());
-        }
         let _exclusive = self.io.exclusive().await;
         self.forget_revocations_in_plan();
         self.barrier().await?;

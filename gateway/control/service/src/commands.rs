@@ -19,7 +19,6 @@ use admin::request::{Disconnect, SetPosition, SetSequence};
 use admin::secrets::sha256;
 use admin::{Fields, Problem, Response};
 use anyhow::anyhow;
-use config::planning::plan::mixed_versions::has_wide_amount;
 use config::planning::store::{document, name_of};
 use engine::Engine;
 use engine::log::admin_request::Change;
@@ -32,8 +31,6 @@ use serde::Serialize;
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;
-
-pub(crate) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; this command and --request-id need the new one on all hosts";
 
 pub(crate) const LOGGED_BUT_BEHIND: &str = "the command is logged, but its result waits for the shadow engine, which is still catching up with the log";
 
@@ -234,18 +231,9 @@ impl Core {
         {
             step = Err(anyhow!("{session} logs on at partition 1; use `operate --partition 1`"));
         }
-        if !self.is_upgraded()
-            && step.as_ref().is_ok_and(|step| step.commands().any(has_wide_amount))
-        {
-            return Err(Response::unavailable(UPGRADE_FIRST).into());
-        }
-        if request.dry_run || !self.has_requests() {
+        if request.dry_run {
             let step = step.map_err(|error| Response::rejected(result_of(&error), error))?;
-            return if request.dry_run {
-                self.preview_action(header.author(), step).await
-            } else {
-                self.act_without_id(request, &command, step).await
-            };
+            return self.preview_action(header.author(), step).await;
         }
         let mut response = match step {
             Ok(step) => self.log(header, vec![step]).await?,
@@ -297,9 +285,6 @@ impl Core {
         dry_run: bool,
         set: SetPosition,
     ) -> Handled<Response> {
-        if !self.is_upgraded() {
-            return Err(Response::unavailable(UPGRADE_FIRST).into());
-        }
         let plan = self.on_engine(move |it, engine| positions::plan(&set, &it.store.names, engine));
         match plan.await? {
             Ok(step) if dry_run => {
@@ -315,27 +300,6 @@ impl Core {
         }
     }
 
-    /// During a rolling upgrade, the commands of earlier versions work as they did there.
-    async fn act_without_id(
-        &self,
-        request: &Request,
-        command: &Command,
-        step: Change,
-    ) -> Handled<Response> {
-        let is_unsafe_retry =
-            request.is_id_given && matches!(command, Command::Deposit(_) | Command::Withdraw(_));
-        if is_unsafe_retry
-            || matches!(command, Command::Ledger(_) | Command::Disconnect(_) | Command::Sequence(_))
-        {
-            return Err(Response::unavailable(UPGRADE_FIRST).into());
-        }
-        let response = self.submit(None, vec![step]).await?;
-        Ok(Response {
-            affected: response.affected,
-            sequence: Some(response.seq),
-            ..Response::of(response.result)
-        })
-    }
 
     async fn preview_action(&self, author: String, step: Change) -> Handled<Response> {
         self.on_engine(move |_, engine| {

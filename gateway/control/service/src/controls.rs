@@ -1,6 +1,6 @@
 //! Executes the commands whose steps depend on the state. [`plan`] decides what one does.
 
-use crate::commands::{Header, UPGRADE_FIRST};
+use crate::commands::Header;
 use crate::planned::{Planned, Rejection};
 use crate::{Core, Handled, approvals, ledger};
 use admin::command::Command;
@@ -50,10 +50,6 @@ impl Core {
         command: Command,
         role: Role,
     ) -> Handled<Response> {
-        let is_too_new = !is_known_under(&command, self.rules());
-        if !self.rules().derives_trading_state() || is_too_new {
-            return Err(Response::unavailable(UPGRADE_FIRST).into());
-        }
         let requested = command.clone();
         let author = header.author();
         let planned = self.on_engine(move |catalog, engine| {
@@ -88,14 +84,6 @@ impl Core {
     }
 }
 
-/// Whether a partition under these rules can execute a command that rules 17 or later have added.
-pub(crate) fn is_known_under(command: &Command, rules: Rules) -> bool {
-    match command {
-        Command::Uncross(_) => rules.has_auction_ranges(),
-        Command::Reopen(_) => rules.has_recovery(),
-        _ => true,
-    }
-}
 
 /// Replaces the general explanation of a rejection, if this command has a more exact one.
 fn explain(command: &Command, response: Response) -> Response {

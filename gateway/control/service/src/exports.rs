@@ -83,9 +83,6 @@ impl Core {
     }
 
     pub(crate) async fn begin_export(&self, has_balances: bool) -> Handled<Export> {
-        if !self.has_requests() {
-            return Err(Response::unavailable(crate::commands::UPGRADE_FIRST).into());
-        }
         self.read(|_| ()).await?;
         self.on_engine(move |it, engine| Export::of(&it.store, engine, has_balances)).await
     }

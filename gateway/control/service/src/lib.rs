@@ -317,15 +317,7 @@ impl Core {
         self.state.borrow().view.rules
     }
 
-    /// False while a host of the cluster has a version without admin requests.
-    fn has_requests(&self) -> bool {
-        self.rules().has_admin_requests()
-    }
 
-    /// False while one has a version without rules 12.
-    fn is_upgraded(&self) -> bool {
-        self.rules().has_customers()
-    }
 
     fn confirm(&self, seq: u64) {
         let confirmed = &mut self.state.borrow_mut().confirmed;

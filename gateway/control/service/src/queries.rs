@@ -39,7 +39,6 @@ impl Core {
                 self.show_page(state_table(&arguments)?, &paging).await?
             }
             Query::Status => Response::data(self.status(author, role).await),
-            _ if !self.has_requests() => Response::unavailable(super::commands::UPGRADE_FIRST),
             Query::Search(search) => self.search(search).await?,
             Query::Drift => {
                 let drift = self.drift().await;
@@ -121,7 +120,7 @@ impl Core {
         &self,
         read: impl FnOnce(&Engine) -> T + Send + 'static,
     ) -> Handled<T> {
-        if self.fixed.host.cluster().is_some() && self.has_requests() {
+        if self.fixed.host.cluster().is_some() {
             self.barrier().await?;
         }
         self.on_engine(|_, engine| read(engine)).await

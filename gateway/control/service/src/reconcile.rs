@@ -114,7 +114,7 @@ impl Core {
             };
             let has_drift = view.lacks_keys
                 || !self.adoption_problems().is_empty()
-                || self.has_requests() && !is_applied;
+                || view.seq != 0 && !is_applied;
             self.state.borrow_mut().has_drift = has_drift;
             if !has_drift {
                 if warning_due.is_none() && !self.is_copy() {
@@ -168,7 +168,7 @@ impl Core {
     /// `reload-secrets` must not undo it.
     async fn merge_if_agreed(&self) -> Handled<()> {
         let view = self.view();
-        if !self.has_requests() || view.is_applied(&view.file) || self.is_copy() {
+        if view.is_applied(&view.file) || self.is_copy() {
             return Ok(());
         }
         let is_first = self.on_engine(|catalog, _| catalog.store.file_digest.is_none()).await?;
@@ -229,13 +229,6 @@ impl Core {
             // This host has read its keys already.
             let done = || Body::Response(Response::of(AdminResult::Done));
             return (kind == Kind::Session).then(done).ok_or_else(|| self.owned_by_first());
-        }
-        if !self.has_requests() && !request.dry_run {
-            let publish = move |catalog: &mut Catalog, engine: &Engine| {
-                catalog.publish_file(&catalog.file.reloaded(kind, &tables.1), engine);
-            };
-            self.on_engine(publish).await?;
-            return Ok(Body::Response(Response::of(AdminResult::Done)));
         }
         let name = if kind == Kind::Session { "reload-secrets" } else { "add-instruments" };
         let id = request.id.clone();

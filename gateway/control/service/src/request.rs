@@ -10,7 +10,7 @@ use admin::request::Paging;
 use admin::request::{Operation, Relay, Request};
 use admin::request_size::check_size;
 use admin::state_table::StateTable;
-use admin::words::{later_command, paging, parse_market_command};
+use admin::words::{paging, parse_market_command};
 use admin::{Caller, Fields, Kind, Response};
 use sbe_schemas::types::AdminResult;
 use serde::de::DeserializeOwned;
@@ -176,8 +176,6 @@ impl Parsed {
         let line = match (&request.operation, &request.caller) {
             (Operation::Words(text), Caller::Local(_)) => Some(Line::parse(text)),
             (Operation::Venue(read), Caller::Local(_)) => Line::of_venue(read),
-            // The only lines of an admin key are those of an earlier web gateway.
-            (Operation::Words(text), Caller::Token(_)) => Line::later_command(text),
             _ => None,
         };
         Arc::new(Self {
@@ -223,9 +221,7 @@ impl Line {
                     (_, Err(error)) => Self::Invalid(error),
                 }
             }
-            _ => Self::later_command(text).unwrap_or_else(|| {
-                parse_market_command(text).map_or_else(Self::invalid, Self::Command)
-            }),
+            _ => parse_market_command(text).map_or_else(Self::invalid, Self::Command),
         }
     }
 
@@ -236,9 +232,6 @@ impl Line {
             .filter(|line| matches!(line, Self::Show(..) | Self::Status | Self::Invalid(_)))
     }
 
-    fn later_command(text: &str) -> Option<Self> {
-        Some(later_command(text)?.map_or_else(Self::invalid, Self::Command))
-    }
 
     fn invalid(error: anyhow::Error) -> Self {
         Self::Invalid(error.to_string())

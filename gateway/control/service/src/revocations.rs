@@ -51,7 +51,7 @@ impl Core {
 
     /// Whether a revocation would have to wait, and can be logged without the shadow engine.
     pub(crate) async fn is_shadow_behind(&self) -> bool {
-        if !self.is_upgraded() || self.view().applied_digest.is_none() {
+        if self.view().applied_digest.is_none() {
             return false;
         }
         let needed = self.fixed.host.committed_seq();

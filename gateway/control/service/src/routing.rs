@@ -1,7 +1,6 @@
 //! Decides where a request is executed, and who has sent it.
 
 use crate::authors::{KEY_PREFIX, author};
-use crate::commands::UPGRADE_FIRST;
 use crate::operator::cluster::{self, Begun, ClusterCommand};
 use crate::operator::host::{self, HostReply};
 use crate::partitions::confirmation::Awaited;
@@ -60,7 +59,7 @@ impl Core {
         let parsed = &self.with_partitions_resolved(parsed);
         let body = self.route(parsed).await.unwrap_or_else(Body::from);
         let request = &parsed.request;
-        let request_id = (parsed.is_command && self.has_requests()).then(|| request.id.clone());
+        let request_id = parsed.is_command.then(|| request.id.clone());
         Reply { body: body.into(), request_id, dry_run: request.dry_run }
     }
 
@@ -157,9 +156,6 @@ impl Core {
             let led = self.leads();
             let attempt = match self.leader_address() {
                 _ if led => Ok(Some(self.execute_as_leader(routed).await)),
-                // Just after startup, this host has yet to learn the rules from its log.
-                Some(_) if self.rules() == Rules::FIRST => Ok(None),
-                Some(_) if !self.has_requests() => return Err(self.not_leader().into()),
                 Some(address) => self.forward(&address, routed, client::TIMEOUT).await,
                 None => Ok(None),
             };
@@ -231,9 +227,6 @@ impl Core {
             (Operation::Query(query), ..) => self.query(query.clone(), author, role).await?,
             (Operation::Command(_), ..) | (_, Some(Line::Command(_)), _) => {
                 return self.command_for_venue(parsed, author, role, None).await;
-            }
-            (_, Some(Line::Reload(Kind::Instrument)), _) if !self.has_requests() => {
-                Response::unavailable(UPGRADE_FIRST)
             }
             (_, Some(Line::Reload(_)), Some(tables)) => {
                 let mut body = self.reload(request, author, Arc::clone(tables)).await?;

@@ -50,7 +50,8 @@
 //! the machine's boot ID until a graceful shutdown has synced the journal.
 //!
 //! **Rolling upgrades.** The log stays on a rules version that all hosts support. The leader
-//! appends `RulesBegin` once the last host has been upgraded (`replica/membership.rs`).
+//! appends `RulesBegin` once the last host has been upgraded (`replica/membership.rs`). A host
+//! whose program lacks `Rules::OLDEST_SERVED` is refused, so a leader begins those rules at once.
 //!
 //! **Feed.** Because packets are deterministic, a follower can publish line B. The leader does so
 //! while no follower is caught up (`gateway/log/storage/src/membership/status.rs`).

@@ -43,7 +43,7 @@ impl Datagrams for UnicastSocket {
 
 /// What a lease gets.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Channels {
+enum Channels {
     Lines,
     /// The lines and the snapshots.
     All,
@@ -140,7 +140,8 @@ impl Fanout {
         self.leased.retain(|lease| lease.until > now);
     }
 
-    /// Responds to a lease request of `peer`. `next` is the sequence of the next message.
+    /// Responds to a lease request of `peer`. `next` is the sequence of the next message. A renewal
+    /// may change the channels.
     pub fn lease(
         &mut self,
         request: &md::LeaseRequest,
@@ -148,18 +149,7 @@ impl Fanout {
         next: u64,
         now: u64,
     ) -> md::Lease {
-        self.lease_channels(request, Channels::All, peer, next, now)
-    }
-
-    /// The same for a lease of these channels. A renewal may change them.
-    pub(crate) fn lease_channels(
-        &mut self,
-        request: &md::LeaseRequest,
-        channels: Channels,
-        peer: SocketAddr,
-        next: u64,
-        now: u64,
-    ) -> md::Lease {
+        let channels = if request.lines_only == 1 { Channels::Lines } else { Channels::All };
         let token = self.token(peer, now / TOKEN_NS);
         let before = self.token(peer, (now / TOKEN_NS).wrapping_sub(1));
         let is_his = [token, before].contains(&request.token.get());
@@ -246,8 +236,8 @@ mod tests {
         let mut fanout = Fanout::new(vec![address(1)], 1);
         let token = request(&mut fanout, 2, 0, 0, 0).1.into();
         let renewal = md::LeaseRequest { token, seconds: 30.into(), ..Message::ZERO };
-        for (channels, ports) in [(Channels::Lines, &[1][..]), (Channels::All, &[1, 2])] {
-            fanout.lease_channels(&renewal, channels, address(2), 9, 0);
+        for (lines_only, ports) in [(1, &[1][..]), (0, &[1, 2])] {
+            fanout.lease(&md::LeaseRequest { lines_only, ..renewal }, address(2), 9, 0);
             let (mut lines, mut snapshots) = (Sent::default(), Sent::default());
             fanout.send(&[1], &mut lines);
             fanout.send_snapshot(&[2], &mut snapshots);

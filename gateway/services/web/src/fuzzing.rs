@@ -30,9 +30,7 @@ pub fn parse_all(text: &str) {
         Proxies(vec![IpNet::default()]).client(peer, &headers);
         assert_eq!(Proxies(Vec::new()).client(peer, &headers), peer);
     }
-    if let Some((notice, tag)) = Notice::parse(text.as_bytes()) {
-        assert_eq!(Notice::parse(notice.test_req_id(tag).as_bytes()), Some((notice, tag)));
-    }
+    let _ = Notice::parse(text.as_bytes());
 }
 
 #[test]

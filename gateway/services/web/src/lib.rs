@@ -478,8 +478,6 @@ fn follow(app: &App, source: Source) -> anyhow::Result<()> {
         }
         if let Some(mut news) = news {
             if let Some(trading) = &app.trading {
-                let rules = app.exchange().engine().map(engine::Engine::active_rules);
-                rules.inspect(|rules| trading.entry.set_rules(*rules));
                 if news.accounts.has_met_rate_limit {
                     trading.rate_shares().on_limit(std::time::Instant::now());
                 }

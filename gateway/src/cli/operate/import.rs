@@ -136,19 +136,14 @@ fn import(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Summary> {
     let mut check = Pass::new(args, &import, true)?;
     let parts = check.check(&mut bad_rows)?;
     bad_rows.sort();
-    let has_parts = check.has_parts;
     let mut summary = check.finish();
     if parts.is_empty() || !skips_bad_rows {
         summary.faults.append(&mut bad_rows);
     }
     if !args.dry_run && summary.faults.is_empty() {
-        let mut pass = Pass { has_parts, ..Pass::new(args, &import, false)? };
+        let mut pass = Pass::new(args, &import, false)?;
         pass.apply(&parts)?;
         summary = pass.finish();
-    }
-    if !has_parts && parts.len() > 1 {
-        let note = "the leader runs an earlier version, which checks each part of the file alone";
-        summary.notes.insert(note.into());
     }
     summary.faults.sort();
     Ok(Summary { skipped: bad_rows, ..summary })
@@ -162,8 +157,6 @@ struct Pass<'a> {
     args: &'a OperateArgs,
     import: &'a Import,
     dry_run: bool,
-    /// The leader knows [`Part`].
-    has_parts: bool,
     summary: Summary,
     tally: Tally,
     bar: ProgressBar,
@@ -176,7 +169,7 @@ impl<'a> Pass<'a> {
         bar.set_message(if dry_run { "checking" } else { "importing" });
         let summary =
             Summary { notes: import.notes.iter().cloned().collect(), ..Summary::default() };
-        Ok(Self { args, import, dry_run, has_parts: true, summary, tally: Tally::default(), bar })
+        Ok(Self { args, import, dry_run, summary, tally: Tally::default(), bar })
     }
 
     /// Checks each part as if the good rows before it were applied. Stops at a fault of no row.
@@ -232,23 +225,18 @@ impl<'a> Pass<'a> {
             Ok(json) => json,
             Err(faults) => return Ok(Err(faults)),
         };
-        let sent = Some(part).filter(|_| self.has_parts);
-        let response = send(&self.args.data, caller(), self.dry_run, kind, &json, sent);
+        let response = send(&self.args.data, caller(), self.dry_run, kind, &json, part);
         if response["ok"] != true {
             self.summary.is_unknown = response["outcome"] == "unknown";
             let Some(problems) = Option::<Vec<Problem>>::deserialize(&response["problems"])? else {
                 let error = response["error"].as_str().unwrap_or("rejected");
                 return Ok(Err(vec![(None, Fault::of_file(error))]));
             };
-            if self.has_parts && problems.iter().any(|problem| problem.key == PART) {
-                self.has_parts = false;
-                return self.send(rows, part);
-            }
             return Ok(Err(faults(kind, &problems, rows)));
         }
         let PartResult { mut tally, added, shared } =
             Option::deserialize(&response["data"])?.unwrap_or_default();
-        // An earlier version lists the changes, and so does a request that was repeated.
+        // A request that was repeated lists the changes.
         let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?;
         changes.into_iter().flatten().for_each(|change| tally.add(kind, change));
         self.summary.unchanged += rows.len() - tally.created - tally.changes.len();

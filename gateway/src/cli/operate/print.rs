@@ -28,8 +28,6 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
     } else if let Some(columns) = response["columns"].as_array() {
         if let Some(problems) = response.get("current_problems") {
             venue_problems::print(&Vec::deserialize(problems)?);
-        } else if is_status(operation) {
-            venue_problems::print(&venue_problems::of_earlier_release(&response["rows"][0]));
         }
         print_markets(&Option::<Vec<_>>::deserialize(&response["markets"])?.unwrap_or_default());
         if let Some(own) = response["markets_partition"].as_u64() {
@@ -91,7 +89,7 @@ fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
     } else if matches!(operation, Operation::Command(Apply(_) | Set(..))) && changes.is_empty() {
         println!("no changes");
     }
-    // Scripts compare the output of the commands that earlier versions had.
+    // A command that acts on the market prints only its result.
     if !matches!(operation, Operation::Words(_)) || response["dry_run"] == true {
         print_changes(&changes, "");
     }

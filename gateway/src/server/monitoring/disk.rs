@@ -10,7 +10,7 @@ use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use storage::membership::internal::{DiskSpace, set_own_disk};
+use storage::membership::{DiskSpace, set_own_disk};
 use sys::fs::mounts::used_and_free_bytes;
 use sys::threads::thread::spawn;
 

@@ -30,7 +30,7 @@ use storage::log_stream::consumers::{ConsumerStatus, Consumers};
 use storage::log_stream::reports::Reports;
 use storage::log_stream::server::Followers;
 use storage::membership::Shared;
-use storage::membership::internal::DiskSpace;
+use storage::membership::DiskSpace;
 use sys::host::resident_bytes;
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 use sys::timeouts::with_slack;

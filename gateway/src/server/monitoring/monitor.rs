@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use storage::membership::Shared;
-use storage::membership::internal::successor_with_room;
+use storage::membership::successor_with_room;
 use storage::membership::status::MembershipRequest;
 use sys::{Disk, RealDisk};
 

@@ -6,6 +6,7 @@ use acceptors::fix_market_data::forward::Forwarder;
 use acceptors::links::{Joining, LinkEntrance};
 use acceptors::reference::Reference;
 use config::Config;
+use engine::partition::carrier::LinkError;
 use engine::partition::frame::VERSION;
 use feed::channels::OutLines;
 use feed::tap::tap;
@@ -59,8 +60,8 @@ impl Dialer {
         let _ = spawn("to partition 1", move || {
             // So what has waited in the link finds its accounts, and meets the kill switches.
             self.wait_for(&joining.has_copied);
-            self.keep_connected(LINK, |connection, version| {
-                entrance.enter(1, version, connection)?.wait();
+            self.keep_connected(LINK, |connection| {
+                entrance.enter(1, connection)?.wait();
                 Ok(())
             });
         });
@@ -85,7 +86,7 @@ impl Dialer {
             let mut clock = SteadyClock::default();
             // A copy of this partition gets no link, so it cannot replace the real one's feed.
             self.wait_for(&joining.has_linked);
-            self.keep_connected(FEED, |connection, _| {
+            self.keep_connected(FEED, |connection| {
                 let ended = forwarder.serve(connection, &self.stop, || clock.now_ns());
                 ended
                     .inspect_err(|error| tracing::debug!("feed to partition 1: {error}"))
@@ -100,18 +101,18 @@ impl Dialer {
         }
     }
 
-    /// `serve` gets the version that partition 1 has chosen, and returns when its connection has ended.
+    /// `serve` returns when its connection has ended.
     fn keep_connected(
         &self,
         kind: u8,
-        mut serve: impl FnMut(Connection, Option<u8>) -> io::Result<()>,
+        mut serve: impl FnMut(Connection) -> io::Result<()>,
     ) {
         let mut warning_due = Some(Instant::now() + WARNING_DELAY);
         while !self.stop.load(Ordering::Acquire) {
             for host in &self.hosts {
                 match self
                     .connect(host, kind)
-                    .and_then(|(connection, version)| serve(connection, version))
+                    .and_then(&mut serve)
                 {
                     Ok(()) => warning_due = Some(Instant::now() + WARNING_DELAY),
                     Err(error) => {
@@ -133,15 +134,13 @@ impl Dialer {
         }
     }
 
-    fn connect(&self, host: &str, kind: u8) -> io::Result<(Connection, Option<u8>)> {
+    fn connect(&self, host: &str, kind: u8) -> io::Result<Connection> {
         let (mut sender, mut receiver) = connect(host, &self.key, with_slack(CONNECT_TIMEOUT))?;
         sender.put(&[&[kind, self.number, VERSION]])?;
         sender.flush()?;
         match receiver.receive(with_slack(CONNECT_TIMEOUT)) {
-            Ok(Some(&[accepted])) if accepted == kind => Ok(((sender, receiver), None)),
-            Ok(Some(&[accepted, version])) if accepted == kind => {
-                Ok(((sender, receiver), Some(version)))
-            }
+            Ok(Some(&[FEED] | &[LINK, VERSION])) => Ok((sender, receiver)),
+            Ok(Some(&[LINK, ..])) => Err(io::Error::other(LinkError::OldRelease.to_string())),
             Ok(_) => Err(ErrorKind::TimedOut.into()),
             Err(_) => Err(io::Error::other("it does not lead")),
         }

@@ -132,11 +132,6 @@ pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Re
     let engine = match standby.wait_for_election(&mut process, config, simulated, out)? {
         None => standby.engine,
         Some(elected) => {
-            if is_halted && !Rules::new(standby.engine.partition.log().rules()).has_recovery() {
-                tracing::warn!(
-                    "--halted has no effect while a host runs an earlier version. {HALT_INSTEAD}"
-                );
-            }
             log_end.make_skip_durable(standby.engine.partition.log_mut())?;
             let leader = Leader::open(&mut process, config, standby, elected, &start, out)?;
             leader.run(&process.flags, config, simulated)?

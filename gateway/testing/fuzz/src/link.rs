@@ -3,7 +3,6 @@
 use engine::log::RULES_VERSION;
 use engine::log::packed_reports::{Unpacker, append_packed};
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS};
-use engine::partition::frame::{VERSION, VERSION_MIN};
 use engine::state::partitions::incarnation::Incarnation;
 use engine::{CommandBuffer, Commands, Engine, Inputs, Limits, NoSink, Step};
 use sbe_schemas::header::{Message, fill_text};
@@ -50,7 +49,7 @@ fn deliver(side: usize, entries: &[u8]) -> bool {
     let mut carriers = [2, 1].map(|peer| {
         Carrier::new(Incarnation { term: 1, ..Incarnation::default() }, peer, LINK_TIMEOUT_NS)
     });
-    carriers.iter_mut().for_each(|carrier| carrier.connect(1, VERSION));
+    carriers.iter_mut().for_each(|carrier| carrier.connect(1));
     let mut frames = [Vec::new(), Vec::new()];
     for _ in ["greeting", "acceptance"] {
         for at in [0, 1] {
@@ -62,9 +61,7 @@ fn deliver(side: usize, entries: &[u8]) -> bool {
     }
     let (engine, carrier) = (&mut engines[side], &mut carriers[side]);
     let is_accepted = carrier.on_frame(engine, 1, &[&frames[1 - side], entries].concat()).is_ok();
-    for version in VERSION_MIN..=VERSION {
-        let _ = carrier.check_rival(engine, version, entries);
-    }
+    let _ = carrier.check_rival(engine, entries);
     let _ = carrier.on_frame(engine, 1, entries);
     while carrier.has_commands() {
         let mut batch = CommandBuffer::new();

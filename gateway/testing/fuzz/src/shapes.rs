@@ -131,7 +131,7 @@ impl Session {
             b't' => expected.throttled ^= true,
             b'd' => expected.refuses_orders ^= true,
             b'r' => {
-                let rules = if number % 2 == 0 { Rules::NEWEST } else { Rules::FIRST };
+                let rules = if number % 2 == 0 { Rules::NEWEST } else { Rules::OLDEST_SERVED };
                 let rules = rules.version().into();
                 directory.learn(&Event::of(&j::RulesActive { rules }));
             }

@@ -9,13 +9,11 @@ from actions.registry import action
 from actions.trading import cross
 from checks import verify
 from deployment import Rig
-from expect import report_skip, same
+from expect import same
 from scripts.rig.failure import Failure, require
 from scripts.rig.waiting import TIMEOUT_S
 from world import World
 
-# Larger segments take too long to fill.
-SEGMENT_BYTES_MAX = 1 << 20
 BURSTS_MAX = 1000
 REPLACEMENT = "the previous copy is kept in"
 
@@ -24,9 +22,6 @@ REPLACEMENT = "the previous copy is kept in"
 def restore_backup(world: World) -> None:
     """The hosts delete their log between backups. Then all are lost, and the last backup has all that clients know."""
     rig = world.rig
-    if (rig.hosts[0].data / "journal" / rig.hosts[0].segments()[-1]).stat().st_size > SEGMENT_BYTES_MAX:
-        report_skip("restore_backup", "the log keeps the earlier release's large segments", "mixed versions")
-        return
     _back_up(rig)
     for _ in range(2):
         cross(world)

@@ -20,7 +20,7 @@ from world import Member, World
 
 
 def admit_first_member(world: World) -> None:
-    """Prepares trading from the configuration files alone, because earlier releases have no admin requests."""
+    """Prepares trading from the configuration files alone, without admin requests."""
     tables = tomllib.loads(world.rig.hosts[0].file.read_text())
     entities = world.model.reference.entities
     entities |= {(kind, id_of(kind, fields)): fields for kind in ("instrument", "session") for fields in tables[kind]}
@@ -165,7 +165,7 @@ def _sbe_session(world: World, name: str, secret: str) -> SbeSession:
 
 def _member(world: World, firm: int, secret: str, key: ApiKey) -> Member:
     fix = world.sessions[f"FIX{firm}"] = FixSession(world.rig, f"FIX{firm}", secret, world.model.trading.apply)
-    fix.version, fix.sells_short = "FIX.4.4" if firm % 2 else "FIXT.1.1", firm > 1  # Firm 1 meets earlier releases.
+    fix.version, fix.sells_short = "FIX.4.4" if firm % 2 else "FIXT.1.1", firm > 1
     return Member(firm, f"{firm}/A{firm}", fix, _sbe_session(world, f"SBE{firm}", secret), key)
 
 

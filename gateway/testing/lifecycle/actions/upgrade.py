@@ -1,51 +1,42 @@
 """A rolling upgrade from an earlier release, while clients trade (docs/upgrading.md). Runs once, before the rounds."""
 
-import re
 import subprocess
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from actions.credentials import switch_consumers
 from actions.funds import fund
 from actions.members import admit_first_member
 from actions.trading import cross, trade, while_trading
 from checks import feed, records, web
-from deployment import MEMBER_KEY, READ_KEY, Rig, write_keys
-from deployment.servers import Host
+from deployment import Rig
+from deployment.servers import Host, Server
 from expect import eventually
-from scripts.rig.process import Process
+from scripts.rig.failure import require
 from scripts.rig.waiting import wait_for
 from world import World
 
-# What the oldest supported release rejects.
-NEWER_SETTINGS = re.compile(r"(?m)^(read_keys|secrets_key|segment_kib|messages_kept|trailing_stops_max) = .*\n")
-NEWER_OPTIONS = ("--secrets-key=", "--history-")
+OLDEST_RELEASE = (0, 7, 0)
 
 
 def start_and_upgrade(world: World, earlier: Path) -> None:
     rig = world.rig
-    current = {process: (process.command, process.file.read_text()) for process in [*rig.all_hosts, *rig.consumers]}
-    version = subprocess.check_output([earlier / "portcullis", "--version"], text=True).split()
-    for process, ((program, *options), text) in current.items():
-        if {"0.1.0", "0.2.0"} & set(version):
-            process.file.write_text(text.replace("reopen_ms = 0\n", ""))
-        if len(rig.partitions) == 1:  # A release with partitions knows all of these.
-            options = [option for option in options if not str(option).startswith(NEWER_OPTIONS)]
-            process.file.write_text(NEWER_SETTINGS.sub("", process.file.read_text()))
+    version = subprocess.check_output([earlier / "portcullis", "--version"], text=True).split()[-1]
+    release = tuple(int(part) for part in version.split("."))
+    require(release >= OLDEST_RELEASE, f"{earlier} has release {version}\n  fix: use release 0.7.0 or later")
+    current = {process: process.command for process in [*rig.all_hosts, *rig.consumers]}
+    for process, (program, *options) in current.items():
         process.command = [earlier / Path(program).name, *options]
-    write_keys(rig.consumer_key, MEMBER_KEY)
 
-    def upgrade(process: Process) -> None:
+    def upgrade(process: Server) -> None:
         print(f"upgrading {process.name}")
         process.stop(gracefully=True)
-        process.command, text = current[process]
-        process.file.write_text(text)
+        process.command = current[process]
         rig.heal()
 
     rig.start()
     admit_first_member(world)
-    if len(rig.partitions) > 1:  # The orders of release 0.2.0 fetch no funds.
+    if len(rig.partitions) > 1:
         with rig.select(2):
             for asset in ("USD", world.first_base_asset):
                 fund(world, world.members[0].account, asset)
@@ -56,23 +47,9 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
     for number in reversed(rig.partitions):
         with rig.select(number):
             _upgrade_hosts(world, upgrade)
-    if [int(part) for part in version[-1].split(".")] <= [0, 7, 0]:
+    if release == (0, 7, 0):
         for number in list(rig.partitions)[1:]:
             _await_defaults(world, number)
-    switch_consumers(world, READ_KEY)
-    if "0.3.0" in version:
-        _await_kept_setting(world)
-
-
-def _await_kept_setting(world: World) -> None:
-    """The auctions of release 0.3.0 wait for the operator. The upgraded venue makes that a setting, once."""
-
-    def is_set() -> bool:
-        venue = world.rig.operate(world.rig.leader(), "get", "venue").get("data", {})
-        return venue.get("auctions_wait_for_operator") is True
-
-    wait_for("the setting that the upgrade keeps", is_set)
-    world.model.own_commands[1] = ["keep-setting"]
 
 
 def _await_defaults(world: World, number: int) -> None:
@@ -82,7 +59,7 @@ def _await_defaults(world: World, number: int) -> None:
     world.model.own_commands[number] = ["apply-defaults"]
 
 
-def _upgrade_hosts(world: World, upgrade: Callable[[Process], None]) -> None:
+def _upgrade_hosts(world: World, upgrade: Callable[[Server], None]) -> None:
     """Those of the selected partition. Each release leads the other meanwhile."""
     rig = world.rig
     *followers, last = world.random.sample(rig.hosts, len(rig.hosts))

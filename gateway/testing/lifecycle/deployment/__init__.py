@@ -91,9 +91,8 @@ class Rig:
         for partition in self.partitions.values():
             first, *others = partition.hosts
             first.start("--first-host")
-            if first.command[0] == self.program:  # Earlier releases found a cluster alone.
-                first.await_log("ready to found the cluster")
-                require(not is_ready(first.http), "the first host is ready without a majority")
+            first.await_log("ready to found the cluster")
+            require(not is_ready(first.http), "the first host is ready without a majority")
             for host in others:
                 host.start()
         for number, partition in self.partitions.items():
@@ -142,10 +141,8 @@ class Rig:
         if "outcome" in response:
             # A retry that does not get through says nothing about the first attempt.
             is_failed_retry = response["outcome"] == "unavailable" and "--request-id" in words
-            codes = {EXIT_CODES["unknown" if is_failed_retry else response["outcome"]]}
-            if host.command[0] != self.program:  # Earlier releases do not make this exception.
-                codes.add(EXIT_CODES[response["outcome"]])
-            require(done.returncode in codes, f"wrong exit code: {done}")
+            expected = EXIT_CODES["unknown" if is_failed_retry else response["outcome"]]
+            require(done.returncode == expected, f"wrong exit code: {done}")
         return response
 
     def records(self, *words: str | Path) -> subprocess.CompletedProcess[str]:

@@ -63,6 +63,7 @@ fn lease(socket: &UdpSocket, venue: &Venue, token: u64) -> (u16, u64) {
         epoch: 0.into(),
         seconds: 30.into(),
         token: token.into(),
+        lines_only: 0,
     };
     socket.send_to(ControlPacket::new(1).of(&request, 0), venue.replay()).unwrap();
     let mut buffer = [0; 2000];

@@ -104,8 +104,7 @@ impl Probe {
             snapshot_commands: required("snapshot_commands")?,
             log_bytes,
             open_orders: value("open_orders"),
-            // Nothing waits in release 0.2.0.
-            waits: value("funds_waits_total").unwrap_or(0),
+            waits: required("funds_waits_total")?,
             waited_us: float("funds_wait_seconds_total")
                 .map_or(0, |seconds| (seconds * 1e6) as u64),
         }))

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use anyhow::{Result, ensure};
 
-use super::{Codes, REQUEST_HEAD, Value, check_tails, comment, composite_fields, own_fields};
+use super::{Codes, REQUEST_HEAD, Value, comment, composite_fields, own_fields};
 use super::{reports, requests, used_codes};
 use crate::names::{screaming, snake};
 use crate::schema::{Field, Level, Message, Prim, REPORT_HEAD, Schema};
@@ -12,7 +12,6 @@ use crate::schema::{Field, Level, Message, Prim, REPORT_HEAD, Schema};
 const HEADER_BYTES: usize = 8;
 
 pub(crate) fn header(schema: &Schema) -> Result<String> {
-    check_tails(schema)?;
     let mut out = String::from(include_str!("prelude.h"));
     line!(out, "\n#define PC_MSG_SCHEMA_ID {}", schema.id);
     line!(out, "#define PC_MSG_SCHEMA_VERSION {}", schema.version);

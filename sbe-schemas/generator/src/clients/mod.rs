@@ -79,6 +79,29 @@ fn composite_fields<'a>(schema: &'a Schema, name: &str) -> Result<&'a [Field]> {
     }
 }
 
+/// Rejects a schema whose messages the libraries would get wrong.
+pub(crate) fn check(schema: &Schema) -> Result<()> {
+    check_tails(schema)?;
+    for message in requests(schema) {
+        check_appended_fields(&message.level)?;
+        for group in &message.level.groups {
+            check_appended_fields(&group.level)?;
+        }
+    }
+    Ok(())
+}
+
+/// The venue reads zeros where an older client sends nothing. In an optional decimal, that would be
+/// a value.
+fn check_appended_fields(level: &Level) -> Result<()> {
+    for field in own_fields(level).filter(|field| field.since > level.base) {
+        if let Value::OptionalDecimal = Value::of(&level.name, field)? {
+            bail!("{}.{}: append a Decimal8 instead, whose 0 means none", level.name, field.name);
+        }
+    }
+    Ok(())
+}
+
 /// Both libraries encode at most one group, of a request, with 16-bit dimensions.
 fn check_tails(schema: &Schema) -> Result<()> {
     let is_flat = |level: &Level| level.groups.is_empty() && level.data.is_empty();

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use anyhow::Result;
 
-use super::{Codes, Value, check_tails, comment, composite_fields, own_fields};
+use super::{Codes, Value, comment, composite_fields, own_fields};
 use super::{reports, requests, used_codes};
 use crate::names::{screaming, snake};
 use crate::schema::{Field, Level, Prim, REPORT_HEAD, Schema};
@@ -27,7 +27,6 @@ from . import _codec
 "#;
 
 pub(crate) fn module(schema: &Schema) -> Result<String> {
-    check_tails(schema)?;
     let mut out = String::from(START);
     line!(out, "\nSCHEMA_ID = {}\nSCHEMA_VERSION = {}", schema.id, schema.version);
     for codes in used_codes(schema)? {

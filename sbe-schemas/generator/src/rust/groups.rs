@@ -1,17 +1,15 @@
-//! Generates messages that have groups, var-data, or fields of later versions, and the groups
-//! themselves.
+//! Generates messages that have groups or var-data, and the groups themselves.
 //!
-//! Each level becomes a struct with the fields that every version has, one struct per later
-//! version, and a call of `sbe_tail!` for its view and its encoder. A const parameter of the
-//! encoder counts the parts written so far, so that parts cannot be left out or mixed up.
+//! Each level becomes a struct, and a call of `sbe_tail!` for its view and its encoder. A const
+//! parameter of the encoder counts the parts written so far, so that parts cannot be left out or
+//! mixed up.
 
-use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use super::spell::doc;
-use super::{block, constants, gaps, wire};
+use super::{block, constants, gaps, required_bytes, stored_fields, wire};
 use crate::names::snake;
-use crate::schema::{Field, Group, Level, Message};
+use crate::schema::{Group, Level, Message};
 
 /// Whether a message has more than one block.
 pub(super) fn needed(level: &Level) -> bool {
@@ -35,38 +33,22 @@ impl Tails {
         self.level(&message.level, &format!(" = {}{own}", message.id));
     }
 
-    /// Generates the structs, view and encoder of one level, after those of its groups. `id`: the
+    /// Generates the struct, view and encoder of one level, after those of its groups. `id`: the
     /// template id and perhaps a version, if the level is a message.
     fn level(&mut self, level: &Level, id: &str) {
         for group in &level.groups {
             self.level(&group.level, "");
         }
         let Level { name, block_length, .. } = level;
-        let mut base = vec![];
-        let mut later = BTreeMap::<u16, Vec<&Field>>::new();
-        for field in level.fields.iter().filter(|field| !field.is_constant()) {
-            if field.since > level.base {
-                later.entry(field.since).or_default().push(field);
-            } else {
-                base.push(field);
-            }
-        }
-        self.block(&level.doc, name, &base, 0);
+        let fields = stored_fields(level);
+        let length = fields.last().map_or(0, |field| field.end());
+        line!(self.blocks, "");
+        block(&mut self.blocks, &level.doc, name, &format!(": {length} bytes"), &fields);
         constants(&mut self.constants, name, &level.fields);
         let mut call = String::new();
         let end = parts(level);
-        let unused = gaps(&base, 0);
-        line!(
-            call,
-            "    {name}{id}, {name}View, {name}Encoder to {end}: {block_length} bytes, gaps {unused};"
-        );
-        for (version, fields) in later {
-            let of = format!("{name}V{version}");
-            let start = fields.first().map_or(0, |f| f.offset);
-            self.block(&format!("Added in version {version}"), &of, &fields, start);
-            let gaps = gaps(&fields, start);
-            line!(call, "    v{version}: {of} since {version}, byte {start}, gaps {gaps};");
-        }
+        let terms = format!("{block_length} bytes{}, gaps {}", required_bytes(level), gaps(&fields));
+        line!(call, "    {name}{id}, {name}View, {name}Encoder to {end}: {terms};");
         let mut next = 1;
         let mut part = |name: &str, description: &str, since: u16, kind: String| {
             doc(&mut call, 4, description, "");
@@ -88,11 +70,6 @@ impl Tails {
         super::call(&mut self.calls, "sbe_tail", &call);
     }
 
-    fn block(&mut self, description: &str, name: &str, fields: &[&Field], start: usize) {
-        let length = fields.last().map_or(0, |field| field.end() - start);
-        line!(self.blocks, "");
-        block(&mut self.blocks, description, name, &format!(": {length} bytes"), fields, start);
-    }
 }
 
 /// Number of parts that an encoder of this level writes: the block, groups, var-data.

@@ -4,13 +4,11 @@
 //! and numbers are listed, one per line. Offsets are not written: they follow from the order of the
 //! fields and the `_ gap_n` lines, and the macros check that the compiler's layout agrees with the
 //! model.
-//! Next: `versions.rs` (messages that grow), `groups.rs` (groups and var-data) and `spell.rs`
-//! (types, values, comments).
+//! Next: `groups.rs` (groups and var-data) and `spell.rs` (types, values, comments).
 
 pub(crate) mod field_ids;
 mod groups;
 mod spell;
-mod versions;
 
 use std::fmt::Write;
 
@@ -18,7 +16,6 @@ use crate::names::{self, pascal, screaming, snake};
 use crate::schema::{Choice, Def, Field, Level, Message, Prim, Schema, Shape};
 use groups::Tails;
 use spell::{doc, native, since, spell};
-use versions::{Layout, Release};
 
 /// Generates the module of all types.
 pub(crate) fn types<'a>(defs: impl Iterator<Item = &'a Def>, files: &str) -> String {
@@ -61,62 +58,66 @@ pub(crate) fn messages(schema: &Schema) -> String {
         schema.messages.iter().partition(|message| groups::needed(&message.level));
     let names: Vec<&str> = grouped.iter().map(|message| message.level.name.as_str()).collect();
     let id = schema.id;
-    let release = Release::of(schema);
-    let version = release.header_version;
+    let version = lowest_header_version(schema);
     let names = names.join(", ");
-    let mut body = format!("    schema {id}, version {version}, groups [{names}]");
+    let mut body = format!("    schema {id}, version {version}, groups [{names}];\n");
     let mut tails = Tails::default();
     grouped.into_iter().for_each(|message| tails.message(message, version));
-    let mut released = String::new();
-    let mut grown = String::new();
-    let mut grown_names = Vec::new();
     for message in plain {
-        let mut layouts = release.layouts(&message.level).into_iter();
-        let first = layouts.next().expect("a message has its first layout");
-        plain_message(&mut released, message, &first, version);
-        for layout in layouts {
-            plain_message(&mut grown, message, &layout, version);
-            // `describe` takes the first one that the sender's version has.
-            grown_names.insert(0, format!("{} of {}", layout.name, first.name));
-        }
+        plain_message(&mut body, message, version);
         constants(&mut tails.constants, &message.level.name, &message.level.fields);
     }
-    if !grown_names.is_empty() {
-        let _ = write!(body, ", grown [{}]", grown_names.join(", "));
-    }
-    call(&mut out, "sbe_messages", &format!("{body};\n{released}"));
-    call(&mut out, "sbe_message_structs", &grown);
+    call(&mut out, "sbe_messages", &body);
     call(&mut out, "sbe_blocks", &tails.blocks);
     out + &tails.calls + &tails.constants
 }
 
-/// Whether a message of the schema has fields that its released struct lacks.
-pub(crate) fn has_grown_message(schema: &Schema) -> bool {
-    let release = Release::of(schema);
-    schema.messages.iter().any(|message| release.layouts(&message.level).len() > 1)
+/// A header has this version, or that of its message's last change, but not that of the schema. A
+/// log that is replayed thus has the same bytes as when it was written.
+fn lowest_header_version(schema: &Schema) -> u16 {
+    if schema.package == "order_entry" { 1 } else { 0 }
 }
 
-/// Writes one struct of a message without groups and var-data.
-fn plain_message(out: &mut String, message: &Message, layout: &Layout<'_>, header_version: u16) {
-    let Layout { name, doc, version, fields, block_length } = layout;
+/// Writes the struct of a message without groups and var-data.
+fn plain_message(out: &mut String, message: &Message, header_version: u16) {
+    let level = &message.level;
+    let fields = stored_fields(level);
     let end = fields.last().map_or(0, |field| field.end());
+    let padding = usize::from(level.block_length) - end;
+    let version = last_change(level);
     let mut terms = format!(" = {}, {end}", message.id);
-    if *block_length > end {
-        let _ = write!(terms, " + {}", block_length - end);
+    if padding > 0 {
+        let _ = write!(terms, " + {padding}");
     }
     terms += " bytes";
-    if *version > header_version {
+    terms += &required_bytes(level);
+    if version > header_version {
         let _ = write!(terms, ", version {version}");
     }
-    if message.level.head_length > 0 {
-        let _ = write!(terms, ", head {}", message.level.head_length);
+    if level.head_length > 0 {
+        let _ = write!(terms, ", head {}", level.head_length);
     }
-    let gaps = gaps(fields, 0);
+    let gaps = gaps(&fields);
     if gaps != "[]" {
         let _ = write!(terms, ", gaps {gaps}");
     }
     line!(out, "");
-    block(out, doc, name, &terms, fields, 0);
+    block(out, &level.doc, &level.name, &terms, &fields);
+}
+
+/// The fields that take bytes.
+fn stored_fields(level: &Level) -> Vec<&Field> {
+    level.fields.iter().filter(|field| !field.is_constant()).collect()
+}
+
+/// If the block has grown: the term with the length of the fields that every version has.
+fn required_bytes(level: &Level) -> String {
+    let (original, appended): (Vec<&Field>, Vec<&Field>) =
+        stored_fields(level).into_iter().partition(|field| field.since <= level.base);
+    if appended.is_empty() {
+        return String::new();
+    }
+    format!(", required {}", original.last().map_or(0, |field| field.end()))
 }
 
 /// The latest version that has added something to a message or group.
@@ -169,7 +170,7 @@ fn composite(out: &mut String, blocks: &mut String, def: &Def, fields: &[Field])
         return number(out, def, &body, null, decimal);
     }
     line!(blocks, "");
-    block(blocks, &def.doc, &pascal(&def.name), &format!(": {} bytes", def.size), &members, 0);
+    block(blocks, &def.doc, &pascal(&def.name), &format!(": {} bytes", def.size), &members);
 }
 
 fn enumeration(out: &mut String, def: &Def, prim: Prim, values: &[Choice]) {
@@ -202,17 +203,9 @@ fn set(out: &mut String, def: &Def, prim: Prim, choices: &[Choice]) {
 
 // ---- blocks ----------------------------------------------------------------------------------
 
-/// Writes a struct in the form that the macros read. Its `fields` begin at byte `start` of their
-/// message.
-fn block(
-    out: &mut String,
-    description: &str,
-    name: &str,
-    terms: &str,
-    fields: &[&Field],
-    start: usize,
-) {
-    let mut at = start;
+/// Writes a struct in the form that the macros read.
+fn block(out: &mut String, description: &str, name: &str, terms: &str, fields: &[&Field]) {
+    let mut at = 0;
     let mut gap_count = 0;
     doc(out, 4, description, name);
     if fields.is_empty() {
@@ -238,24 +231,23 @@ fn wire(name: &str, spelled: fn(&str) -> String) -> String {
     if spelled(name) == name { String::new() } else { format!(" => {name}") }
 }
 
-/// Start and end of all unused bytes, including those inside composites, as an array. `start`:
-/// offset of the struct in its message.
-fn gaps(fields: &[&Field], start: usize) -> String {
+/// Start and end of all unused bytes, including those inside composites, as an array.
+fn gaps(fields: &[&Field]) -> String {
     let mut gaps = vec![];
-    gaps_of(fields, start, 0, &mut gaps);
+    gaps_of(fields, 0, &mut gaps);
     format!("{gaps:?}")
 }
 
-/// `start`: offset of the first field as reported; `at`: its offset in the struct.
-fn gaps_of(fields: &[&Field], start: usize, at: usize, gaps: &mut Vec<(usize, usize)>) {
-    let mut end = start;
+/// `at`: the offset in the struct from which the offsets of `fields` count.
+fn gaps_of(fields: &[&Field], at: usize, gaps: &mut Vec<(usize, usize)>) {
+    let mut end = 0;
     for field in fields {
         if field.offset > end {
-            gaps.push((at + end - start, at + field.offset - start));
+            gaps.push((at + end, at + field.offset));
         }
         if let Shape::Composite { fields } = &field.def.shape {
             let fields: Vec<&Field> = fields.iter().filter(|field| !field.is_constant()).collect();
-            gaps_of(&fields, 0, at + field.offset - start, gaps);
+            gaps_of(&fields, at + field.offset, gaps);
         }
         end = field.end();
     }

@@ -47,7 +47,7 @@ pub unsafe extern "C" fn pc_session_open(
         // WHY: the options have pointers.
         // SAFETY: see `pc_status`.
         let mut converted = unsafe { options_of(options) }?;
-        // A program that was written for 0.2.0 knows no `PC_REPORT_LOST`.
+        // This function implies `lost_as_not_applied`.
         converted.delivers_stand_ins = true;
         let client = Client::open(converted, millis(options.timeout_ms))?;
         *session = pc_session::boxed(client, options);

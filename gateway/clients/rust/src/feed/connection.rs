@@ -87,5 +87,5 @@ pub(super) fn control_message<M: Message + Copy>(packet: &[u8]) -> Option<M> {
         return None;
     }
     let message = Packet::parse(packet).ok()?.messages().next()?;
-    M::decode(message).ok().map(|(message, ..)| *message)
+    M::decode_owned(message).ok().map(|(message, ..)| message)
 }

@@ -161,7 +161,7 @@ impl Host {
     }
 
     fn request(&self, socket: &UdpSocket, address: SocketAddr, seconds: u16) {
-        let request = md::LeaseRequestV1 {
+        let request = md::LeaseRequest {
             request_id: self.request_id.into(),
             epoch: 0.into(),
             seconds: seconds.into(),

@@ -394,7 +394,7 @@ impl TcpFeed {
                 self.due = now;
             }
             (Some(SnapshotOutcome::Rejected), _) => {
-                let text = format!("{host} has no snapshots over TCP; they need portcullis 0.6.0");
+                let text = format!("{host} rejects the request for snapshots over TCP");
                 self.warn(text, notices);
             }
             (Some(SnapshotOutcome::Failed(error)), _) => {

@@ -25,7 +25,7 @@ use sbe_schemas::internal::NS_PER_S;
 /// The response timeouts for which a connection may stay silent after its leader has responded on
 /// another. They grow while takeovers bring no report, because the path is then slow, not broken.
 const TAKEOVER_TIMEOUTS: [u64; 3] = [4, 32, 128];
-/// The pause after a takeover has failed, as it does before rules 18.
+/// The pause after a takeover has failed.
 const ASK_AGAIN_NS: u64 = NS_PER_S / 2;
 
 impl<N: Network> Client<N> {

@@ -15,9 +15,6 @@ use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::types::TerminateReason;
 use std::time::Duration;
 
-/// The longest interval of keep-alives during a search. Before rules 18, any second connection
-/// makes the venue close the first one unless that sends something within 2 s.
-const SEARCH_KEEPALIVE_NS: u64 = 250 * NS_PER_MS;
 /// A load balancer may have another host behind the suspect address. That is tried after so many
 /// further response timeouts, because a second logon burdens a leader that is only slow.
 const SAME_ADDRESS_TIMEOUTS: u64 = 3;
@@ -90,9 +87,6 @@ impl<N: Network> Client<N> {
         let dead_man_ns = u64::from(self.options.wants.dead_man_ms) * NS_PER_MS;
         if dead_man_ns != 0 {
             interval_ns = interval_ns.min(dead_man_ns / 3);
-        }
-        if self.search.is_some() && !established.has_sent_terminate {
-            interval_ns = interval_ns.min(SEARCH_KEEPALIVE_NS);
         }
         established.connection.sent_at + interval_ns
     }

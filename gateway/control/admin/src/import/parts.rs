@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-/// The table of an import that holds its [`Part`]. Earlier versions reject it by this name.
+/// The table of an import that holds its [`Part`].
 pub const PART: &str = "part";
 
 /// How a request relates to the rest of its file. The response has a [`PartResult`] as its `data`,
@@ -163,10 +163,9 @@ pub fn send(
     dry_run: bool,
     kind: Kind,
     rows: &str,
-    part: Option<&Part>,
+    part: &Part,
 ) -> Value {
-    let mut tables = Fields::from_iter([(kind.table().into(), json!([]))]);
-    tables.extend(part.map(|part| (PART.into(), json!(part))));
+    let tables = Fields::from_iter([(kind.table().into(), json!([])), (PART.into(), json!(part))]);
     let operation = Operation::Command(Command::Import(tables));
     let request = Request { dry_run, ..Request::new(None, caller, operation) };
     // The rows are JSON already. Parsing them only to encode them again would double the CPU time.

@@ -14,7 +14,7 @@ table! {
         /// The key that clients send in `X-MBX-APIKEY`.
         pub key: String,
         /// The customer for whom it acts: an account, `FIRM/NAME`.
-        pub account: Option<String> = [Since(12)],
+        pub account: Option<String>,
         /// CompID of the session for which it acts, instead of `account`.
         pub session: Option<String>,
         /// HMAC secret of at least 16 characters. Stored encrypted, and never returned.
@@ -26,10 +26,10 @@ table! {
         pub read_only: bool,
         /// Addresses and networks, such as `192.0.2.0/24`, from which it works; absent or empty: all.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        pub addresses: Option<Vec<String>> = [Since(16)],
+        pub addresses: Option<Vec<String>>,
         /// When it stops working, in RFC 3339; absent: never.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        pub expires_at: Option<String> = [Since(16)],
+        pub expires_at: Option<String>,
         /// Lifecycle state; absent: active.
         pub status: Option<Status>,
     }

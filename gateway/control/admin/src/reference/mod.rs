@@ -56,30 +56,30 @@ table! {
         /// Default: none.
         /// Range: above 0.
         /// See docs/markets.md#rates-and-limits.
-        pub rate: Option<String> = [Decimal, Since(12)],
+        pub rate: Option<String> = [Decimal],
         /// Deposits are rejected.
         ///
         /// Default: false.
         /// See docs/ledger.md#stop-deposits-or-withdrawals.
-        pub deposits_stopped: Option<bool> = [Since(15), AssetControl],
+        pub deposits_stopped: Option<bool> = [AssetControl],
         /// Withdrawals and new holds are rejected.
         ///
         /// Default: false.
-        pub withdrawals_stopped: Option<bool> = [Since(15), AssetControl],
+        pub withdrawals_stopped: Option<bool> = [AssetControl],
         /// Ledger entries above this amount need the approval of a second key.
         ///
         /// Type: a decimal.
         /// Default: none.
         /// Range: 0 or more.
         /// See docs/approvals.md.
-        pub approval_above: Option<String> = [Decimal, Since(15), AssetControl, Approval],
+        pub approval_above: Option<String> = [Decimal, AssetControl, Approval],
         /// Ledger entries that take one key's entries of 24 hours above this sum need the approval of a
         /// second key.
         ///
         /// Type: a decimal.
         /// Default: none.
         /// Range: 0 or more.
-        pub approval_daily: Option<String> = [Decimal, Since(16), Approval],
+        pub approval_daily: Option<String> = [Decimal, Approval],
         /// Lifecycle state.
         ///
         /// Default: `active`.
@@ -107,7 +107,7 @@ table! {
         /// Default: none.
         /// Range: `us-equities`, `mifid2-1` to `mifid2-6`, or pairs.
         /// See docs/markets.md#tick-tables.
-        pub tick_table: Option<String> = [Since(12)],
+        pub tick_table: Option<String>,
         /// Quantity step.
         ///
         /// Type: a decimal.
@@ -159,17 +159,17 @@ table! {
         /// Default: none.
         /// Range: 1 to 16 printable characters.
         /// See docs/markets.md#fees.
-        pub fee_group: Option<String> = [Since(12), Term, OutsideDefinition],
+        pub fee_group: Option<String> = [Term, OutsideDefinition],
         /// Asset in which fees are charged. With `received`, buyers pay in the base asset.
         ///
         /// Default: `quote`.
-        pub fee_asset: Option<FeeAsset> = [Since(12), Term, OutsideDefinition],
+        pub fee_asset: Option<FeeAsset> = [Term, OutsideDefinition],
         /// Limit of each account's position.
         ///
         /// Type: a decimal.
         /// Default: no limit.
         /// See docs/markets.md#rates-and-limits.
-        pub position_max: Option<String> = [Decimal, Since(12), Operational, Term, OutsideDefinition],
+        pub position_max: Option<String> = [Decimal, Operational, Term, OutsideDefinition],
         /// First market price, and centre of the static band until an auction has set a price. Without
         /// it, that is the first trade.
         ///
@@ -241,12 +241,12 @@ table! {
         ///
         /// Default: false.
         /// See docs/rulebook.md#2-the-book-and-trades.
-        pub iceberg_counts_fills: Option<bool> = [Since(13)],
+        pub iceberg_counts_fills: Option<bool>,
         /// The partition in which it trades. Only a move changes it.
         ///
         /// Default: 1.
         /// See docs/partitions.md and docs/partitions.md#move-an-instrument.
-        pub partition: Option<u8> = [Since(16)],
+        pub partition: Option<u8>,
         /// Phase of a new instrument; with `continuous` it joins the market in the schedule's phase.
         ///
         /// Default: `continuous`.
@@ -258,7 +258,7 @@ table! {
         /// Default: never.
         /// Example: `"2027-03-19T16:00:00Z"`, or with an offset.
         /// See docs/administration.md#expiry.
-        pub expires_at: Option<String> = [Since(15), OutsideDefinition],
+        pub expires_at: Option<String> = [OutsideDefinition],
         /// Names under which permissions and the schedule can list several instruments.
         ///
         /// Default: none.
@@ -269,7 +269,7 @@ table! {
         ///
         /// Default: false.
         /// See docs/administration.md#archive-an-instrument.
-        pub archived: Option<bool> = [Since(16), OutsideDefinition],
+        pub archived: Option<bool> = [OutsideDefinition],
         /// Lifecycle state.
         ///
         /// Default: `active`.
@@ -432,13 +432,13 @@ table! {
         /// Default: false.
         /// See docs/markets.md#customers.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        pub customers: bool = [Since(12)],
+        pub customers: bool,
         /// With partitions: logs on at any of them, and covers only that one. Otherwise it is routed.
         ///
         /// Default: false.
         /// See docs/partitions.md#sessions.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        pub direct: bool = [Since(16)],
+        pub direct: bool,
         /// Cancel open orders when the connection ends.
         ///
         /// Default: false.
@@ -459,7 +459,7 @@ table! {
         /// has requested it.
         ///
         /// Default: false.
-        pub keep_good_till: Option<bool> = [Since(17)],
+        pub keep_good_till: Option<bool>,
         /// FIX: messages always carry the venue's own tags; without it when the Logon requests them.
         ///
         /// Default: false.
@@ -572,7 +572,7 @@ table! {
         ///
         /// Default: none.
         /// Range: 1 to 128 characters of any script, without control characters.
-        pub display_name: Option<String> = [Since(15)],
+        pub display_name: Option<String>,
         /// Largest number of open orders of all its accounts.
         ///
         /// Default: 0 (no limit).
@@ -593,7 +593,7 @@ table! {
         /// Default: none.
         /// Example: `{ BTC-USD = "5" }`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-        pub position_limits: BTreeMap<String, String> = [Decimal, Since(12), Operational, Symbols],
+        pub position_limits: BTreeMap<String, String> = [Decimal, Operational, Symbols],
         /// Permitted symbols.
         ///
         /// Default: all, unless `instrument_groups` is set.
@@ -638,7 +638,7 @@ table! {
         ///
         /// Default: none.
         /// Range: 1 to 128 characters of any script, without control characters.
-        pub display_name: Option<String> = [Since(15)],
+        pub display_name: Option<String>,
         /// Largest number of its open orders.
         ///
         /// Default: 0 (no limit).
@@ -659,18 +659,18 @@ table! {
         /// Default: none.
         /// Example: `{ BTC-USD = "5" }`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-        pub position_limits: BTreeMap<String, String> = [Decimal, Since(12), Operational, Symbols],
+        pub position_limits: BTreeMap<String, String> = [Decimal, Operational, Symbols],
         /// Selects its fee tiers.
         ///
         /// Default: none.
         /// Range: `plan` of a tier.
         /// See docs/markets.md#fees.
-        pub fee_plan: Option<String> = [Since(12)],
+        pub fee_plan: Option<String>,
         /// Every session of its firm can use it; otherwise it is private.
         ///
         /// Default: true in a host's file; commands set false.
         /// See docs/markets.md#customers.
-        pub shared: Option<bool> = [Since(12)],
+        pub shared: Option<bool>,
         /// Reject orders that the balance does not cover.
         ///
         /// Default: true.
@@ -699,12 +699,12 @@ table! {
         ///
         /// Default: all other accounts.
         /// Range: 1 to 16 printable characters.
-        pub plan: Option<String> = [Since(12)],
+        pub plan: Option<String>,
         /// Applies to the instruments with this `fee_group`.
         ///
         /// Default: all other instruments.
         /// Range: 1 to 16 printable characters.
-        pub fee_group: Option<String> = [Since(12)],
+        pub fee_group: Option<String>,
         /// Price × quantity traded in 30 days, valued at the assets' rates.
         ///
         /// Type: a decimal.
@@ -757,7 +757,7 @@ table! {
         /// Instead of `instrument`: those that have this name in `groups` when the line acts.
         ///
         /// Default: none.
-        pub group: Option<String> = [Since(15)],
+        pub group: Option<String>,
     }
 }
 

@@ -73,56 +73,56 @@ table! {
         ///
         /// Default: false.
         /// See docs/approvals.md.
-        pub bust_approval: Option<bool> = [Since(15), Approval],
+        pub bust_approval: Option<bool> = [Approval],
         /// How long a command waits for its approval.
         ///
         /// Default: 168.
         /// Range: 1 to 720.
-        pub approval_hours: Option<u32> = [Since(16), Approval],
+        pub approval_hours: Option<u32> = [Approval],
         /// Number of partitions. It follows from the `[[partition]]` tables, or is raised by a command.
         /// It cannot fall.
         ///
         /// Default: 1, or the number of `[[partition]]` tables.
         /// See docs/partitions.md and docs/partitions.md#add-a-partition.
-        pub partitions: Option<u8> = [Since(16), Links],
+        pub partitions: Option<u8> = [Links],
         /// A higher value resets the links between partitions.
         ///
         /// Default: 1.
         /// Range: 1 to 4096.
         /// See docs/outages.md#after-a-restore.
-        pub link_epoch: Option<u32> = [Since(16), Links],
+        pub link_epoch: Option<u32> = [Links],
         /// Downtime from which a partition with open orders resumes with a recovery.
         ///
         /// Default: 5000.
         /// Range: 100 to 86400000.
         /// See docs/outages.md#recovery.
-        pub outage_ms: Option<u32> = [Since(17)],
+        pub outage_ms: Option<u32>,
         /// Time for cancels in the recovery after an outage, while orders are open. It also sets the
         /// length of a reopening call, which with 0 is 30 s.
         ///
         /// Default: 30000.
         /// Range: up to 86400000.
         /// See docs/rulebook.md#42-recovery.
-        pub reopen_ms: Option<u32> = [Since(17)],
+        pub reopen_ms: Option<u32>,
         /// An auction outside its price range lasts until the operator releases it. Otherwise its
         /// extensions widen the range.
         ///
         /// Default: false.
         /// See docs/administration.md#extended-auctions.
-        pub auctions_wait_for_operator: Option<bool> = [Since(18)],
+        pub auctions_wait_for_operator: Option<bool>,
         /// An uncross pays rebates, to both sides, also if they are the same member. Otherwise a
         /// negative `maker_ppm` counts as 0 there.
         ///
         /// Default: false.
         /// See docs/markets.md#fees.
-        pub auction_rebates: Option<bool> = [Since(21)],
+        pub auction_rebates: Option<bool>,
         /// After `outage_ms` without partition 1, a further partition takes only cancels, even if a
         /// direct session is connected. With `false`, such sessions trade on, also against the
         /// orders of routed members.
         ///
         /// Default: only if a routed session has open orders there.
         /// See docs/outages.md#partition-1-is-down.
-        pub halt_without_first_partition: Option<bool> = [Since(18)],
+        pub halt_without_first_partition: Option<bool>,
     }
 }
 
@@ -217,13 +217,13 @@ table! {
         /// Default: 16384.
         /// Range: 1 to 10000000.
         #[serde(skip_serializing_if = "is_default_trades_kept")]
-        pub trades_kept: u32 = [Since(12)],
+        pub trades_kept: u32,
         /// Reports that a partition keeps for partition 1.
         ///
         /// Default: 256.
         /// Range: 1 to 2048.
         /// See docs/outages.md#link-queues.
-        pub link_queue_mib: Option<u32> = [Since(16), Links],
+        pub link_queue_mib: Option<u32> = [Links],
         /// Size of the ring between engine and gateways; more than the processor's cache holds is
         /// slower.
         ///

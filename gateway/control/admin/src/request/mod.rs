@@ -1,7 +1,4 @@
 //! A request to a venue, and its JSON.
-//!
-//! A host of an earlier version reads only `operation`. So what that cannot express travels as
-//! `typed`, beside the nearest thing that such a host understands.
 
 mod arguments;
 
@@ -14,12 +11,12 @@ use crate::state_table::{StateTable, TableName};
 use serde::{Deserialize, Serialize, Serializer};
 
 /// A request to a venue. It has no `Debug`, because it can contain secrets.
-#[derive(Clone, Deserialize)]
-#[serde(from = "Wire<String, Caller, Operation>")]
+#[derive(Clone, Deserialize, Serialize)]
+#[serde(from = "Received")]
 pub struct Request {
     /// Makes retries of a command safe: 1 to 64 printable ASCII characters.
     pub id: String,
-    /// The caller chose the id, so this may be a retry.
+    /// The caller chose the id, so this may be a retry. Release 0.7.0 requires the field.
     pub is_id_given: bool,
     /// Who sends it.
     pub caller: Caller,
@@ -39,16 +36,15 @@ pub enum Operation {
     Query(Query),
     /// Reads a table of the trading state.
     Show(StateTable, Paging),
-    /// Reads a page of the export. An earlier host returns all of it.
+    /// Reads a page of the export.
     Export(ExportPage),
     /// A line as a person has typed it.
     Words(String),
-    /// A read that covers all partitions. An earlier host rejects it.
+    /// A read that covers all partitions.
     Venue(Box<Self>),
 }
 
-/// An operation that partition 1 passes on to another partition. It travels as a line, which an
-/// earlier host rejects.
+/// An operation that partition 1 passes on to another partition. It travels as a line.
 #[doc(hidden)]
 #[derive(Clone, Deserialize, Serialize)]
 pub struct Relay {
@@ -79,15 +75,16 @@ pub struct ExportPage {
     pub has_balances: bool,
 }
 
-#[derive(Deserialize, Serialize)]
-struct Wire<I, C, O> {
-    id: I,
+/// A request of this release or of 0.7.0, which may send its operation as `typed`.
+#[derive(Deserialize)]
+struct Received {
+    id: String,
+    #[serde(default)]
     is_id_given: bool,
-    caller: C,
+    caller: Caller,
     dry_run: bool,
-    operation: O,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    typed: Option<O>,
+    operation: Operation,
+    typed: Option<Operation>,
 }
 
 impl Request {
@@ -139,63 +136,11 @@ impl Operation {
         }
     }
 
-    /// What a host of an earlier version gets in its place; `None`: it knows this form.
-    fn for_earlier_hosts(&self) -> Option<Self> {
-        Some(match self {
-            Self::Command(command) => {
-                // Without its arguments, the line is rejected.
-                Self::Words(command.command_line()?.unwrap_or_else(|_| command.name().into()))
-            }
-            Self::Show(table, paging) => {
-                Self::Query(Query::Show(table.command_line(), paging.clone()))
-            }
-            Self::Export(_) => Self::Query(Query::Export),
-            Self::Query(_) | Self::Words(_) | Self::Venue(_) => return None,
-        })
-    }
 }
 
-impl Command {
-    /// The line as which a host of an earlier version takes it; `None`: it needs none. The error
-    /// says why no line can express it.
-    pub fn command_line(&self) -> Option<Result<String, &'static str>> {
-        let arguments = match self {
-            Self::CancelOrder(cancel) => vec![cancel.order_id.to_string()],
-            Self::Uncross(uncross) => vec![uncross.instrument.clone(), uncross.price.clone()],
-            Self::Reopen(_) => return Some(Ok(self.name().into())),
-            Self::Resume(resume) => vec![resume.instrument.clone()],
-            Self::Approve(it) | Self::Reject(it) => vec![it.approval.to_string()],
-            Self::Reverse(entry) => {
-                let mut fields = fields_of(entry);
-                let text = |value: &serde_json::Value| value.as_str().unwrap_or("").to_owned();
-                let first = ["kind", "amount", "asset"].map(|name| fields.remove(name));
-                let options = fields.iter().map(|(name, value)| format!("{name}={}", text(value)));
-                first.iter().flatten().map(text).chain(options).collect()
-            }
-            _ => return None,
-        };
-        let is_word = |word: &String| !word.is_empty() && !word.contains(char::is_whitespace);
-        Some(match arguments.iter().all(is_word) {
-            true => Ok(format!("{} {}", self.name(), arguments.join(" "))),
-            false => Err("a value is empty or has a space"),
-        })
-    }
-}
-
-impl Serialize for Request {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self { id, is_id_given, caller, dry_run, operation } = self;
-        let earlier = operation.for_earlier_hosts();
-        let typed = earlier.is_some().then_some(operation);
-        let operation = earlier.as_ref().unwrap_or(operation);
-        Wire { id, is_id_given: *is_id_given, caller, dry_run: *dry_run, operation, typed }
-            .serialize(serializer)
-    }
-}
-
-impl From<Wire<String, Caller, Operation>> for Request {
-    fn from(wire: Wire<String, Caller, Operation>) -> Self {
-        let Wire { id, is_id_given, caller, dry_run, operation, typed } = wire;
+impl From<Received> for Request {
+    fn from(received: Received) -> Self {
+        let Received { id, is_id_given, caller, dry_run, operation, typed } = received;
         Self { id, is_id_given, caller, dry_run, operation: typed.unwrap_or(operation) }
     }
 }

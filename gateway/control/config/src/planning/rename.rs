@@ -4,7 +4,7 @@
 //! step, so that a failover leaves no entity with the old name. Next: `former_names.rs`.
 
 use super::former_names::{NameMap, Renames};
-use super::plan::{Plan, mixed_versions};
+use super::plan::Plan;
 use super::store::{BASELINE, FILE_SYMBOLS, FORMER_ASSETS, Store, document, entity};
 use crate::{Config, ConfigError};
 use admin::audit::Note;
@@ -30,7 +30,6 @@ type Rejection = (AdminResult, Problem);
 
 struct Renamer<'a> {
     key: &'a Key,
-    rules: Rules,
     store: &'a Store,
     host: &'a Config,
     step: log::Change,
@@ -53,8 +52,8 @@ impl Rename {
         Some(Self { key: key.clone(), to })
     }
 
-    pub(super) fn plan(&self, rules: Rules, store: &Store, engine: &Engine, host: &Config) -> Plan {
-        let mut renamer = Renamer { key: &self.key, rules, store, host, step: Default::default() };
+    pub(super) fn plan(&self, store: &Store, engine: &Engine, host: &Config) -> Plan {
+        let mut renamer = Renamer { key: &self.key, store, host, step: Default::default() };
         let changes = renamer.check().and_then(|()| match (&self.to, self.key.kind) {
             (None, _) => renamer.archive(engine),
             (Some(new), Kind::Asset) => renamer.asset(new),
@@ -80,13 +79,11 @@ impl Renamer<'_> {
             Some(it) if it.archived == Some(true) => {
                 self.reject(AdminResult::NotActive, "is archived", "list another with `create`")
             }
-            Some(_) => self.require(self.rules.renames_instruments(), "a rename"),
-            None => self.require(self.rules.completes_lifecycle(), "a rename"),
+            _ => Ok(()),
         }
     }
 
     fn archive(&mut self, engine: &Engine) -> Result<Vec<Change>, Rejection> {
-        self.require(self.rules.completes_lifecycle(), "archiving")?;
         let symbol = &self.key.id;
         let risk = engine.risk();
         let number = self.store.names.instruments[symbol];
@@ -207,10 +204,6 @@ impl Renamer<'_> {
         self.step.put(&new, &document(entity));
     }
 
-    fn require(&self, is_known: bool, subject: &str) -> Result<(), Rejection> {
-        let too_new = || (AdminResult::Invalid, mixed_versions::problem(self.key, subject));
-        is_known.then_some(()).ok_or_else(too_new)
-    }
 
     fn reject(&self, result: AdminResult, problem: &str, fix: &str) -> Result<(), Rejection> {
         Err((result, Problem::new(self.key, problem, fix)))

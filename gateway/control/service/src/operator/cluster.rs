@@ -7,7 +7,7 @@ use admin::Response;
 use sbe_schemas::types::AdminResult;
 use serde::Serialize;
 use std::time::Duration;
-use storage::membership::internal::disk_of;
+use storage::membership::disk_of;
 use storage::membership::status::{MembershipRequest, Unfit};
 use storage::membership::{Member, Part, Shared, Status};
 
@@ -29,7 +29,7 @@ pub struct MemberView {
     /// As the leader last reported it; `None`: the member does not replicate.
     pub batches_behind: Option<u64>,
     pub unfit: Option<Unfit>,
-    /// `None`: it is unreachable, or runs an earlier version.
+    /// `None`: it is unreachable.
     pub disk_low: Option<bool>,
     /// Its clock minus this host's.
     pub clock_offset_ms: Option<i64>,

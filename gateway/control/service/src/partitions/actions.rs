@@ -80,7 +80,7 @@ pub(crate) struct SharedAction {
     /// The schedule has moved on from the phase that it names. Not stored.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_outdated: bool,
-    /// When partition 1 has executed it; 0: too long ago to know. Not stored, and not sent by 0.2.0.
+    /// When partition 1 has executed it; 0: too long ago to know. Not stored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) time_ns: Option<u64>,
 }

@@ -15,9 +15,9 @@ use serde_json::Value;
 #[derive(Clone, Default, Deserialize, Serialize)]
 pub(crate) struct Poll {
     pub(super) partition: u8,
-    /// When the copy begins. Release 0.2.0 sends none.
+    /// When the copy begins.
     pub(super) sender: Option<Sender>,
-    /// When the copy begins. Release 0.2.0 sends none.
+    /// When the copy begins.
     pub(super) standing: Option<Standing>,
     /// A part of the entities that [`Polled::Compare`] has asked for. Such a poll does nothing else.
     pub(super) offer: Option<Vec<Copied>>,
@@ -33,7 +33,7 @@ pub(crate) struct Poll {
     pub(super) affected: Vec<(u64, u32)>,
     /// The responses to the delivery's jobs.
     pub(super) results: Vec<(u64, Value)>,
-    /// When the copy begins: the sender also sends an [`UrgentPoll`]. Release 0.6.0 does not.
+    /// When the copy begins: true, unless the sender is older than release 0.7.0.
     #[serde(default)]
     pub(super) has_urgent_poll: bool,
 }
@@ -156,7 +156,7 @@ pub struct Delivery {
     pub(super) actions: Vec<(u64, SharedAction)>,
     /// With it, the partition has the whole catalog.
     pub(super) is_last: bool,
-    /// The version of the catalog that it completes. Release 0.2.0 sends none.
+    /// The version of the catalog that it completes.
     pub(super) version: Option<u64>,
     /// The receiver does not continue the log that was linked last, and must halt.
     #[serde(default)]
@@ -170,7 +170,6 @@ pub struct Delivery {
 pub(super) enum Job {
     Execute(Box<Forwarded>),
     Try(Trial),
-    /// Since rules 17.
     Read(Box<Read>),
 }
 

@@ -49,15 +49,6 @@ pub(super) enum Read {
     Problems,
 }
 
-impl Read {
-    pub(super) fn is_known_under(&self, rules: Rules) -> bool {
-        match self {
-            Self::Restrictions | Self::Export(_) | Self::Problems => rules.shares_halts(),
-            _ => rules.shares_funds(),
-        }
-    }
-}
-
 /// A page of a table or of a list.
 #[derive(Default, Deserialize)]
 #[serde(default)]

@@ -1,5 +1,5 @@
-//! Gathers the funds of the debits that do not wait in the engine: those of unfunded accounts, and
-//! all while a partition has rules 17. Dry runs use its survey too.
+//! Gathers the funds of the debits that do not wait in the engine: those of unfunded accounts.
+//! Dry runs use its survey too.
 //!
 //! A survey decides whether the venue has the funds. Then the shortage is recalled, and the engine's
 //! ordinary checks have the last word. Next: `survey.rs`.

@@ -81,7 +81,7 @@ impl Core {
 
     /// Halts this partition, whose log was set back. The operator may reopen it.
     pub(super) async fn halt_once(&self, evidence: &str) -> Handled<()> {
-        if !self.rules().has_recovery() || self.state.borrow().has_halted_for_restore {
+        if self.state.borrow().has_halted_for_restore {
             return Ok(());
         }
         tracing::error!(

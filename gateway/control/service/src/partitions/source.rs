@@ -4,7 +4,6 @@ use super::backlog::Backlog;
 use super::messages::{Delivery, Held, Job, Poll, Polled};
 use super::reads::Read;
 use super::urgent::source::UrgentPeer;
-use crate::controls::is_known_under;
 use crate::{Catalog, Core, Handled};
 use admin::Response;
 use admin::current_problems::CurrentProblem;
@@ -88,6 +87,10 @@ impl Core {
             // A deposed leader must not bring back what a newer one has revoked.
             self.read(|_| ()).await?;
         }
+        if begins && poll.offer.is_none() && !poll.has_urgent_poll {
+            let cause = format!("partition {partition} runs a release before 0.7.0");
+            return Ok(Polled::Rejected(format!("{cause}; {}", engine::log::FIX_FOR_OLD_PEER)));
+        }
         if !self.further_partitions().contains(&partition) {
             let fix = format!("run `portcullis operate set venue partitions={partition}` there");
             return Ok(Polled::Rejected(format!("it has no partition {partition}; {fix}")));
@@ -109,7 +112,7 @@ impl Core {
         if begins && let Some(response) = self.check_standing(&poll).await? {
             return Ok(response);
         }
-        let Poll { token, digests, is_new, held, affected, results, has_urgent_poll, .. } = poll;
+        let Poll { token, digests, is_new, held, affected, results, .. } = poll;
         let next = self.fixed.host.random_id();
         {
             let mut peer = self.peer(partition);
@@ -119,7 +122,6 @@ impl Core {
                 None => {
                     peer.version = 0;
                     peer.delivered = None;
-                    peer.urgent.is_polling = has_urgent_poll;
                 }
             }
             peer.token.clone_from(&next);
@@ -196,16 +198,6 @@ impl Core {
         if !self.is_linked(partition).await {
             return Err(Response::unavailable(format!("partition {partition} is down")).into());
         }
-        let rules = self.on_hot_engine(move |engine| rules_of_peer(engine, partition)).await?;
-        let is_known = match &job {
-            Job::Execute(forwarded) => is_known_under(&forwarded.command, rules),
-            Job::Read(read) => read.is_known_under(rules),
-            Job::Try(_) => true,
-        };
-        if !is_known {
-            let error = format!("partition {partition} runs an earlier version; upgrade it first");
-            return Err(Response::unavailable(error).into());
-        }
         let is_read = matches!(job, Job::Read(_));
         let number = self.io.next_number();
         self.peer(partition).queue_job(number, job);
@@ -236,16 +228,8 @@ impl Core {
         if partitions.is_empty() || !self.leads() {
             return all;
         }
-        let mut able = partitions.to_vec();
-        let able = self.io.on_engine(PROBLEMS_TIMEOUT / 2, move |_, engine| {
-            able.retain(|partition| {
-                Read::Problems.is_known_under(rules_of_peer(engine, *partition))
-            });
-            able
-        });
-        let able = able.await.unwrap_or_default();
         let job = || Job::Read(Read::Problems.into());
-        let results = self.run_jobs_briefly(&able, job, PROBLEMS_TIMEOUT).await;
+        let results = self.run_jobs_briefly(partitions, job, PROBLEMS_TIMEOUT).await;
         for (partition, problems) in partitions.iter().zip(&mut all) {
             let response = results.get(partition);
             *problems = response.and_then(|it| serde::Deserialize::deserialize(&it["data"]).ok());

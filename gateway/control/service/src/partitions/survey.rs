@@ -59,8 +59,7 @@ pub(super) struct Findings {
     pub(super) reference: Option<ReferenceUse>,
     /// It has the hold that the entry names.
     pub(super) has_hold: bool,
-    /// It and its peers have rules 18. Release 0.3.0 does not send it.
-    #[serde(default)]
+    /// Its engine lets a debit wait for the funds of other partitions.
     pub(super) debits_wait: bool,
     /// The orders that a debt in the counted asset would cancel. Release 0.7.0 cancels none.
     #[serde(default)]

@@ -5,7 +5,7 @@ use admin::command::Command;
 use admin::entity::fields_of;
 use admin::reference::Role;
 use admin::request::Operation;
-use admin::words::{later_command, parse_market_command, parse_operation};
+use admin::words::{parse_market_command, parse_operation};
 use admin::{Fields, Key, Kind};
 use config::Config;
 use config::planning::draft::Draft;
@@ -222,7 +222,7 @@ impl Venue {
     pub(crate) fn supports(&self, step: &Step) -> bool {
         self.engine.active_rules().controls_money()
             || match step {
-                Step::Words(line) => later_command(line).is_none(),
+                Step::Words(line) => !is_control(&parse(line)),
                 step => !matches!(step, Step::RenameAsset | Step::Listing(_)),
             }
     }
@@ -272,10 +272,11 @@ impl Venue {
 
     fn command_line(&mut self, line: &str, author: &str) -> AdminResult {
         let line = &self.with_current_name(&line.to_owned());
-        let step = if let Some(control) = later_command(line) {
+        let command = parse(line);
+        let step = if is_control(&command) {
             let Self { store, engine, host, .. } = &*self;
             let planned =
-                controls::plan(&control.unwrap(), author, Role::Administrator, store, engine, host);
+                controls::plan(&command, author, Role::Administrator, store, engine, host);
             if planned.as_ref().is_ok_and(|planned| planned.edit.is_some()) {
                 let plan = Plan::new(planned.unwrap().into_draft(store), store, engine, host);
                 assert_eq!(plan.problems, []);
@@ -283,10 +284,6 @@ impl Venue {
             }
             planned.map(|planned| planned.step).map_err(|(result, _)| result)
         } else {
-            let command = match parse_operation(&line.split(' ').collect::<Vec<_>>()).unwrap() {
-                Operation::Command(command) => command,
-                _ => parse_market_command(line).unwrap(),
-            };
             service::actions::encode(&command, &self.store.names).map_err(|_| AdminResult::NotFound)
         };
         step.map_or_else(|result| result, |step| self.log(author, vec![step]))
@@ -325,4 +322,19 @@ impl Venue {
 
 fn limits(host: &Config) -> Limits {
     Limits { finished_kept: 16, parked_max: 16, ..host.engine_limits(1) }
+}
+
+fn parse(line: &str) -> Command {
+    match parse_operation(&Vec::from_iter(line.split(' '))).unwrap() {
+        Operation::Command(command) => command,
+        _ => parse_market_command(line).unwrap(),
+    }
+}
+
+fn is_control(command: &Command) -> bool {
+    use Command::{Approve, CancelOrder, Reject, Reopen, Resume, Reverse, Uncross};
+    matches!(
+        command,
+        CancelOrder(_) | Uncross(_) | Reopen(_) | Resume(_) | Reverse(_) | Approve(_) | Reject(_)
+    )
 }

@@ -1,5 +1,6 @@
 //! Who takes part: new hosts, replacements, new addresses, and what other threads may know.
 
+use engine::Rules;
 use super::{Phase, Replica};
 use crate::conf_change::conf_change;
 use raft::StateRole;
@@ -182,12 +183,15 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// As leader: newer rules may begin once every host has a program that knows them.
+    /// As leader: newer rules may begin once every host has a program that knows them. An absent
+    /// host can return only with one that knows the oldest rules that are served.
     pub(super) fn compare_rules(&mut self) {
         let hellos = self.shared.hellos();
         let own = self.vote.state.id;
         let others = self.members().iter().filter(|member| member.id != own);
-        let known = others.map(|m| hellos.iter().find(|h| h.id == m.id).map_or(1, |h| h.rules));
+        let oldest = Rules::OLDEST_SERVED.version() as u16;
+        let hello_of = |member: &Member| hellos.iter().find(|hello| hello.id == member.id);
+        let known = others.map(|member| hello_of(member).map_or(oldest, |hello| hello.rules));
         self.rules = self.rules.max(known.min().unwrap_or(u16::MAX).min(self.settings.rules));
     }
 

@@ -1,7 +1,6 @@
 //! Passes connections of other cluster members from the log stream's listener to the replica.
 
 use crate::membership::clocks::Offset;
-use crate::membership::disks::Report;
 use crate::membership::members::Hello;
 use crate::membership::{Shared, Status};
 use problems::ProblemKind;
@@ -43,9 +42,6 @@ impl Entrance {
         self.shared.status()
     }
 
-    pub(crate) fn report(&self) -> Report {
-        Report::of(&self.shared)
-    }
 
     /// Passes the connection of a host to the replica.
     pub fn enter(&self, hello: Hello, connection: Connection) {

@@ -160,7 +160,18 @@ impl std::error::Error for StreamError {}
 /// # Errors
 /// The host cannot be reached.
 pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
-    internal::status_and_disk_of(host, key).map(|(status, _)| status)
+        let began = Instant::now();
+        let timeouts = probe_timeouts();
+        let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
+        sender.put(&[&[Kind::Status as u8]])?;
+        sender.flush()?;
+        // A slow name lookup must not make the host look dead.
+        let rest = timeouts.total.saturating_sub(began.elapsed()).max(timeouts.tcp);
+        let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
+        match Message::parse(message) {
+            Some(Message::Status(status)) => Ok(status),
+            _ => Err(io::ErrorKind::TimedOut.into()),
+        }
 }
 
 /// Whether the host is a venue by itself, or has led for a while without committing `seq`. A new
@@ -181,33 +192,6 @@ fn leads_shorter_log(host: &str, key: &SharedKey, seq: u64) -> bool {
 
 fn probe_timeouts() -> Timeouts {
     Timeouts { tcp: with_slack(STATUS_TIMEOUT / 3), total: with_slack(STATUS_TIMEOUT) }
-}
-
-pub(crate) mod internal {
-    use super::{Instant, Kind, Message, SharedKey, Status, connect_within, io, probe_timeouts};
-    use crate::membership::disks::{DiskSpace, Report};
-
-    /// A host's status, and its disk if it reports one.
-    ///
-    /// # Errors
-    /// The host cannot be reached.
-    pub fn status_and_disk_of(
-        host: &str,
-        key: &SharedKey,
-    ) -> io::Result<(Option<Status>, Option<DiskSpace>)> {
-        let began = Instant::now();
-        let timeouts = probe_timeouts();
-        let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
-        sender.put(&[&[Kind::Status as u8]])?;
-        sender.flush()?;
-        // A slow name lookup must not make the host look dead.
-        let rest = timeouts.total.saturating_sub(began.elapsed()).max(timeouts.tcp);
-        let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
-        match Message::parse(message) {
-            Some(Message::Status(status)) => Ok((status, Report::disk_in(&message[1..]))),
-            _ => Err(io::ErrorKind::TimedOut.into()),
-        }
-    }
 }
 
 /// A connection on which batches arrive.

@@ -1,4 +1,4 @@
-//! The disk space that each host reports beside its [`Status`], and the choice of a successor.
+//! The disk space that each host reports in its [`Status`], and the choice of a successor.
 //!
 //! Hosts hold the same log, so their disks tend to fill together. A hand-over disconnects every
 //! client, and is worth that only if the next leader can accept orders for a while.
@@ -6,7 +6,6 @@
 use super::members::Part;
 use super::status::{Shared, Status, lock};
 use serde::{Deserialize, Serialize};
-use std::collections::HashMap;
 
 /// The file system of a host's data directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,57 +28,18 @@ impl DiskSpace {
     }
 }
 
-#[derive(Debug, Default)]
-pub(super) struct Disks {
-    own: Option<DiskSpace>,
-    /// By the number of the host.
-    peers: HashMap<u64, DiskSpace>,
-}
-
-/// A status as it is sent. Earlier versions ignore `disk`, and send none.
-#[derive(Serialize)]
-pub(crate) struct Report {
-    #[serde(flatten)]
-    status: Status,
-    disk: Option<DiskSpace>,
-}
-
-impl Report {
-    pub(crate) fn of(shared: &Shared) -> Self {
-        Self { status: shared.status(), disk: lock(&shared.disks).own }
-    }
-
-    /// The disk in the JSON of a report.
-    pub(crate) fn disk_in(json: &[u8]) -> Option<DiskSpace> {
-        #[derive(Deserialize)]
-        struct Disk {
-            disk: Option<DiskSpace>,
-        }
-        serde_json::from_slice::<Disk>(json).ok()?.disk
-    }
-}
-
 /// Sets what this host reports; `None`: it cannot measure its disk.
 pub fn set_own_disk(shared: &Shared, disk: Option<DiskSpace>) {
-    lock(&shared.disks).own = disk;
+    *lock(&shared.disk) = disk;
 }
 
-/// Records what another host has reported.
-pub fn set_peer_disk(shared: &Shared, id: u64, disk: Option<DiskSpace>) {
-    let peers = &mut lock(&shared.disks).peers;
-    match disk {
-        Some(disk) => peers.insert(id, disk),
-        None => peers.remove(&id),
-    };
-}
 
 /// The disk of a member of `status`; `None`: it is unreachable, or reports none.
 pub fn disk_of(shared: &Shared, status: &Status, id: u64) -> Option<DiskSpace> {
     if id == status.id {
-        return lock(&shared.disks).own;
+        return status.disk;
     }
-    shared.peer(id)?;
-    lock(&shared.disks).peers.get(&id).copied()
+    shared.peer(id)?.disk
 }
 
 /// As leader: the host with disk space that can take over soonest, if there is one.
@@ -125,8 +85,7 @@ mod tests {
         }
         shared.set_status(status);
         for ((id, address), free) in (2..).zip(["b", "c"]).zip(free) {
-            shared.set_peer(address, Some(Status { id, ..Status::default() }));
-            set_peer_disk(&shared, id, free.map(disk));
+            shared.set_peer(address, Some(Status { id, disk: free.map(disk), ..Status::default() }));
         }
         shared
     }
@@ -150,14 +109,4 @@ mod tests {
         assert_eq!(successor_with_room(&shared), None, "its report is outdated");
     }
 
-    #[test]
-    fn a_report_is_a_status_to_earlier_versions_and_theirs_has_no_disk() {
-        let shared = Shared::default();
-        shared.set_status(Status { id: 7, starts: [(1, 2)].into(), ..Status::default() });
-        set_own_disk(&shared, Some(disk(5)));
-        let json = serde_json::to_vec(&Report::of(&shared)).unwrap();
-        let status: Status = serde_json::from_slice(&json).unwrap();
-        assert_eq!((status.id, status.starts[&1], Report::disk_in(&json)), (7, 2, Some(disk(5))));
-        assert_eq!(Report::disk_in(&serde_json::to_vec(&status).unwrap()), None);
-    }
 }

@@ -10,7 +10,8 @@ use sbe_schemas::journal::HostChange;
 use sbe_schemas::types::HostPart;
 use serde::{Deserialize, Serialize};
 
-/// First message on a connection between two hosts: who sends on it.
+/// First message on a connection between two hosts: who sends on it. Fields have defaults, so that
+/// a host that is too old is refused with the fix.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
     /// Number of its data directory.
@@ -20,12 +21,12 @@ pub struct Hello {
     /// Host and port of its log stream.
     pub address: String,
     /// The newest rules that its program knows.
-    #[serde(default = "rules_of_first_clusters")]
+    #[serde(default)]
     pub rules: u16,
-    /// Whether it reads responses on the connection on which it sends. Earlier programs do not.
+    /// Always true. Without it, release 0.7.0 would not respond on the same connection.
     #[serde(default)]
     pub reads_answers: bool,
-    /// Its log. Earlier programs send none of the fields from here on.
+    /// Its log.
     #[serde(default)]
     pub log: Option<Identity>,
     /// When its data directory was started the time before, and this time.
@@ -40,6 +41,11 @@ pub struct Hello {
 }
 
 impl Hello {
+    /// Whether its program is older than the last release.
+    pub fn is_too_old(&self) -> bool {
+        !engine::Rules::new(self.rules).are_served()
+    }
+
     /// Whether another host has `seen` a start of this member that its directory does not know. Then
     /// the directory is a backup or a clone, and may have forgotten votes and acknowledgements.
     pub fn has_forgotten(&self, seen: u64) -> bool {
@@ -48,10 +54,6 @@ impl Hello {
     }
 }
 
-/// Of programs that do not say it.
-fn rules_of_first_clusters() -> u16 {
-    3
-}
 
 /// What a host does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -16,9 +16,4 @@ pub use members::{Member, Part};
 pub use status::{Shared, Status};
 pub use vote_file::{StoredVote, VoteFile};
 
-/// For the server. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::disks::{DiskSpace, disk_of, set_own_disk, set_peer_disk, successor_with_room};
-    pub use crate::log_stream::subscription::internal::status_and_disk_of;
-}
+pub use disks::{DiskSpace, disk_of, set_own_disk, successor_with_room};

@@ -3,7 +3,7 @@
 //! The replica updates it a few times a second. So nobody else touches the hot thread's data.
 
 use crate::membership::clocks::Offset;
-use crate::membership::disks::{self, Disks};
+use crate::membership::disks::{self, DiskSpace};
 use crate::membership::members::{Hello, Member, Part};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
@@ -37,7 +37,7 @@ pub struct Status {
     /// Number of the host that sends line B of the feed.
     #[serde(default)]
     pub line_b: u64,
-    /// This host, with its current time. Earlier programs send none of the fields from here on.
+    /// This host, with its current time.
     #[serde(default)]
     pub hello: Option<Hello>,
     /// Last committed sequence, and the chain checksum there.
@@ -52,6 +52,8 @@ pub struct Status {
     /// Set while it has no data: the host that it has agreed may found the cluster, or an empty name.
     #[serde(default)]
     pub founder: Option<String>,
+    /// `None`: it cannot measure its disk.
+    pub disk: Option<DiskSpace>,
 }
 
 /// Why a host gives up leadership and stays out of elections.
@@ -123,6 +125,9 @@ impl Status {
             .zip(other.log)
             .filter(|(own, its)| own != its);
         Some(match (self.member(other.id), logs) {
+            _ if other.is_too_old() => {
+                format!("it runs a release before 0.7.0; {}", engine::log::FIX_FOR_OLD_PEER)
+            }
             _ if other.id == self.id => "it runs on a clone of this data directory".into(),
             _ if self.removed.contains(&other.id) => {
                 "it was removed, or has the log from before a truncation".into()
@@ -183,7 +188,7 @@ pub struct Shared {
     /// The last status of each reachable host, by address.
     peers: Mutex<HashMap<String, Status>>,
     clocks: Mutex<HashMap<u64, Offset>>,
-    pub(super) disks: Mutex<Disks>,
+    pub(super) disk: Mutex<Option<DiskSpace>>,
     fault: Mutex<Option<Fault>>,
     /// This process has led, and no longer does.
     pub has_lost_lead: AtomicBool,
@@ -204,6 +209,7 @@ impl Shared {
     pub fn status(&self) -> Status {
         let mut status = lock(&self.status).clone();
         status.hello = self.own();
+        status.disk = *lock(&self.disk);
         if self.is_stuck.load(Ordering::Relaxed) {
             status.unfit = status.unfit.or(Some(Unfit::EngineStalled));
         }

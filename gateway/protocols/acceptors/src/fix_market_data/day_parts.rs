@@ -32,12 +32,6 @@ impl DayPart {
         }
     }
 
-    /// A partition of release 0.3.0 sends only these.
-    pub(super) fn of_figures(figures: Figures) -> Self {
-        let [.., average, volume] = figures.map(Option::unwrap_or_default);
-        let turnover = average.saturating_mul(volume);
-        Self { figures, turnover, first_trade_ns: 0, day_end_ns: u64::MAX }
-    }
 
     pub(super) fn join(self, other: Self) -> Self {
         let [_, high, low, _, Some(volume @ 1..)] = self.figures else {

@@ -7,7 +7,7 @@ use super::Packets;
 use super::day_parts::DayParts;
 use super::gaps::{Follower, Gaps};
 use super::remote::{
-    Connection, DAY_PARTS, FIGURES, INCREMENTAL, NOTHING, READS_DAY_PARTS, SILENCE_MAX, SNAPSHOT,
+    Connection, DAY_PARTS, INCREMENTAL, NOTHING, SILENCE_MAX, SNAPSHOT,
     Wanted,
 };
 use super::statistics::{Statistics, Update};
@@ -43,7 +43,6 @@ struct Uplink {
     sender: Sender,
     position: Option<((u16, u32), u64)>,
     figures: Option<DayParts>,
-    reads_day_parts: bool,
     failure: io::Result<()>,
 }
 
@@ -83,7 +82,6 @@ impl Forwarder {
             sender,
             position: None,
             figures: None,
-            reads_day_parts: false,
             failure: Ok(()),
         };
         let mut wanted = Wanted::default();
@@ -96,7 +94,6 @@ impl Forwarder {
                     receiver.receive(if wanted.packets { SLEEP } else { HEARTBEAT })?
                 {
                     wanted = Wanted::from_bits(bits);
-                    out.reads_day_parts = bits & READS_DAY_PARTS != 0;
                     if !wanted.packets {
                         out.position = None;
                     }
@@ -165,19 +162,11 @@ impl Uplink {
             changed.map(|number| (*number, current.get(number).copied().unwrap_or_default())),
         );
         if sent.is_none() || !changed.is_empty() {
-            self.put_day_parts(&changed);
+            self.put(DAY_PARTS, &serde_json::to_vec(&changed).unwrap_or_default());
         }
         self.figures = Some(current);
     }
 
-    fn put_day_parts(&mut self, parts: &DayParts) {
-        if self.reads_day_parts {
-            return self.put(DAY_PARTS, &serde_json::to_vec(parts).unwrap_or_default());
-        }
-        let figures: HashMap<_, _> =
-            parts.iter().map(|(number, part)| (number, part.figures)).collect();
-        self.put(FIGURES, &serde_json::to_vec(&figures).unwrap_or_default());
-    }
 }
 
 impl Follower for Uplink {

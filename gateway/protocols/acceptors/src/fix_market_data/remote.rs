@@ -21,10 +21,9 @@ pub(super) type Connection = (encrypted::Sender, encrypted::Receiver);
 pub(super) const NOTHING: u8 = 0;
 pub(super) const INCREMENTAL: u8 = 1;
 pub(super) const SNAPSHOT: u8 = 2;
-pub(super) const FIGURES: u8 = 3;
 pub(super) const DAY_PARTS: u8 = 4;
 
-/// In a request: partition 1 reads [`DAY_PARTS`] in place of [`FIGURES`].
+/// In a request: always set, because release 0.7.0 sends [`DAY_PARTS`] only then.
 pub(super) const READS_DAY_PARTS: u8 = 1 << 3;
 
 /// A connection ends after this much silence.
@@ -104,11 +103,6 @@ fn read(
             Some((&INCREMENTAL, packet)) => report(RemoteEvent::Packet(Line::A, packet.into()))?,
             Some((&SNAPSHOT, packet)) => {
                 report(RemoteEvent::Packet(Line::Snapshot, packet.into()))?
-            }
-            Some((&FIGURES, json)) => {
-                let all: HashMap<u32, Figures> = serde_json::from_slice(json)?;
-                let to_part = |(number, figures)| (number, DayPart::of_figures(figures));
-                report(RemoteEvent::Figures(all.into_iter().map(to_part).collect()))?
             }
             Some((&DAY_PARTS, json)) => {
                 report(RemoteEvent::Figures(serde_json::from_slice(json)?))?

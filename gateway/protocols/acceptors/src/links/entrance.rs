@@ -3,7 +3,9 @@
 
 use super::pipe::{FramePipe, frame_pipe};
 use super::sockets::NewSocket;
-use engine::partition::frame::{VERSION, VERSION_MIN};
+use engine::partition::carrier::LinkError;
+use engine::partition::frame::VERSION;
+use problems::ProblemKind;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -26,7 +28,6 @@ pub struct LinkEntrance {
 /// A new connection as the engine's thread sees it.
 pub(super) struct Offer {
     pub(super) peer: u8,
-    pub(super) version: u8,
     pub(super) pipe: FramePipe,
 }
 
@@ -42,14 +43,15 @@ impl LinkEnd {
 
 impl LinkEntrance {
     /// Takes a connection of the log stream if this host leads. Otherwise the peer tries the next.
-    /// A peer of release 0.2.0 has offered no version, and expects none.
+    /// `offered` is the newest version of the protocol that the peer knows.
     pub fn accept(&self, peer: u8, offered: Option<u8>, (mut sender, receiver): Connection) {
-        let version = offered.map(|offered| offered.clamp(VERSION_MIN, VERSION));
-        if self.is_open.load(Ordering::Acquire)
-            && sender.put(&[&[LINK], version.as_slice()]).is_ok()
-        {
+        if offered.is_none_or(|offered| offered < VERSION) {
+            let text = format!("link to partition {peer}: {}", LinkError::OldRelease);
+            return ProblemKind::SetupIsLimited.raise_briefly("link", text);
+        }
+        if self.is_open.load(Ordering::Acquire) && sender.put(&[&[LINK, VERSION]]).is_ok() {
             // After an error the connection is closed, and the peer dials again.
-            let _ = self.enter(peer, version, (sender, receiver));
+            let _ = self.enter(peer, (sender, receiver));
         }
     }
 
@@ -60,13 +62,12 @@ impl LinkEntrance {
     pub fn enter(
         &self,
         peer: u8,
-        version: Option<u8>,
         (sender, receiver): Connection,
     ) -> io::Result<LinkEnd> {
         let connection = Detached::of(sender, receiver)?;
         let (engine_end, gateway_end) = frame_pipe(self.engine.clone(), self.gateway.clone());
         let (alive, end) = sync_channel(0);
-        let offer = Offer { peer, version: version.unwrap_or(VERSION_MIN), pipe: engine_end };
+        let offer = Offer { peer, pipe: engine_end };
         let socket = NewSocket { connection, pipe: gateway_end, alive };
         if self.offers.try_send(offer).is_err() || self.sockets.try_send(socket).is_err() {
             return Err(io::ErrorKind::ResourceBusy.into());

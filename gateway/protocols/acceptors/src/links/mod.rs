@@ -220,7 +220,7 @@ impl Peer {
     /// Makes a connection the current one.
     fn adopt(&mut self, offer: Offer, now: u64) {
         self.pipe = Some(offer.pipe);
-        self.carrier.connect(now, offer.version);
+        self.carrier.connect(now);
     }
 
     /// Gives the carrier the frames that have arrived. Returns the amount of work done.
@@ -256,7 +256,7 @@ impl Peer {
     #[cold]
     fn judge_rival(&mut self, engine: &Engine, now: u64, rival: Offer) {
         let Some(greeting) = rival.pipe.peek_frame() else { return };
-        let Err(error) = self.carrier.check_rival(engine, rival.version, greeting) else {
+        let Err(error) = self.carrier.check_rival(engine, greeting) else {
             return self.adopt(rival, now);
         };
         if self.rival_error.replace(error) != Some(error) {

@@ -219,7 +219,7 @@ impl Gateway {
         let connected = Connected::to(vec![transport.doorbell()], places).remove(0);
         let mut directory =
             Directory::new(settings.currencies.clone(), settings.trading_day.clone());
-        directory.assume_rules(engine::Rules::FIRST);
+        directory.assume_rules(engine::Rules::OLDEST_SERVED);
         let has_fix = settings.listeners.contains(&WireProtocol::Fix);
         let spare_shapes = SpareShapes::new(if has_fix { connections_max.into() } else { 0 });
         let reads_max = places * POLLED_PER_CONNECTION + BASKET_READS_MAX;

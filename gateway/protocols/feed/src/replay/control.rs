@@ -8,10 +8,9 @@ use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::PacketFlags;
 
-/// Whether a request applies to the epoch `ours`. 0 means the current one. So does 1: programs ask
-/// for it that were written when every venue began with that epoch.
+/// Whether a request applies to the epoch `ours`. 0 means the current one.
 pub(crate) fn is_epoch(request: u32, ours: u32) -> bool {
-    request <= 1 || request == ours
+    request == 0 || request == ours
 }
 
 /// A request of a subscriber.
@@ -34,25 +33,20 @@ fn message_in(bytes: &[u8]) -> Option<&[u8]> {
     packet.messages().next()
 }
 
-/// Whether the LeaseRequest in a packet declines the snapshots.
-pub(super) fn wants_lines_only(bytes: &[u8]) -> bool {
-    let request = message_in(bytes).map(md::LeaseRequestV1::read);
-    matches!(request, Some(Ok(md::LeaseRequestV1 { lines_only: 1, .. })))
-}
 
 /// The EchoRequest in a packet. It belongs to a running request, so it is no [`Request`].
 pub(super) fn echo_request_in(bytes: &[u8]) -> Option<md::EchoRequest> {
-    md::EchoRequest::decode(message_in(bytes)?).ok().map(|(request, ..)| *request)
+    md::EchoRequest::decode_owned(message_in(bytes)?).ok().map(|(request, ..)| request)
 }
 
 /// Decodes the request in a packet; `None`: the packet has none.
 pub fn request_in(bytes: &[u8]) -> Option<Request> {
     let message = message_in(bytes)?;
-    if let Ok((request, ..)) = md::ReplayRequest::decode(message) {
-        return Some(Request::Replay(*request));
+    if let Ok((request, ..)) = md::ReplayRequest::decode_owned(message) {
+        return Some(Request::Replay(request));
     }
-    if let Ok((request, ..)) = md::LeaseRequest::decode(message) {
-        return Some(Request::Lease(*request));
+    if let Ok((request, ..)) = md::LeaseRequest::decode_owned(message) {
+        return Some(Request::Lease(request));
     }
-    md::ViewRequest::decode(message).ok().map(|(request, ..)| Request::View(*request))
+    md::ViewRequest::decode_owned(message).ok().map(|(request, ..)| Request::View(request))
 }

@@ -6,12 +6,12 @@
 //! answers.
 
 use crate::replay::control::{
-    ControlPacket, FRAMED_BYTES_MAX, OPEN, Request, is_epoch, request_in, wants_lines_only,
+    ControlPacket, FRAMED_BYTES_MAX, OPEN, Request, is_epoch, request_in,
 };
 use crate::replay::rate_limit::{Bucket, Rates};
 use crate::replay::source::Supply;
 pub use crate::unicast::Datagrams;
-use crate::unicast::{Channels, Fanout};
+use crate::unicast::Fanout;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::ReplayRefusal;
 use std::net::SocketAddr;
@@ -82,10 +82,8 @@ impl<D: Disk, U: Datagrams> UdpReplay<D, U> {
             match request_in(datagram) {
                 Some(Request::Replay(request)) => self.respond(&request, peer, supply, now, utc),
                 Some(Request::Lease(request)) if self.admits_lease(&request, peer, now) => {
-                    let channels =
-                        if wants_lines_only(datagram) { Channels::Lines } else { Channels::All };
                     let next = supply.window.next().unwrap_or(0);
-                    let lease = fanout.lease_channels(&request, channels, peer, next, now);
+                    let lease = fanout.lease(&request, peer, next, now);
                     self.datagrams.send(self.control.of(&lease, utc), peer);
                 }
                 _ => self.counts.ignored += 1, // May not be a request at all: no response.

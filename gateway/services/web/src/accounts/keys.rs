@@ -60,8 +60,6 @@ struct VenueTable {
     password: String,
     /// Data directory of a venue on this host, for operators.
     data: Option<PathBuf>,
-    /// The place of an admin token, for transfers while a partition runs release 0.2.0.
-    transfer_token: Option<String>,
 }
 
 fn usual_venue() -> String {
@@ -192,7 +190,6 @@ pub struct Keys {
     keys: HashMap<String, Arc<Key>>,
     password_place: String,
     partitions: Vec<PartitionTable>,
-    transfer_token_place: Option<String>,
 
     /// The file, and its version before it was read.
     pub(super) origin: (PathBuf, Option<FileVersion>),
@@ -216,26 +213,14 @@ impl Keys {
         Ok(Self { origin, ..Self::parse(&text).with_context(name)? })
     }
 
-    pub(crate) fn read_transfer_token(&self) -> Option<String> {
-        let token = text_at(self.transfer_token_place.as_ref()?);
-        let failure = token.as_ref().err().map(|error| format!("venue.transfer_token: {error:#}"));
-        problems::ProblemKind::ReloadFails.set("venue.transfer_token", failure);
-        token.ok()
-    }
 
     fn parse(text: &str) -> anyhow::Result<Self> {
         let File { venue, key, partition: partitions } = toml::from_str(text)
             .map_err(|error| anyhow!("{}", TomlError::new(text, error.span(), error.message())))?;
         ensure!(!venue.hosts.is_empty(), "venue.hosts is empty: name the FIX address of each host");
         let password = text_at(&venue.password).context("venue.password")?;
-        let VenueTable { hosts, comp_id, session, data, password: password_place, transfer_token } =
+        let VenueTable { hosts, comp_id, session, data, password: password_place } =
             venue;
-        if transfer_token.is_some() {
-            tracing::warn!(
-                "venue.transfer_token is no longer used once no partition runs release 0.2.0: then \
-                 remove it, and close its admin key"
-            );
-        }
         for (at, PartitionTable { number, hosts }) in partitions.iter().enumerate() {
             let is_new = *number > 1 && partitions[..at].iter().all(|it| it.number != *number);
             ensure!(is_new, "partition[{at}]: number is below 2, or used twice");
@@ -289,7 +274,6 @@ impl Keys {
             keys,
             password_place,
             partitions,
-            transfer_token_place: transfer_token,
             origin: Default::default(),
             demo: demo.into(),
             samples,

@@ -273,7 +273,7 @@ impl Accounts {
         let tag = self.tag_of(engine, command);
         match self.is_own(command).then(|| Notice::of(engine, self.sender, command)).flatten() {
             Some((Notice::Request, _)) => {}
-            Some((notice, tag)) => self.requests.logged.push(Logged::Mark(notice.test_req_id(tag))),
+            Some((notice, tag)) => self.requests.logged.push(Logged::Notice(notice, tag)),
             None => self.begin_command(seq, command, tag),
         }
     }

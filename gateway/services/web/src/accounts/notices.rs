@@ -1,6 +1,6 @@
 //! What instances tell each other about a signed request, through the log.
 //!
-//! A notice is a `WebNotice`, or under earlier rules the id of a TestRequest. An instance waits until
+//! A notice is a `WebNotice`, or in an old log the id of a TestRequest. An instance waits until
 //! its decision is in the log, where the first notice or outcome of a request counts.
 //! Next: `outcomes.rs`.
 
@@ -56,14 +56,6 @@ impl Notice {
         Some((notice, Tag { id, expires: m.expires_ms.get().try_into().ok()? }))
     }
 
-    /// At most 64 bytes.
-    pub(crate) fn test_req_id(self, Tag { id, expires }: Tag) -> String {
-        match self {
-            Self::Request => format!("request:{id:032x}:{expires}"),
-            Self::Rejection(reason) => format!("reject:{reason:x}:{id:032x}:{expires}"),
-            Self::Claim(copy) => format!("claim:{copy:x}:{id:032x}:{expires}"),
-        }
-    }
 
     pub(crate) fn parse(test_req_id: &[u8]) -> Option<(Self, Tag)> {
         let parts = Vec::from_iter(str::from_utf8(test_req_id).ok()?.split(':'));
@@ -96,11 +88,13 @@ fn is_trusted(engine: &Engine, session: u32) -> bool {
 }
 
 #[test]
-fn the_longest_notices_fit_a_test_req_id_and_are_read_back() {
-    let tag = Tag { id: u128::MAX, expires: 9_999_999_999_999 };
-    for notice in [Notice::Request, Notice::Rejection(u8::MAX), Notice::Claim(u32::MAX)] {
-        let id = notice.test_req_id(tag);
-        assert!(id.len() <= 64, "{id}");
-        assert_eq!(Notice::parse(id.as_bytes()), Some((notice, tag)));
+fn the_notices_of_old_logs_are_read() {
+    let tag = Tag { id: 0xAB, expires: 17 };
+    for (text, notice) in [
+        ("request:ab:17", Notice::Request),
+        ("reject:ff:ab:17", Notice::Rejection(0xFF)),
+        ("claim:10:ab:17", Notice::Claim(0x10)),
+    ] {
+        assert_eq!(Notice::parse(text.as_bytes()), Some((notice, tag)));
     }
 }

@@ -57,15 +57,6 @@ impl AdminApi {
         Self { tokens: Tokens::default(), relay: Relay::new(source) }
     }
 
-    /// Sends a command with the gateway's own token. Returns the response's JSON.
-    pub(crate) async fn command(&self, token: String, command: admin::command::Command) -> String {
-        let operation = admin::request::Operation::Command(command);
-        let request = admin::request::Request::new(None, admin::Caller::Token(token), operation);
-        match relay::queued(self.relay.permit(Lane::AdminCommand)).await {
-            Ok(permit) => self.relay.send(permit, || Ok(request)).await.body,
-            Err(busy) => busy.body,
-        }
-    }
 
     /// Applies the changes of admin keys. Called by the thread that follows the log.
     pub(crate) fn follow(&self, engine: &Engine) {
@@ -122,9 +113,6 @@ async fn respond(
     let _pass = relay::queued(app.admission.enter(&payer, route.lane)).await?;
     let reply = match &route.handler {
         Handler::Venue(build) => {
-            if input.scope == input::Scope::Venue && path != "status" {
-                check_reads_venue(app)?;
-            }
             let permit = relay::queued(relay.permit(route.lane)).await?;
             relay.send(permit, move || input.into_request(build, token)).await
         }
@@ -143,11 +131,3 @@ fn with_own_problems(app: &App, reply: Reply) -> Reply {
     response.into()
 }
 
-/// Release 0.2.0 cannot read all partitions, and would call the request malformed.
-fn check_reads_venue(app: &App) -> Result<(), Reply> {
-    if app.exchange().engine().is_some_and(|engine| !engine.active_rules().shares_funds()) {
-        let error = "partition=all needs the upgrade of partition 1; name one partition until then";
-        return Err(Reply::rejected(StatusCode::UNPROCESSABLE_ENTITY, "UpgradeFirst", error));
-    }
-    Ok(())
-}

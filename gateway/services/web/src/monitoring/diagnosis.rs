@@ -82,7 +82,7 @@ pub(crate) fn with_own(app: &App, of_venue: Option<Vec<CurrentProblem>>) -> Vec<
 }
 
 fn problems_in_logs(app: &App) -> Vec<CurrentProblem> {
-    let text = "the problems of the venue's hosts are missing: the venue runs an earlier release, or this request has no admin key";
+    let text = "the problems of the venue's hosts are missing: this request has no admin key";
     let mut all = vec![Kind::ProblemsUnknown.of("hosts", text).into()];
     for partition in app.partitions() {
         let exchange = partition.exchange();

@@ -12,7 +12,7 @@ use std::time::Instant;
 use storage::log_stream::consumers::ConsumerStatus;
 use storage::log_stream::reports::StandbyStatus;
 use storage::membership::Shared;
-use storage::membership::internal::DiskSpace;
+use storage::membership::DiskSpace;
 
 /// Above the time that it takes to encode an ordinary snapshot.
 const SHADOW_LAG_NS_MAX: u64 = 5000 * NS_PER_MS;

@@ -6,6 +6,8 @@
 
 use super::Host;
 use anyhow::{bail, ensure};
+use engine::log::FIX_FOR_OLD_PEER;
+use storage::membership::members::Hello;
 use std::collections::BTreeSet;
 use std::path::Path;
 use storage::identity::Identity;
@@ -17,9 +19,22 @@ use sys::RealDisk;
 const START_EMPTY: &str = "move this data directory aside and start with an empty one";
 
 impl Host {
+    /// Fails if hosts that are too old to be peers have a leader. Others are refused as they connect.
+    pub(super) fn check_releases(statuses: &[(String, Status)]) -> anyhow::Result<()> {
+        for (name, status) in statuses {
+            let is_too_old = status.hello.as_ref().is_none_or(Hello::is_too_old);
+            ensure!(
+                status.leader == 0 || !is_too_old,
+                "host {name} runs a release before 0.7.0\n  fix: {FIX_FOR_OLD_PEER}"
+            );
+        }
+        Ok(())
+    }
+
     /// For the directory of a member.
     pub(super) fn check_membership(&mut self, data: &Path) -> anyhow::Result<()> {
         let statuses = if self.vote.is_some() { self.statuses() } else { Vec::new() };
+        Self::check_releases(&statuses)?;
         let Some(vote) = &mut self.vote else { return Ok(()) };
         let state = &mut vote.state;
         if let Some(own) = state

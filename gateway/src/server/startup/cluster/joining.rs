@@ -63,8 +63,10 @@ impl Host {
         let mut skewed = BTreeSet::new();
         while !stop.load(Ordering::Relaxed) {
             let asked_ns = utc_now_ns();
+            let statuses = self.statuses();
+            Self::check_releases(&statuses)?;
             let (members, empty): (Vec<_>, Vec<_>) =
-                self.statuses().into_iter().partition(|(_, s)| s.founder.is_none());
+                statuses.into_iter().partition(|(_, s)| s.founder.is_none());
             knows_cluster |= !members.is_empty();
             if knows_cluster {
                 support.founder.clear()

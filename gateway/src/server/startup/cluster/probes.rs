@@ -10,7 +10,6 @@ use std::sync::Arc;
 use std::thread::{JoinHandle, sleep};
 use std::time::{Duration, Instant};
 use storage::membership::clocks::Offset;
-use storage::membership::internal::{set_peer_disk, status_and_disk_of};
 use storage::membership::members::Hello;
 use storage::membership::status::Fault;
 use storage::membership::{Shared, Status};
@@ -74,14 +73,13 @@ impl Prober {
     fn probe(&self, address: &str) {
         let shared = &self.shared;
         let sent = monotonic_ns();
-        let (peer, disk) = status_and_disk_of(address, &self.key).unwrap_or_default();
+        let peer = super::status_of(address, &self.key).unwrap_or_default();
         let error_ns = (monotonic_ns() - sent) / 2;
         let now = utc_now_ns();
         let status = shared.status();
         let peer = peer.filter(|peer| peer.founder.is_none() && peer.id != status.id);
         if let Some(peer) = &peer {
             self.check_own_standing(&status, peer);
-            set_peer_disk(shared, peer.id, disk);
             if let Some(hello) = peer.hello.as_ref().filter(|hello| {
                 status.member(hello.id).is_some() && status.objection_to(hello).is_none()
             }) {

@@ -43,7 +43,6 @@ pub struct Venue<A> {
     pub dead_man_ms: u32,
     /// For the next starts. `None` plants the fault that no outage is noticed.
     pub policy: Option<OutagePolicy>,
-    pub link_version: u8,
     faults: Faults,
     wires: Vec<Wire>,
     connections: u32,
@@ -64,7 +63,6 @@ impl<A: Administration> Venue<A> {
             is_suspended: false,
             dead_man_ms: 0,
             policy: Some(OutagePolicy::default()),
-            link_version: VERSION,
             faults,
             wires: (0..count).map(|_| Wire::default()).collect(),
             connections: 0,

@@ -43,7 +43,7 @@ impl<A: Administration> Venue<A> {
                     self.hosts[link * side]
                         .carrier(peer_of(link, side))
                         .unwrap()
-                        .connect(self.now, self.link_version);
+                        .connect(self.now);
                 }
             }
         }

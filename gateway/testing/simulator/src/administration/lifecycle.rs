@@ -5,7 +5,7 @@ use super::files::{CUSTOMERS, table};
 use admin::command::Command;
 use admin::request::{Operation, Request};
 use admin::result_code::ResultCode;
-use admin::words::{later_command, parse_operation};
+use admin::words::parse_operation;
 use admin::{Caller, Response};
 use engine::Engine;
 use engine::state::admin::references::open_holds;
@@ -41,7 +41,6 @@ pub(super) struct Lifecycle {
     /// The steps that have their result. The first creates the asset and the account.
     steps: usize,
     approval: u64,
-    early_imports: u32,
 }
 
 impl Lifecycle {
@@ -56,33 +55,24 @@ impl Lifecycle {
     pub(super) fn request(&self) -> Request {
         let (round, account) = (self.rounds(), format!("{CUSTOMERS}/LIFE"));
         let Some((author, number, line, _)) = self.step() else {
-            // Until an upgrade brings the rules that keep decisions, the daily limit is rejected.
             let tables = json!({
                 "asset": {"name": "LIFE0", "approval_above": "100", "approval_daily": "1000000"},
                 "account": {"firm": CUSTOMERS, "name": "LIFE"},
             });
             let import = Operation::Command(Command::Import(table(tables)));
-            let id = format!("life-{}", self.early_imports);
-            return Request::new(Some(id), Caller::Local("maker".into()), import);
+            return Request::new(Some("life".into()), Caller::Local("maker".into()), import);
         };
         let line = (line.replace("$+", &format!("LIFE{}", round + 1)))
             .replace('$', &format!("LIFE{round}"))
             .replace('#', &round.to_string())
             .replace('@', &account)
             .replace('?', &self.approval.to_string());
-        let operation = match later_command(&line) {
-            Some(command) => Operation::Command(command.unwrap()),
-            None => parse_operation(&Vec::from_iter(line.split(' '))).unwrap(),
-        };
+        let operation = parse_operation(&Vec::from_iter(line.split(' '))).unwrap();
         let id = format!("life-{round}-{number}");
         Request::new(Some(id), Caller::Local(author.into()), operation)
     }
 
     pub(super) fn on_response(&mut self, response: &Response) -> Result<(), String> {
-        if self.steps == 0 && response.problems.iter().any(|it| it.fix.contains("upgrade")) {
-            self.early_imports += 1;
-            return Ok(());
-        }
         let (line, expected) =
             self.step().map_or(("import", DONE), |(.., line, code)| (line, code));
         if response.code() != Some(expected) {

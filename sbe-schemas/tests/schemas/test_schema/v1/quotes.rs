@@ -7,32 +7,21 @@ use super::macros::*;
 use super::types::*;
 
 sbe_messages! {
-    schema 77, version 0, groups [Quote, Basket], grown [PingV1 of Ping];
+    schema 77, version 0, groups [Quote, Basket];
 
     /// Ping.
-    pub struct Ping = 3, 12 + 4 bytes, gaps [(0, 2), (6, 8)] {
-        _ gap_1: [u8; 2],
-        at: U32,
-        _ gap_2: [u8; 2],
-        flags: Flags,
-    }
-
-    /// Pong.
-    pub struct Pong = 4, 4 bytes, version 1 {
-        at: U32,
-    }
-}
-
-sbe_message_structs! {
-    /// [`Ping`] with the fields of version 1. `read` takes the message of any version, and leaves
-    /// absent fields zero.
-    pub struct PingV1 = 3, 18 + 2 bytes, version 1, gaps [(0, 2), (6, 8), (12, 16)] {
+    pub struct Ping = 3, 18 + 2 bytes, required 12, version 1, gaps [(0, 2), (6, 8), (12, 16)] {
         _ gap_1: [u8; 2],
         at: U32,
         _ gap_2: [u8; 2],
         flags: Flags,
         _ gap_3: [u8; 4],
         hops: U16,
+    }
+
+    /// Pong.
+    pub struct Pong = 4, 4 bytes, version 1 {
+        at: U32,
     }
 }
 
@@ -44,30 +33,23 @@ sbe_blocks! {
     }
 
     /// What it is made of.
-    pub struct QuoteLegs: 6 bytes {
+    pub struct QuoteLegs: 10 bytes {
         symbol: [u8; 5] as text,
         ratio: Delta,
-    }
-
-    /// Added in version 1.
-    pub struct QuoteLegsV1: 4 bytes {
         /// A price in hundredths.
         limit: Cents,
     }
 
     /// Two blocks, nested groups, var-data at both levels.
-    pub struct Quote: 31 bytes {
+    pub struct Quote: 44 bytes {
         quote_id: U64 => quoteId,
         side: SideCode,
         _ gap_1: [u8; 3],
         price: CentsNull,
         origin: Origin as block,
-    }
-
-    /// Added in version 1.
-    pub struct QuoteV1: 8 bytes {
+        _ gap_2: [u8; 5],
         level: Level,
-        _ gap_1: [u8; 2],
+        _ gap_3: [u8; 2],
         flags: Flags,
     }
 
@@ -95,8 +77,7 @@ sbe_tail! {
 }
 
 sbe_tail! {
-    QuoteLegs, QuoteLegsView, QuoteLegsEncoder to 3: 10 bytes, gaps [];
-    v1: QuoteLegsV1 since 1, byte 6, gaps [];
+    QuoteLegs, QuoteLegsView, QuoteLegsEncoder to 3: 10 bytes, required 6, gaps [];
     1 to 2 fills:
         group { QuoteLegsFillsView, QuoteLegsFillsEncoder to 2, 6 bytes, widths (1, 1) };
     2 to 3 note:
@@ -104,8 +85,7 @@ sbe_tail! {
 }
 
 sbe_tail! {
-    Quote = 1 version 1, QuoteView, QuoteEncoder to 4: 48 bytes, gaps [(9, 12), (18, 20)];
-    v1: QuoteV1 since 1, byte 36, gaps [(2, 4)];
+    Quote = 1 version 1, QuoteView, QuoteEncoder to 4: 48 bytes, required 31, gaps [(9, 12), (18, 20), (31, 36), (38, 40)];
     /// What it is made of.
     1 to 2 legs:
         group { QuoteLegsView, QuoteLegsEncoder to 3, 10 bytes, widths (2, 2) };

@@ -53,7 +53,7 @@ impl Planner<'_> {
     /// Puts the instruments that get their first lines into the phase of those. Only one that is in
     /// continuous trading by default changes, so this opens nothing that the operator has closed.
     fn plan_first_phases(&mut self, edit: &Edit) -> Checked {
-        if self.store.file_digest.is_none() || !self.rules.derives_trading_state() {
+        if self.store.file_digest.is_none() {
             return Ok(());
         }
         let earlier = lines_before(edit);

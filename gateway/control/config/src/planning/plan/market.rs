@@ -3,7 +3,7 @@
 use super::super::draft::{Edit, Origin};
 use super::super::phases::phase_after;
 use super::super::store::{name_of, typed};
-use super::{Checked, Planner, mixed_versions};
+use super::{Checked, Planner};
 use crate::reference_data::boolean;
 use crate::{ConfigError, default_price_max};
 use admin::entity::status_of;
@@ -79,12 +79,12 @@ impl Planner<'_> {
         let is_new = edit.before.is_none();
         if edit.sets_field("outage_ms")
             || edit.sets_field("reopen_ms")
-            || is_new && self.rules.has_recovery()
+            || is_new
         {
             self.push(&self.settings.define_recovery())?;
         }
         if edit.sets_field("auction_rebates")
-            || is_new && self.rules.lets_auctions_withhold_rebates()
+            || is_new
         {
             self.push(&self.settings.define_auction_fees())?;
         }
@@ -196,7 +196,7 @@ impl Planner<'_> {
         let has_terms = terms != j::InstrumentTerms { symbol: define.symbol, ..Message::ZERO };
         // Without terms, the command only removes earlier ones.
         if edit.changes_any(Property::Term)
-            && (has_terms || known.is_some() && !self.hosts_lack_customers)
+            && (has_terms || known.is_some())
         {
             self.push(&terms)?;
         }
@@ -267,7 +267,7 @@ impl Planner<'_> {
         let own = table.phase.known();
         // The engine's own choice also holds if the schedule acts before the step is applied.
         let is_needed = |phase: &Phase| {
-            !self.rules.derives_trading_state() || !self.scheduled.is_of_market(*phase)
+            !self.scheduled.is_of_market(*phase)
         };
         let scheduled = self.scheduled_phase(table).filter(is_needed);
         scheduled.filter(|_| own == Phase::Continuous).unwrap_or(own)
@@ -282,7 +282,7 @@ impl Planner<'_> {
         if phase != Phase::Continuous {
             self.effects.push(format!("joins the market in the phase {}", phase_name(phase)));
         }
-        if !self.rules.derives_trading_state() || !self.scheduled.has_own_lines(table) {
+        if !self.scheduled.has_own_lines(table) {
             return Ok(());
         }
         self.push(&phase_update(at, phase, true))
@@ -293,10 +293,7 @@ impl Planner<'_> {
         let mut phase = define.phase.known().expect("the planner has set it");
         let symbol = edit.key.id.as_str();
         let is_active = status_of(&edit.after) == Status::Active;
-        if !self.rules.derives_trading_state() {
-            let instrument = (at as u32 + 1).into();
-            self.push(&j::PhaseSet { instrument, phase: define.phase, ..Message::ZERO })?;
-        } else if is_active {
+        if is_active {
             let table = self.instruments[symbol];
             let own = table.phase.known();
             let scheduled = self.scheduled_phase(table);
@@ -348,9 +345,7 @@ impl Planner<'_> {
             }
         }
         let code = self.asset_code(name)?;
-        if !self.hosts_lack_customers || name.len() > code.len() {
-            self.push(&define)?;
-        }
+        self.push(&define)?;
         self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())?;
         if edit.sets(Property::AssetControl) {
             self.push(&j::AssetControls { asset: code, ..self.settings.define_controls(&asset)? })?;
@@ -394,14 +389,8 @@ impl Planner<'_> {
 
     /// The code that an asset has after the commands so far, or would get from the next one.
     pub(super) fn asset_code(&self, name: &str) -> Result<[u8; 8], ConfigError> {
-        self.validator.asset_code(name.as_bytes(), self.rules).map_err(|error| {
-            if self.validator.asset_code(name.as_bytes(), Rules::NEWEST).is_err() {
-                return self.settings.rejection_error(&error);
-            }
-            let key = Key::new(Kind::Asset, name);
-            let it = mixed_versions::problem(&key, "a name with the hash of another asset");
-            self.settings.error(it.key, it.problem, &it.fix)
-        })
+        let code = self.validator.asset_code(name.as_bytes(), self.rules);
+        code.map_err(|error| self.settings.rejection_error(&error))
     }
 
     /// A log of an earlier version can have instruments and sessions that its first file lacks.

@@ -17,7 +17,6 @@ mod implied;
 mod loosening;
 mod market;
 mod members;
-pub mod mixed_versions;
 mod partitions;
 mod rebalancing;
 mod session_account;
@@ -85,10 +84,9 @@ impl Plan {
     pub fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
         let rules = draft.rules.unwrap_or(Rules::NEWEST);
         if let Some(rename) = &draft.rename {
-            return rename.plan(rules, store, engine, host);
+            return rename.plan(store, engine, host);
         }
-        let hosts_lack_customers = !rules.has_customers();
-        let loosenings = complete(&mut draft, rules, store, engine);
+        let loosenings = complete(&mut draft, store, engine);
         let Draft {
             edits,
             problems,
@@ -124,7 +122,6 @@ impl Plan {
             is_trial,
             scheduled: Scheduled::at(&settings, engine, now),
             stated,
-            hosts_lack_customers,
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
@@ -163,9 +160,6 @@ impl Plan {
         }
         let mut plan = planner.plan;
         plan.summary = planner.place.map(|place| place.result);
-        if hosts_lack_customers && plan.problems.is_empty() {
-            plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
-        }
         plan.growth.set_limits(engine.limits(), &planner.validator.limits());
         plan.steps.extend(baseline.chunks(BASELINE_CHUNK).map(baseline_step));
         if let Some(digest) =
@@ -205,7 +199,6 @@ fn digest_step(digest: &str, file_symbols: &FileSymbols, store: &Store) -> log::
 /// Adds the edits that a draft implies, and takes out what must wait. Returns what waits for a key.
 fn complete(
     draft: &mut Draft,
-    rules: Rules,
     store: &Store,
     engine: &Engine,
 ) -> Vec<loosening::Loosening> {
@@ -219,16 +212,8 @@ fn complete(
     if !is_copy {
         implied::add_to(draft, store, engine);
     }
-    if !rules.has_customers() {
-        draft.warnings.extend(draft.edits.iter_mut().filter_map(mixed_versions::share_new_account));
-    }
-    let oldest_rules = rules.min(oldest_rules_of_copies(engine));
-    if oldest_rules < Rules::NEWEST {
-        let problem = |edit| mixed_versions::problem_of_edit(edit, oldest_rules);
-        draft.problems.extend(draft.edits.iter().filter_map(problem));
-    }
     draft.edits.sort_by_key(|edit| edit.key.kind);
-    let needs_second_key = rules.tracks_approvals() && draft.approval.is_none() && !is_copy;
+    let needs_second_key = draft.approval.is_none() && !is_copy;
     if needs_second_key { loosening::hold_back(draft) } else { Vec::new() }
 }
 
@@ -248,7 +233,6 @@ struct Planner<'a> {
     scheduled: Scheduled<'a>,
     /// Of a host's file.
     stated: StatedKeys,
-    hosts_lack_customers: bool,
     /// The rules that all hosts know.
     rules: Rules,
     /// The tables of a host's file that differ from `store.baseline`.
@@ -403,9 +387,8 @@ impl<'a> Planner<'a> {
     }
 
     fn end_step(&mut self) {
-        let per_note = if self.hosts_lack_customers { 1 } else { Note::PACKED_MAX };
         if !self.is_dry_run {
-            for changes in self.plan.changes[self.noted..].chunks(per_note) {
+            for changes in self.plan.changes[self.noted..].chunks(Note::PACKED_MAX) {
                 match changes {
                     [only] => self.step.note(&document(&Note::Change(only.clone()))),
                     several => self.step.note(&Note::pack(several)),

@@ -42,13 +42,6 @@ impl Planner<'_> {
             self.error(key, "cannot move and change at once", "set partition and no other field")
         } else if self.engine.risk().has_open_orders(at as u32) {
             self.error(key, "has open orders", &format!("run `cancel {symbol}` first"))
-        } else if self.engine.admin().phase_facts(Some(at)).is_halted && !self.shares_halts() {
-            let fix = format!("finish the upgrade first, or run `resume {symbol}`");
-            self.error(
-                key,
-                "is halted, and a partition of an earlier version would lose that",
-                &fix,
-            )
         } else if !unfit_positions(self.engine, at).is_empty() {
             let fix = "set a smaller lot first; `reopen --dry-run` lists them";
             self.error(key, "has positions that do not fit its lot", fix)
@@ -88,10 +81,6 @@ impl Planner<'_> {
         }
     }
 
-    fn shares_halts(&self) -> bool {
-        let of_peers = oldest_rules_of_copies(self.engine).min(rules_of_peer(self.engine, 1));
-        self.rules.min(of_peers).shares_halts()
-    }
 
     fn is_forced(&self) -> bool {
         self.origin == Origin::Copy && !self.is_trial
@@ -101,12 +90,6 @@ impl Planner<'_> {
         if partition_of(self.engine).is_none() {
             let fix = "add a partition first";
             self.error(key, "cannot move, because the venue has one partition", fix)
-        } else if !self.rules.min(oldest_rules_of_copies(self.engine)).rebalances_partitions() {
-            self.error(
-                key,
-                "this change needs the new version on all hosts",
-                "finish the upgrade first",
-            )
         } else if let Some(link) = links(self.engine).find(|link| !link.is_up) {
             let problem = format!("this change needs every partition, and {} is down", link.peer);
             self.error(key, problem, "try again when `show links` has it up")
@@ -141,9 +124,7 @@ impl Planner<'_> {
         }
         if !self.is_trial {
             self.effects.push(format!("moves it to partition {partition}, with its positions"));
-            if !self.shares_halts() {
-                self.effects.push("does not move its halt, until the upgrade is finished".into());
-            } else if self.engine.admin().phase_facts(Some(at)).is_halted {
+            if self.engine.admin().phase_facts(Some(at)).is_halted {
                 self.effects.push("keeps it halted".into());
             }
         }

@@ -77,8 +77,6 @@ impl Core {
         let reply = self.io.ask_peer::<Value>(host, message, POLL_TIME + RESPONSE_TIMEOUT).await;
         match reply.map(Option::<UrgentDelivery>::deserialize) {
             Some(Ok(Some(delivery))) if self.leads() => Ok(delivery),
-            // Release 0.6.0 rejects the message.
-            Some(Err(_)) => Err(POLL_TIME),
             _ => Err(PAUSE),
         }
     }

@@ -23,8 +23,6 @@ const CHECKED_ELSEWHERE: [&[u8]; 3] = [b"firm/", b"account/", b"instrument/"];
 /// What partition 1 knows of another's urgent poll.
 #[derive(Default)]
 pub(in crate::partitions) struct UrgentPeer {
-    /// `false`: the partition runs release 0.6.0 or an earlier one.
-    pub(in crate::partitions) is_polling: bool,
     /// Counts the polls. Only the latest gets news.
     polls: u64,
     /// It has had the urgent actions up to this version of the catalog.
@@ -106,7 +104,7 @@ impl Peer {
     pub(in crate::partitions) fn queue_job(&mut self, number: u64, job: Job) {
         self.results.insert(number, None);
         match job {
-            Job::Execute(it) if self.urgent.is_polling && !it.dry_run && is_urgent(&it.command) => {
+            Job::Execute(it) if !it.dry_run && is_urgent(&it.command) => {
                 self.urgent.jobs.push(UrgentJob { number, command: *it, is_sent: false });
             }
             job => self.jobs.push((number, job)),
@@ -181,7 +179,6 @@ impl Core {
     /// Returns the version after which the sender may lack actions.
     fn take_confirmations(&self, poll: UrgentPoll, process: u64) -> u64 {
         let mut peer = self.peer(poll.partition);
-        peer.urgent.is_polling = true;
         peer.urgent.polls += 1;
         self.io.wake();
         // The numbers of another process mean nothing here. Its log may even have been restored.

@@ -38,7 +38,6 @@ pub(super) fn positions(m: &Request<'_>, slot: &mut Slot) -> Result<(), Violatio
         if part != Positions {
             r.object(tag::SYMBOL, Conflict);
         }
-        m.needs_extensions(tag::SYMBOL)?;
         slot.extend(&filter);
     }
     r.finish_or_reject(m.kind)
@@ -87,7 +86,6 @@ pub(super) fn trades(m: &Request<'_>, slot: &mut Slot) -> Result<(), Violation> 
         r.object(tag::TRADE_REQUEST_TYPE, UnsupportedValue);
     }
     if filter != Message::ZERO {
-        m.needs_extensions(tag::TRADE_REQUEST_TYPE)?;
         slot.extend(&filter);
     }
     r.finish_or_reject(m.kind)

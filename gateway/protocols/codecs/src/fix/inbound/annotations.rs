@@ -58,19 +58,14 @@ pub(super) fn read(
             .chain(attributes)
             .chain(own().filter(|(tag, _)| !PARTY.contains(tag) && !ATTRIBUTE.contains(tag)))
     };
-    let Some((first, _)) = own().find(|(tag, value)| is_of_mifid(*tag, value)) else {
+    if !own().any(|(tag, value)| is_of_mifid(tag, value)) {
         // An empty annotation lets the engine reject short codes that would leave stored ones stale.
         let has_short_codes = request.kind == msg_type::ORDER_CANCEL_REPLACE_REQUEST
-            && request.directory.rules().has_annotations()
             && own().any(|field| field == (tag::PARTY_ID_SOURCE, SHORT_CODE));
         return has_short_codes.then_some(Annotation::ZERO);
-    };
-    let read = if request.directory.rules().has_annotations() {
-        let fits = |annotation: &Annotation| pack(details, annotation).is_some();
-        check(grouped()).and_then(|()| encode(grouped()).filter(fits).ok_or(TOO_LONG))
-    } else {
-        Err(objection(first, FieldFault::Unsupported))
-    };
+    }
+    let fits = |annotation: &Annotation| pack(details, annotation).is_some();
+    let read = check(grouped()).and_then(|()| encode(grouped()).filter(fits).ok_or(TOO_LONG));
     if let (Err(objection), 0) = (read, details.objection.tag.get()) {
         details.objection = objection;
     }

@@ -4,7 +4,6 @@
 //! Without it the orders are independent, and only share their ListID (66).
 
 use super::attributes::{TAG_SELF_TRADE, read_further, read_usual};
-use super::orders::check_rules;
 use super::reader::{InMessage, Reader, objection};
 use super::{
     Request, TAG_CONTINGENCY_TYPE, Violation, annotations, boolean, business, code, reject,
@@ -49,7 +48,6 @@ pub(super) fn new_order_list(m: &Request<'_>, slot: &mut Slot) -> Result<(), Vio
             return Err(details.objection.into());
         }
         *annotation = annotations::read(m, position, details);
-        check_rules(m, details)?;
     }
     let is_annotated = annotations.iter().any(Option::is_some);
     if is_annotated && orders.len() > ANNOTATED_ORDERS_MAX {
@@ -86,7 +84,6 @@ pub(super) fn new_order_list(m: &Request<'_>, slot: &mut Slot) -> Result<(), Vio
         }
         return Ok(());
     }
-    m.needs_extensions(of_all.map_or(TAG_CONTINGENCY_TYPE, |objection| objection.tag.get()))?;
     slot.set(&j::OrderBatch { head: *m.head });
     let mut single = Slot::EMPTY;
     for ((order, details), annotation) in orders.iter_mut().zip(&annotations) {

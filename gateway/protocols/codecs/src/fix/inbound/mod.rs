@@ -232,7 +232,7 @@ fn mark_third_party(
     if let Some((tag, _)) = parts.find(|(tag, stored)| is_given(*tag) && stored[0] == 0) {
         return Err(reject(Reason::ValueIsIncorrect, tag));
     }
-    let has_more = sub_id[0] | location_id[0] != 0 && directory.rules().routes_third_parties();
+    let has_more = sub_id[0] | location_id[0] != 0;
     if comp_id[0] != 0 || has_more {
         head.flags = head.flags.with(CommandFlags::ON_BEHALF_OF);
     }
@@ -405,9 +405,7 @@ fn translate_refused(
     directory: &Directory,
     slot: &mut Slot,
 ) -> Result<(), Violation> {
-    if msg_type != msg_type::ORDER_CANCEL_REPLACE_REQUEST
-        || !directory.rules().names_refused_replaces()
-    {
+    if msg_type != msg_type::ORDER_CANCEL_REPLACE_REQUEST {
         return Err(refusal);
     }
     head.verdict = refusal.verdict.into();
@@ -425,17 +423,15 @@ fn translate(
     slot: &mut Slot,
 ) -> Result<(), Violation> {
     match msg_type {
-        msg_type::HEARTBEAT if notices::is_notice(fields, expected, directory) => {
+        msg_type::HEARTBEAT if notices::is_notice(fields, expected) => {
             slot.set(&notices::notice(fields, head)?);
         }
-        msg_type::HEARTBEAT if notices::is_move(fields, expected, directory) => {
+        msg_type::HEARTBEAT if notices::is_move(fields, expected) => {
             slot.set(&notices::funds_move(fields, head)?);
         }
         msg_type::HEARTBEAT => {
             slot.set(&j::Heartbeat { head });
-            if let Some(Ok(id)) = fields.get(tag::TEST_REQ_ID).map(parse_uint)
-                && directory.rules().confirms_receipt()
-            {
+            if let Some(Ok(id)) = fields.get(tag::TEST_REQ_ID).map(parse_uint) {
                 slot.extend(&j::TestRequestSent { test_req_id: id.into() });
             }
         }
@@ -457,8 +453,6 @@ fn translate(
         msg_type::LOGON => {
             logon(fields, head, slot)?;
             if fields.version() != FixVersion::Fix44 {
-                Request { fields: *fields, kind: msg_type, head: &head, directory }
-                    .needs_extensions(tag::BEGIN_STRING)?;
                 slot.extend(&j::LogonTerms { version: fields.version().into() });
             }
         }
@@ -497,7 +491,6 @@ impl Request<'_> {
             msg_type::REQUEST_FOR_POSITIONS => accounts::positions(self, slot),
             msg_type::TRADE_CAPTURE_REPORT_REQUEST => accounts::trades(self, slot),
             msg_type::COLLATERAL_INQUIRY => accounts::balances(self, slot),
-            _ if !self.directory.rules().has_extensions() => unsupported,
             msg_type::LIST_CANCEL_REQUEST | msg_type::LIST_STATUS_REQUEST => {
                 lists::list_request(self, slot)
             }
@@ -511,14 +504,6 @@ impl Request<'_> {
         }
     }
 
-    /// Rejects a field that only an extension can carry, while a host of the cluster would ignore it.
-    fn needs_extensions(&self, tag: u16) -> Result<(), Violation> {
-        if self.directory.rules().has_extensions() {
-            Ok(())
-        } else {
-            Err(reject(Reason::ValueIsIncorrect, tag))
-        }
-    }
 }
 
 /// Logon (A), without its secrets.

@@ -1,7 +1,6 @@
 //! A Heartbeat of a web gateway that carries a `WebNotice` for the other instances, or a `FundsMove`.
 
 use super::{Expected, Violation, number, reject, text};
-use crate::directory::Directory;
 use crate::fix::fields::{Fields, Reason};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -17,10 +16,8 @@ pub const MOVE_TAGS: [u16; 5] = [5036, 5037, 5038, 5039, 5040];
 pub(super) fn is_notice(
     fields: &Fields<'_>,
     expected: &Expected<'_>,
-    directory: &Directory,
 ) -> bool {
     expected.acts_for_others
-        && directory.rules().has_web_notices()
         && fields.get(NOTICE_TAGS[0]).is_some()
 }
 
@@ -37,9 +34,8 @@ pub(super) fn notice(fields: &Fields<'_>, head: CommandHead) -> Result<j::WebNot
     })
 }
 
-pub(super) fn is_move(fields: &Fields<'_>, expected: &Expected<'_>, directory: &Directory) -> bool {
+pub(super) fn is_move(fields: &Fields<'_>, expected: &Expected<'_>) -> bool {
     expected.acts_for_others
-        && directory.rules().shares_funds()
         && fields.get(MOVE_TAGS[0]).is_some()
 }
 

@@ -104,9 +104,6 @@ pub(super) fn replace_order(request: &Request<'_>, slot: &mut Slot) -> Result<()
     if reader.get(TAG_CANCEL_RESTRICTIONS).is_some() {
         details.objection = objection(TAG_CANCEL_RESTRICTIONS, FieldFault::Unsupported);
     }
-    if order.conditions.has(Conditions::TRAILING) {
-        request.needs_extensions(tag::PEG_OFFSET_VALUE)?;
-    }
     extend(request, &details, slot)
 }
 
@@ -156,7 +153,7 @@ fn extend(
                 tag: Some(tag::ORDER_QTY.into()),
             });
         }
-        _ => check_rules(request, details)?,
+        _ => {}
     }
     if *details != Message::ZERO || annotation.is_some() {
         slot.extend(details);
@@ -177,14 +174,3 @@ fn extend(
     Ok(())
 }
 
-/// Earlier rules ignore the details, so under them the details may hold only labels.
-pub(super) fn check_rules(
-    request: &Request<'_>,
-    details: &j::OrderDetails,
-) -> Result<(), Violation> {
-    match details.objection.tag.get() {
-        0 if details.side != 0 => request.needs_extensions(tag::SIDE),
-        0 => Ok(()),
-        tag => request.needs_extensions(tag),
-    }
-}

@@ -52,7 +52,6 @@ pub(super) fn mass_status(m: &Request<'_>, slot: &mut Slot) -> Result<(), Violat
         r.object(tag::ACCOUNT, Missing);
     }
     if filter != Message::ZERO {
-        m.needs_extensions(if filter.side == 0 { tag::ACCOUNT } else { tag::SIDE })?;
         slot.extend(&filter);
     }
     r.finish_or_reject(m.kind)

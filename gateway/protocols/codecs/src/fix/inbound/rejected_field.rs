@@ -34,8 +34,7 @@ pub fn rejected_tags(message: &[u8]) -> Option<Vec<u16>> {
 }
 
 fn first_rejected(fields: Fields<'_>, kind: &[u8]) -> Option<u16> {
-    let mut directory = Directory::default();
-    directory.assume_rules(Rules::NEWEST);
+    let directory = Directory::default();
     let request = Request { fields, kind, head: &j::Heartbeat::ZERO.head, directory: &directory };
     let mut slot = Slot::EMPTY;
     match check(&fields).map_err(Violation::from).and_then(|()| request.translate(&mut slot)) {

@@ -83,9 +83,11 @@ pub enum NoResponse {
 }
 
 /// What the log shows of the session of this process.
-pub enum Logged {
-    /// A TestRequest with this id, or a notice in that form.
+pub(crate) enum Logged {
+    /// A TestRequest with this id.
     Mark(String),
+    /// A rejection or a claim.
+    Notice(Notice, Tag),
     /// The request with this MsgSeqNum.
     Request(u64, VenueResponse),
     /// The engine will finish this request later.
@@ -120,8 +122,6 @@ struct State {
     is_unbound: bool,
     /// When the last working connection was lost.
     lost_at: Option<Instant>,
-    /// The log has rules with `WebNotice`.
-    has_web_notices: bool,
 }
 
 /// Where requests are handed in.
@@ -218,9 +218,6 @@ impl Entry {
         self.enqueue(request, Some((notice, about)), Box::new(|| true))
     }
 
-    pub(crate) fn set_rules(&self, rules: Rules) {
-        self.state().has_web_notices = rules.has_web_notices();
-    }
 
     /// Makes the connection send a new mark. Called after each connection, and when the state starts
     /// from a snapshot: a mark that was logged before the snapshot would never be seen.
@@ -267,7 +264,7 @@ impl Entry {
     }
 
     /// Takes in what the log shows. Called by the thread that follows it.
-    pub fn on_logged(&self, logged: Vec<Logged>) {
+    pub(crate) fn on_logged(&self, logged: Vec<Logged>) {
         let mut state = self.state();
         for one in logged {
             match one {
@@ -275,12 +272,10 @@ impl Entry {
                     state.is_marked = true;
                     self.marked.notify_one();
                 }
-                Logged::Mark(id) => {
-                    let logged = Notice::parse(id.as_bytes())
-                        .filter(|(notice, _)| *notice != Notice::Request);
-                    let Some(logged) = logged else { continue };
+                Logged::Mark(_) => {}
+                Logged::Notice(notice, tag) => {
                     for (_, sent) in
-                        state.sent.extract_if(.., |_, sent| sent.notice == Some(logged))
+                        state.sent.extract_if(.., |_, sent| sent.notice == Some((notice, tag)))
                     {
                         let _ = sent.response.send(VenueResponse::default()); // The client may have gone.
                     }
@@ -414,16 +409,10 @@ impl Entry {
             return; // Dropping the sender tells the client.
         }
         let mut state = self.state();
-        match sent.notice {
-            Some((notice, about)) if state.has_web_notices => {
-                connection.begin(msg_type::HEARTBEAT, |w| {
-                    notice.fields(about).for_each(|(tag, value)| w.uint(tag, value));
-                })
-            }
-            Some((notice, about)) => connection.begin(msg_type::TEST_REQUEST, |w| {
-                w.text(tag::TEST_REQ_ID, notice.test_req_id(about).as_bytes());
-            }),
-            None => {}
+        if let Some((notice, about)) = sent.notice {
+            connection.begin(msg_type::HEARTBEAT, |w| {
+                notice.fields(about).for_each(|(tag, value)| w.uint(tag, value));
+            });
         }
         if !sent.request.kind.is_empty() {
             connection.request(&sent.request);

@@ -18,9 +18,6 @@ export const session = {
   scope: 1,
 };
 
-/** Dispatches `rejected` if partition 1 runs release 0.2.0, which cannot read all partitions. */
-export const venueReads = new EventTarget();
-
 /** For what exists only per partition, such as the status: the selected one, or else the first. */
 export const singlePartition = () => (session.scope === "all" ? 1 : session.scope);
 
@@ -84,11 +81,7 @@ function urlOf(path, parameters, partition = 1) {
 }
 
 /** @type {(path: string, parameters: Record<string, string | undefined>, scope: Scope) => Promise<any>} */
-const read = (path, parameters, scope) =>
-  request(urlOf(path, parameters, scope)).catch((error) => {
-    if (scope === "all" && error?.result === "UpgradeFirst") venueReads.dispatchEvent(new Event("rejected"));
-    throw error;
-  });
+const read = (path, parameters, scope) => request(urlOf(path, parameters, scope));
 
 /**
  * The `data` of a query. Empty parameters are omitted.

@@ -1,14 +1,12 @@
 // The venue's partitions, and the selector in the top bar. With one partition, the selector is hidden.
 
 import { element, h, input, setChildren } from "../shared.js";
-import { query, session, venueReads } from "./api.js";
+import { query, session } from "./api.js";
 
 const RECOUNT_MS = 30_000;
 
 export const partitions = {
   count: Number(sessionStorage.getItem("partitions") ?? 1),
-  /** The console has selected partition 1, because its release cannot read all partitions. */
-  awaitsUpgrade: false,
   /** Dispatches `change` when the count or the selection changes. */
   updates: new EventTarget(),
 };
@@ -26,7 +24,6 @@ export const wholeVenue = () => (isPartitioned() ? "all" : 1);
 /** @param {string} choice Anything but the number of a partition selects the whole venue. */
 export function selectPartition(choice) {
   session.scope = partitionNumbers().includes(Number(choice)) ? Number(choice) : wholeVenue();
-  partitions.awaitsUpgrade = false;
   sessionStorage.setItem("partition", choice);
   input("partition").value = String(session.scope);
 }
@@ -64,17 +61,7 @@ async function countPartitions() {
   partitions.updates.dispatchEvent(new Event("change"));
 }
 
-/** This selection is not stored, so a reload tries the whole venue again. */
-function selectFirstUntilUpgrade() {
-  if (session.scope !== "all") return;
-  session.scope = 1;
-  input("partition").value = "1";
-  partitions.awaitsUpgrade = true;
-  partitions.updates.dispatchEvent(new Event("change"));
-}
-
 export function startPartitions() {
-  venueReads.addEventListener("rejected", selectFirstUntilUpgrade);
   showSelector();
   element("partition").onchange = () => {
     selectPartition(input("partition").value);

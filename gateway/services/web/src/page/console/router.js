@@ -53,8 +53,7 @@ export async function refresh() {
 
 function scopeNotice() {
   if (!isPartitioned() || session.scope === "all") return undefined;
-  const reason = partitions.awaitsUpgrade ? ", because it must be upgraded before it can show all partitions" : "";
-  const text = `Partition ${session.scope} is selected${reason}. Lists and totals leave out the others.`;
+  const text = `Partition ${session.scope} is selected. Lists and totals leave out the others.`;
   return h("p", { class: "notice warning" }, text);
 }
 

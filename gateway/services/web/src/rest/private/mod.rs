@@ -15,7 +15,6 @@
 
 pub mod account;
 pub(crate) mod amend;
-mod booked_transfer;
 pub(crate) mod cancels;
 mod execution;
 pub mod lists;

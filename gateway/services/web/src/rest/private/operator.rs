@@ -164,15 +164,9 @@ pub(super) async fn command(
     parameters.finish()?;
     let data = requested.trading.venue.data.clone().ok_or_else(ApiError::no_operating)?;
     let key = &requested.caller.key;
-    let moves_money = matches!(
-        parse_market_command(&command_line),
-        Ok(Command::Deposit(_) | Command::Withdraw(_))
-    );
     let caller = Caller::Local(format!("web-key:{key}"));
-    let mut request =
+    let request =
         Request::new(request_id(key, credentials), caller, Operation::Words(command_line));
-    // A venue that is not upgraded yet has no request ids, and must still take a halt.
-    request.is_id_given &= moves_money;
     let call = tokio::task::spawn_blocking(move || admin::client::send_local(&data, &request));
     let response = call.await.map_err(|_| ApiError::unknown_result())?;
     let error = match response["outcome"].as_str() {

@@ -1,7 +1,7 @@
 //! A client's own move of funds between partitions. Orders need none.
 
 use super::execution::Step;
-use super::{PrivateRequest, booked_transfer};
+use super::PrivateRequest;
 use crate::App;
 use crate::json::{responses, unpadded};
 use crate::market::Exchange;
@@ -51,14 +51,6 @@ pub(crate) async fn transfer(
     let target = target.ok_or_else(|| ApiError::invalid("toPartition"))?;
     if from == to || from.min(to) != 1 {
         return Err(ApiError::transfer_failed("one partition must be 1, and the other not"));
-    }
-    if [source, target].into_iter().any(booked_transfer::is_needed_by)
-        && let Some(token) = requested.trading.keys.file().read_transfer_token()
-    {
-        let status =
-            booked_transfer::book(requested, token, asset, amount.to_string(), target.number)
-                .await?;
-        return Ok(Transfer { reference: requested.name(None, 0), status });
     }
     let fields = |exchange: &Exchange| {
         let (engine, account) =

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable
 
-from browser_rig import PUBLIC, administer, click, dialog, enter, operator, problems, rows, visit
+from browser_rig import PUBLIC, administer, enter, operator, problems, rows
 from playwright.sync_api import Locator, Page, Route, expect
 
 FIRST_STATUS = re.compile(r"/admin/v1/status\?partition=1$")
@@ -80,27 +80,10 @@ def a_changing_text_is_one_event_and_advice_is_none(console: Page) -> None:
     console.unroute_all(behavior="wait")
 
 
-def partition_1_is_selected_until_it_is_upgraded(console: Page) -> None:
-    rejection = {"outcome": "rejected", "result": "UpgradeFirst"}
-    visit(console, "Instruments")
-    console.route(re.compile("partition=all"), lambda route: route.fulfill(status=422, json=rejection))
-    selector(console).select_option("all")
-    expect(console.get_by_role("main")).to_contain_text("Partition 1 is selected, because it must be upgraded")
-    expect(selector(console)).to_have_value("1")
-    expect(rows(console, "Instruments").filter(has_text="BTC-USD")).to_be_visible()
-    click(console, "Halt all")
-    expect(dialog(console)).to_contain_text("of partition 1 only")
-    console.unroute_all()
-    console.reload()
-    expect(rows(console, "Instruments").filter(has_text="ETH-USD")).to_be_visible()
-    expect(selector(console)).to_have_value("all")
-
-
 def check_problems(open_page: Callable[[str], Page]) -> None:
     console = operator(open_page)
     trading = open_page(f"{PUBLIC}#ETHUSD")
     a_problem_shows_in_every_selection_and_without_partition_1(console, trading)
     trading.close()
     a_changing_text_is_one_event_and_advice_is_none(console)
-    partition_1_is_selected_until_it_is_upgraded(console)
     console.close()

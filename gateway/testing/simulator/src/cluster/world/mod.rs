@@ -513,9 +513,9 @@ impl World {
         let (name, known) = (format!("host{}", n + 1), self.hosts[n].rules);
         let forgets = self.plan.planted == Some(Planted::ForgetsOldPrograms);
         let rules = if forgets { RULES_VERSION } else { known };
-        let (address, reads_responses) = (admin::address(n), false);
+        let address = admin::address(n);
         let hello =
-            Hello { id, name, address, rules, reads_answers: reads_responses, ..Hello::default() };
+            Hello { id, name, address, rules, ..Hello::default() };
         let lives = self.hosts.iter().filter_map(|host| host.life.as_ref());
         lives.for_each(|life| life.shared.hello(hello.clone()));
         self.share_clock(n);

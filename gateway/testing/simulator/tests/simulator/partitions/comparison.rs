@@ -120,8 +120,8 @@ fn play(rules: &[u16], seed: u64) -> Seen {
 fn three_partitions_trade_and_book_like_one_also_during_an_upgrade() {
     let mut kinds = BTreeSet::new();
     for seed in crate::seeds(60) {
-        let rules = [[18, 18, 18], [17, 18, 18], [18, 18, 18], [18, 17, 18]][seed as usize % 4];
-        let one = play(&[18], seed);
+        let rules = [[22, 22, 22], [21, 22, 22], [22, 22, 22], [22, 21, 22]][seed as usize % 4];
+        let one = play(&[22], seed);
         let three = play(&rules, seed);
         for (expected, found) in one.results.iter().zip(&three.results) {
             assert_eq!(expected, found, "seed {seed}");

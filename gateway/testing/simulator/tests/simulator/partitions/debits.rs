@@ -56,8 +56,8 @@ impl Hopper {
 }
 
 /// The results of withdrawals of the 700 USD that are always free.
-fn withdraw_beside_trading(rules: u16, seed: u64) -> BTreeMap<String, u32> {
-    let mut venue = Venue::start_under(&[rules; 3], seed);
+fn withdraw_beside_trading(seed: u64) -> BTreeMap<String, u32> {
+    let mut venue = Venue::start(3, seed);
     enter(&mut venue, 1, "sell 1 ONE @ 900");
     let mut hopper = Hopper::default();
     let mut results = BTreeMap::new();
@@ -68,7 +68,7 @@ fn withdraw_beside_trading(rules: u16, seed: u64) -> BTreeMap<String, u32> {
                 "--partition {partition} ledger withdrawal {amount} USD from=1/CLIENT1 reference=w{n}"
             )
         };
-        if rules >= 18 && n % 4 == 0 {
+        if n % 4 == 0 {
             assert_eq!(hopper.operate(&mut venue, &withdrawal(USD + 1)), "InsufficientBalance");
         }
         let result = hopper.operate(&mut venue, &withdrawal(700));
@@ -88,9 +88,8 @@ fn withdraw_beside_trading(rules: u16, seed: u64) -> BTreeMap<String, u32> {
 #[test]
 fn a_member_who_trades_everywhere_withdraws_all_that_is_free() {
     for seed in crate::seeds(40) {
-        assert_eq!(withdraw_beside_trading(18, seed), [("Done".into(), 30)].into(), "seed {seed}");
+        assert_eq!(withdraw_beside_trading(seed), [("Done".into(), 30)].into(), "seed {seed}");
     }
-    assert!(withdraw_beside_trading(17, 1).len() > 1, "a survey fails at this");
 }
 
 /// A debit waits in partition 1 for the funds in partition 2, which is paused.

@@ -43,7 +43,7 @@ async function partitionOf(symbol) {
 }
 
 /** Counts the instruments in each phase, and their orders. */
-async function countInstruments(scope = wholeVenue()) {
+async function countInstruments() {
   /** @type {Map<string, number>} */
   const phases = new Map();
   let orders = 0;
@@ -51,7 +51,7 @@ async function countInstruments(scope = wholeVenue()) {
   /** @type {string | undefined} */
   let after;
   do {
-    const page = await queryPage("state/instruments", { limit: "1000", after }, scope);
+    const page = await queryPage("state/instruments", { limit: "1000", after }, wholeVenue());
     for (const { phase, shownOrders } of page.rows) {
       phases.set(phase, (phases.get(phase) ?? 0) + 1);
       orders += shownOrders;
@@ -66,13 +66,6 @@ async function countInstruments(scope = wholeVenue()) {
   };
 }
 
-/** The whole venue can be halted even while partition 1 cannot read it. */
-const allInstruments = () =>
-  countInstruments().catch(async (error) => {
-    if (error?.result !== "UpgradeFirst") throw error;
-    return { ...(await countInstruments(1)), gaps: ["These figures are of partition 1 only, until it is upgraded."] };
-  });
-
 /**
  * @param {string} symbol `*` for all instruments.
  * @param {string} phase
@@ -81,7 +74,7 @@ const allInstruments = () =>
 async function planPhase(symbol, phase) {
   const name = symbol === "*" ? "all instruments" : symbol;
   const partition = await partitionOf(symbol);
-  const state = await (symbol === "*" ? allInstruments() : stateRow("instruments", symbol, partition));
+  const state = await (symbol === "*" ? countInstruments() : stateRow("instruments", symbol, partition));
   const orders = facts([["Displayed orders", number(state.shownOrders)]]);
   const effect =
     phase === "halted" &&
