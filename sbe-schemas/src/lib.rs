@@ -19,6 +19,7 @@ pub mod macros;
 mod recap;
 pub mod show;
 pub mod tail;
+pub mod units;
 
 pub use amount::{Amount, AmountError};
 pub use generated::{journal, market_data, order_entry, types};
@@ -35,16 +36,6 @@ pub mod internal {
     /// Odd constants for hashes: the fractional parts of the golden ratio and of sqrt 2.
     pub const K0: u64 = 0x9E37_79B9_7F4A_7C15;
     pub const K1: u64 = 0x6A09_E667_F3BC_C909;
-
-    /// The mantissa of 1: prices, quantities and amounts count 10⁻⁸.
-    pub const ONE: i64 = 100_000_000;
-
-    /// Units of time. All messages count nanoseconds.
-    pub const NS_PER_MS: u64 = 1_000_000;
-    pub const NS_PER_S: u64 = 1000 * NS_PER_MS;
-    pub const NS_PER_MINUTE: u64 = 60 * NS_PER_S;
-    pub const NS_PER_HOUR: u64 = 60 * NS_PER_MINUTE;
-    pub const NS_PER_DAY: u64 = 24 * NS_PER_HOUR;
 }
 
 /// The report of an expired order has the same fields as that of a cancelled one.

@@ -13,9 +13,7 @@
 //! comment gets that name as its documentation. `show.rs` does the printing. The macros are
 //! exported only for generated code; the tests of this crate have some, too.
 
-pub use crate::{
-    sbe_blocks, sbe_enums, sbe_message_structs, sbe_messages, sbe_number, sbe_sets, sbe_tail,
-};
+pub use crate::{sbe_blocks, sbe_enums, sbe_messages, sbe_number, sbe_sets, sbe_tail};
 pub use zerocopy::little_endian::{I16, I32, I64, U16, U32, U64};
 
 /// Defines enums.

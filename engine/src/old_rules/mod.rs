@@ -4,6 +4,7 @@
 //! | | |
 //! | --- | --- |
 //! | `transitions.rs` | converts the state when newer rules begin |
+//! | `commands.rs` | the operator's commands that early rules do not know |
 //! | `calls/` | auctions before rules 19 |
 //! | `carry_of_rules_17.rs` | reports that a client may have missed, under rules 17 |
 //! | `trailing_ungrouped.rs` | trailing stops under rules 5 to 7 |
@@ -12,5 +13,6 @@
 
 pub(crate) mod calls;
 mod carry_of_rules_17;
+pub(crate) mod commands;
 mod trailing_ungrouped;
 mod transitions;

@@ -5,17 +5,14 @@
 //! connection. So an entry stays queued until its effect is committed. A log that was set back fails
 //! the greeting. Next: `frame.rs`, `stalls.rs`, `state/partitions/link.rs`, `rules/partitions/`.
 
-use super::frame::{
-    Definitions, ENTRY_BYTES_MAX, Frame, FrameHead, Introduction, VERSION,
-};
+use super::frame::{Definitions, ENTRY_BYTES_MAX, Frame, FrameHead, Introduction, VERSION};
 use super::stalls::{Signal, Stall};
 use super::turn::Inputs;
-use crate::log::Rules;
 use crate::log::command::{CommandBuffer, Commands, append_slot, head};
 use crate::log::packed_reports::append_packed;
+use crate::log::{FIX_FOR_OLD_PEER, Rules};
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
-use crate::log::{FIX_FOR_OLD_PEER, Rules};
 use crate::state::partitions::incarnation::Incarnation;
 use crate::state::partitions::link::{Link, Position, StalledLog, first_entries};
 use crate::state::recovery::Causes;
@@ -186,11 +183,7 @@ impl Carrier {
     ///
     /// # Errors
     /// The caller must close the second connection.
-    pub fn check_rival(
-        &self,
-        engine: &Engine,
-            greeting: &[u8],
-    ) -> Result<(), LinkError> {
+    pub fn check_rival(&self, engine: &Engine, greeting: &[u8]) -> Result<(), LinkError> {
         let greeting = Frame::parse(greeting).ok_or(LinkError::Protocol)?;
         let link = check_peer(engine, self.peer, greeting.head)?;
         compare_definitions(engine, greeting.head.definitions)?;
@@ -526,10 +519,7 @@ impl Carrier {
         connection.sent_catalog = engine.admin.catalog.version();
         connection.is_recovering = engine.recovery.is_active();
         let own = head_for(engine, link, connection.own.map(|own| own.definitions));
-        let own = connection.own.insert(FrameHead {
-            is_suspended: is_suspended.into(),
-            ..own
-        });
+        let own = connection.own.insert(FrameHead { is_suspended: is_suspended.into(), ..own });
         frame.clear();
         frame.extend_from_slice(own.as_bytes());
         frame.extend_from_slice(Introduction::new(self.own, engine).as_bytes());

@@ -8,7 +8,7 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal::LinkPeer;
 use sbe_schemas::types::BooleanCode;
 use zerocopy::little_endian::{U16, U32, U64};
-use zerocopy::{FromBytes, FromZeros, Immutable, IntoBytes, KnownLayout, Unaligned};
+use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
 
 /// The version of the link's protocol.
 pub const VERSION: u8 = 2;

@@ -5,7 +5,7 @@
 
 use crate::state::engine::Engine;
 use crate::state::recovery::{Causes, IsolationRule};
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 
 /// Interval at which the sessions are searched for a connected one.
 const SEARCH_INTERVAL_NS: u64 = 100 * NS_PER_MS;

@@ -15,8 +15,8 @@ use crate::state::partitions::FIRST;
 use crate::state::partitions::incarnation::oldest_rules_of_copies;
 use crate::state::recovery::{Causes, OUTAGE_MS_MIN};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::journal as j;
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 
 /// A further partition trades without partition 1 if it hears nothing from it for this long.
 pub(crate) const LINK_WAIT_NS: u64 = 2 * NS_PER_S;

@@ -4,7 +4,7 @@
 //! Only the leader's `Tick` commands wait, so the engine's results do not depend on this.
 
 use crate::state::partitions::{FIRST, Partitions};
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 
 /// Slices wait while the queue holds more than this, or than an eighth of its limit.
 const LOW_MARK_BYTES: usize = 1 << 20;

@@ -22,12 +22,12 @@ use crate::state::sessions::trade_subscriptions::TradeSubscription;
 pub(crate) use crate::state::tasks::AccountResponse;
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_DAY;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     AccountPart, AccountResult, Boolean, Decimal8, EventFlags, FieldFault, RequestKind, Side,
 };
+use sbe_schemas::units::NS_PER_DAY;
 
 const TAG_TRADE_REQUEST_ID: u16 = 568;
 

@@ -8,8 +8,8 @@ use crate::state::engine::Engine;
 use crate::state::market::trades::ID_BITS;
 use crate::state::partitions::EPOCH_MAX;
 use crate::state::recovery::PossibleLoss;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
+use sbe_schemas::units::NS_PER_S;
 
 /// An epoch skips more ids than a log can have lost. All skips take half of a partition's.
 const EPOCH_ID_BITS: u32 = ID_BITS - 1 - EPOCH_MAX.ilog2();

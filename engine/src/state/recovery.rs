@@ -10,9 +10,9 @@ use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::is_call;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, BooleanCode, Phase, PhaseCode};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use std::collections::BTreeMap;
 
 /// Default of `venue.outage_ms`.

@@ -5,7 +5,6 @@ use admin::request::{Operation, Request};
 use admin::{Caller, Query};
 use problems::{ProblemKind, Severity};
 use serde::Deserialize;
-use serde_json::Value;
 use std::path::Path;
 
 pub(super) fn read(data: &Path) -> Vec<CurrentProblem> {
@@ -18,7 +17,6 @@ pub(super) fn read(data: &Path) -> Vec<CurrentProblem> {
     Vec::deserialize(&response["data"]["current_problems"])
         .unwrap_or_else(|error| vec![ProblemKind::ProblemsUnknown.of("", error.to_string()).into()])
 }
-
 
 /// On standard error: like warnings, they stay out of the table that scripts read.
 pub(super) fn print(problems: &[CurrentProblem]) {

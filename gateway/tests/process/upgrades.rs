@@ -5,7 +5,7 @@
 mod administered;
 mod defaults;
 
-use engine::log::RULES_VERSION;
+use engine::Rules;
 use serde_json::Value;
 use std::net::TcpListener;
 use testkit::rig::{Cluster, Setup, URING};
@@ -49,13 +49,25 @@ fn a_cluster_of_e73eab6_elects_a_leader_and_moves_to_the_newest_rules() {
         unpack_into(host, "cluster-e73eab6", Cluster::name(n));
         assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
     }
-    cluster.hosts.iter_mut().for_each(Venue::spawn);
+    start_without_one_host(&mut cluster);
+    cluster.hosts[2].spawn();
     wait_until("every host has the newest rules", || cluster.hosts.iter().all(has_newest_rules));
     let leader = cluster.elected_leader();
     let hosts = &mut cluster.hosts;
     trade_with_the_old_order(hosts[leader].address());
     hosts.iter_mut().for_each(Venue::kill_9);
     hosts.iter().for_each(assert_replays_agree);
+}
+
+/// Two hosts serve a member, under the oldest rules that the third could return with.
+fn start_without_one_host(cluster: &mut Cluster) {
+    cluster.hosts[..2].iter_mut().for_each(Venue::spawn);
+    let leader = cluster.elected_leader();
+    let leader = &cluster.hosts[leader];
+    let mut member = leader.connect("CLIENT6");
+    member.log_on_with("141=Y|");
+    let rules = newest_rules(leader);
+    assert_eq!(rules, Rules::OLDEST_SERVED.version());
 }
 
 fn unpack(fixture: &str, folder: &str) -> Venue {
@@ -119,8 +131,14 @@ fn trade_with_the_old_order(address: &str) {
 }
 
 fn has_newest_rules(venue: &Venue) -> bool {
+    newest_rules(venue) == Rules::NEWEST.version()
+}
+
+/// Of the log that the host still has; 0: no rules begin there.
+fn newest_rules(venue: &Venue) -> u32 {
     let dump = String::from_utf8(venue.journal("dump", &[]).stdout).unwrap();
-    dump.contains(&format!("rules={RULES_VERSION}"))
+    let versions = dump.split_whitespace().filter_map(|word| word.strip_prefix("rules="));
+    versions.filter_map(|version| version.parse().ok()).max().unwrap_or(0)
 }
 
 fn assert_replays_agree(venue: &Venue) {

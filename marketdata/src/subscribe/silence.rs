@@ -1,7 +1,7 @@
 //! Decides when a channel has been silent for too long.
 
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{PacketFlags, PacketHeader};
+use sbe_schemas::units::NS_PER_S;
 
 /// The automatic limit in heartbeats, and the shortest interval that it assumes.
 const MISSED_HEARTBEATS: u64 = 3;

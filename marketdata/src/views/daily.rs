@@ -2,9 +2,9 @@
 //! is a 128-bit sum of products, and only the published average price is rounded.
 
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_DAY;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, Decimal8Null};
+use sbe_schemas::units::NS_PER_DAY;
 
 /// A trade from a message of the feed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -85,8 +85,8 @@ impl TradingStatistics {
 mod tests {
     use super::*;
     use sbe_schemas::header::Message;
-    use sbe_schemas::internal::NS_PER_DAY;
     use sbe_schemas::types::Decimal8;
+    use sbe_schemas::units::NS_PER_DAY;
 
     #[test]
     fn the_figures_equal_those_of_a_day_without_the_busted_trades() {

@@ -25,12 +25,12 @@ use codecs::sbe;
 use codecs::sbe::frame::Width;
 use engine::Event;
 use sbe_schemas::header::{Message, fill_text};
-use sbe_schemas::internal::ONE;
 use sbe_schemas::market_data::InstrumentDefinition;
 use sbe_schemas::order_entry::{self as oe, ExecutionReportNew};
 use sbe_schemas::types::{
     CommandHead, Decimal8, Decimal8Null, EventKind, OrdType, Side, TimeInForce,
 };
+use sbe_schemas::units::ONE;
 use serde_json::{Value, json};
 use std::hint::black_box;
 use std::time::Instant;

@@ -2,7 +2,7 @@
 //! venue and its floor get the same times.
 
 use microbench::random::Rng;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 
 /// How requests are spread over time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]

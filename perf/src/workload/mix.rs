@@ -14,7 +14,7 @@ use microbench::random::Rng;
 /// Requests of a round.
 pub(crate) const STEPS: usize = 2;
 /// One unit of price or quantity: decimals are counted in 10⁻⁸.
-pub(crate) const ONE: i64 = sbe_schemas::internal::ONE;
+pub(crate) const ONE: i64 = sbe_schemas::units::ONE;
 /// Buy orders pay at most 115 and sell orders ask at least 200, so they never trade.
 pub(crate) const BID: i64 = 100 * ONE;
 pub(crate) const OFFER: i64 = 200 * ONE;

@@ -12,12 +12,12 @@ use crate::wire::{Report, Width, append, append_with, first};
 use ed25519_dalek::Signer;
 use hmac::{Hmac, KeyInit, Mac};
 use sbe_schemas::header::{self, Message, MessageHeader, fill_text};
-use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     CancelOnDisconnectType, EstablishRejectReason, NegotiateRejectReason, RequestHead,
     RetransmitRejectReason, TerminateReason,
 };
+use sbe_schemas::units::NS_PER_MS;
 use sha2::Sha256;
 use std::collections::BTreeMap;
 use zerocopy::FromBytes;

@@ -77,7 +77,6 @@ fn every_message() -> Vec<Known> {
     messages
 }
 
-
 fn every_block() -> Vec<Known> {
     all! {
         "journal" journal:

@@ -10,7 +10,8 @@ use crate::test_schema::{v0, v1};
 use proptest::prelude::*;
 use sbe_schemas::header::{DecodeError, Message};
 use v1::quotes::{
-    Basket, BasketEncoder, BasketParts, Ping, Quote, QuoteEncoder, QuoteLegs, QuoteLegsFills, QuoteView,
+    Basket, BasketEncoder, BasketParts, Ping, Quote, QuoteEncoder, QuoteLegs, QuoteLegsFills,
+    QuoteView,
 };
 use v1::types::{
     Cents, CentsNull, Clock, Delta, Flags, Kind, KindCode, Level, Origin, Region, Side,
@@ -143,7 +144,10 @@ fn a_reader_of_the_same_version_sees_everything() {
     let bytes = new_bytes();
     let view = Quote::view(&bytes).unwrap();
     let origin = Origin { gap_1: [0; 2], ..quote().origin };
-    assert_eq!(view.block, Quote { gap_1: [0; 3], origin, gap_2: [0; 5], gap_3: [0; 2], ..quote() });
+    assert_eq!(
+        view.block,
+        Quote { gap_1: [0; 3], origin, gap_2: [0; 5], gap_3: [0; 2], ..quote() }
+    );
     assert_eq!(view.legs.len(), 3);
     assert!(view.legs.iter().all(|leg| leg.block.limit.get() == 199));
     assert!(view.legs.iter().all(|leg| leg.block.ratio.get().is_none()));

@@ -31,6 +31,7 @@ pub mod validation;
 use crate::log::admin_request::{DATA_AT, next_entry};
 use crate::log::event::{Addressed, CONTROL};
 use crate::log::output::Output;
+use crate::old_rules::commands::exists_under;
 use crate::rules::session::inbound::Inbound;
 use crate::state::admin::requests::{Open, Request};
 use crate::state::engine::Engine;
@@ -100,7 +101,7 @@ impl Engine {
             j::LedgerPost::TEMPLATE_ID => done(self.on_ledger_post(&command.read())),
             j::Transfer::TEMPLATE_ID => self.on_transfer(&command.read()),
             j::SessionControl::TEMPLATE_ID => done(self.on_session_control(command.get(), sink)),
-            _ if !self.rules.values_assets() => return None,
+            template if !exists_under(template, self.rules) => return None,
             j::AssetDefine::TEMPLATE_ID => self.on_asset_define(command.get()),
             j::InstrumentTerms::TEMPLATE_ID => {
                 let instrument = self.find_instrument(&command.get::<j::InstrumentTerms>().symbol);
@@ -116,10 +117,9 @@ impl Engine {
             }
             j::PositionLimitDefine::TEMPLATE_ID => done(self.on_position_limit(command.get())),
             j::PositionAdjust::TEMPLATE_ID => done(self.on_position_adjust(command.get())),
-            j::InstrumentRename::TEMPLATE_ID if self.rules.renames_instruments() => {
+            j::InstrumentRename::TEMPLATE_ID => {
                 done(self.on_instrument_rename(command.get(), sink))
             }
-            _ if !self.rules.controls_money() => return None,
             j::AssetControls::TEMPLATE_ID => done(self.on_asset_controls(command.get())),
             j::BustControls::TEMPLATE_ID => {
                 let controls = command.get::<j::BustControls>();
@@ -132,7 +132,6 @@ impl Engine {
                 done(cancelled.map(|count| self.count_affected(count)))
             }
             j::ApprovalSet::TEMPLATE_ID => done(self.on_approval_set(command.get())),
-            _ if !self.rules.tracks_approvals() => return None,
             j::DailyLimitSet::TEMPLATE_ID => done(self.on_daily_limit(command.get())),
             j::ApprovalExpirySet::TEMPLATE_ID => done(self.on_approval_expiry(command.get())),
             j::ApprovalsExpire::TEMPLATE_ID => {

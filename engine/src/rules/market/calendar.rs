@@ -11,9 +11,9 @@ use crate::state::market::instrument::is_call;
 use crate::state::market::tick_table::BANDS_MAX;
 use crate::state::market::timetable::{LINES_MAX, Line, next_time_of_day};
 use crate::state::tasks::{MassResponse, Scope};
-use sbe_schemas::internal::NS_PER_DAY;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, CancelCause, Phase, PhaseReason};
+use sbe_schemas::units::NS_PER_DAY;
 
 type Applied = Result<(), AdminResult>;
 

@@ -16,8 +16,8 @@ use crate::state::market::instrument::{Indicative, Instrument};
 use crate::state::orders::table::Order;
 use crate::state::tasks::{FillOrder, Stage, Uncross};
 use crate::state::units::Ticks;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{Phase, Side};
+use sbe_schemas::units::NS_PER_S;
 use std::cmp::Reverse;
 
 impl CallBook for [AuctionSide<'_>; 2] {

@@ -10,9 +10,9 @@ use crate::state::indices::InstrumentIndex;
 use crate::state::market::auction_bounds::{Extension, SHORT_EXTENSIONS_MAX, Span, Widening};
 use crate::state::market::instrument::{Indicative, Instrument, is_auction};
 use crate::state::units::Ticks;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, Phase, PhaseReason, Side};
+use sbe_schemas::units::NS_PER_S;
 
 /// Length of an extension, for an instrument without `volatility_auction_ms`.
 const DEFAULT_EXTENSION_NS: u64 = 30 * NS_PER_S;

@@ -31,9 +31,6 @@ use sbe_schemas::header::Message;
 use sbe_schemas::types::{BusinessRejectReason, CommandFlags, EventFlags, LogoutReason};
 use sbe_schemas::{journal as j, order_entry as oe};
 
-/// BusinessRejectReason of the notice that every session gets.
-pub const VENUE_RESTORED: u8 = BusinessRejectReason::VenueRestored as u8;
-
 impl Engine {
     /// Resets all links. Either side may have lost any entry, so the sessions' states are sent
     /// again. `epochs` is the rise of the epoch's number.
@@ -169,7 +166,7 @@ impl Engine {
         if self.sessions[session].has_message_store() {
             let notice = oe::BusinessReject {
                 ref_msg_type: *b"8\0\0\0\0\0\0\0",
-                reason: VENUE_RESTORED,
+                reason: BusinessRejectReason::VenueRestored.code(),
                 ..Message::ZERO
             };
             self.send_to_session(session, &notice, EventFlags::EMPTY, sink);

@@ -3,7 +3,6 @@
 //! A move is always booked, however late. What the receiver does not know goes back.
 //! Next: `asks.rs`, `debts.rs`, `state/partitions/funds.rs`.
 
-use super::routing::NOT_IN_PARTITION;
 use crate::log::command::{begin_slot, slot_bytes};
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
@@ -19,12 +18,13 @@ use crate::state::partitions::resources::{AMOUNT_MAX, FUNDS, Resource};
 use crate::state::partitions::transfers::destination_of;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::types::{
-    AdminResult, BalanceName, Boolean, CommandHead, EventFlags, LedgerKind, WideDecimal8,
+    AdminResult, BalanceName, Boolean, BusinessRejectReason, BusinessRejectReasonCode, CommandHead,
+    EventFlags, LedgerKind, WideDecimal8,
 };
 use sbe_schemas::{Amount, journal as j};
 
-/// BusinessRejectReason of a `FundsMove`: the funds are not available in this partition.
-pub const NOT_AT_HAND: u8 = 111;
+/// The funds of a `FundsMove` are not available in this partition. No SBE client can get it.
+pub const NOT_AT_HAND: BusinessRejectReasonCode = BusinessRejectReasonCode(111);
 
 /// Whether this is an entry about funds that the partition `sender` can have sent.
 pub(super) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
@@ -66,7 +66,12 @@ impl Engine {
         let j::FundsMove { balance, amount, to_partition, .. } = *command.get();
         let amount = i128::from(amount.get());
         if !sharing_peers(self).any(|peer| peer == to_partition) {
-            return self.reject_request(session, command, NOT_IN_PARTITION, sink);
+            return self.reject_request(
+                session,
+                command,
+                BusinessRejectReason::NotInPartition,
+                sink,
+            );
         }
         if self
             .partitions

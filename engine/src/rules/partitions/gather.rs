@@ -6,7 +6,7 @@
 //!
 //! Next: `merge.rs`, which makes one response of the parts'.
 
-use super::routing::{Obstacle, PARTITION_DOWN, queue_request};
+use super::routing::{Obstacle, queue_request};
 use crate::log::command::{GRANULE_BYTES, begin_slot, slot_bytes};
 use crate::log::event::Conn;
 use crate::log::output::Output;
@@ -19,7 +19,7 @@ use crate::state::request_context::Requester;
 use crate::state::request_kind::{Class, Numbering, RequestKind};
 use crate::state::tasks::SessionRange;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AccountPart, CommandFlags, CommandHead};
+use sbe_schemas::types::{AccountPart, BusinessRejectReason, CommandFlags, CommandHead};
 
 const TEST_REQUEST_BYTES: usize = slot_bytes::<j::TestRequest>().next_multiple_of(GRANULE_BYTES);
 
@@ -246,7 +246,11 @@ impl Engine {
                 (FIRST + 1..=super::PARTITIONS_MAX).for_each(|peer| gather.waiting.remove(peer));
                 gather.participants = PartitionSet::default();
                 if gather.waiting != before || gather.stage == Stage::Counting {
-                    self.fail_gather(session, position, Obstacle::Rejected(PARTITION_DOWN));
+                    self.fail_gather(
+                        session,
+                        position,
+                        Obstacle::Rejected(BusinessRejectReason::PartitionDown),
+                    );
                 }
             }
         }

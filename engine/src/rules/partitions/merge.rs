@@ -6,7 +6,7 @@
 
 use super::part_outcome::{Ending, PartOutcome};
 use super::reports::Relayed;
-use super::routing::{Obstacle, PARTLY_EXECUTED};
+use super::routing::Obstacle;
 use crate::log::event::{DETAILS, Event};
 use crate::log::output::Output;
 use crate::rules::emit::Recipient;
@@ -18,7 +18,7 @@ use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{Gather, Response};
 use crate::state::tasks::{ListAction, ListResponse};
 use sbe_schemas::header::{Message, MessageHeader};
-use sbe_schemas::types::{Boolean, EventFlags};
+use sbe_schemas::types::{Boolean, BusinessRejectReason, EventFlags};
 use sbe_schemas::{journal as j, order_entry as oe};
 
 /// Where a row stands in the response of the whole venue.
@@ -127,8 +127,10 @@ impl Engine {
         let command = Inbound::stored(request.bytes());
         let mut reject = self.business_reject_of(session, &command);
         match obstacle {
-            _ if command.kind.cancels() => reject.reason = PARTLY_EXECUTED,
-            Obstacle::Rejected(reason) => reject.reason = reason,
+            _ if command.kind.cancels() => {
+                reject.reason = BusinessRejectReason::PartlyExecuted.code()
+            }
+            Obstacle::Rejected(reason) => reject.reason = reason.code(),
             Obstacle::Throttled => reject.throttled = 1,
         }
         let route = command.is_on_behalf().then(|| self.route_of(&command));

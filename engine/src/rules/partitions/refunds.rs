@@ -10,8 +10,8 @@ use crate::state::partitions::incarnation::rules_of_link;
 use crate::state::partitions::resources::{AMOUNT_MAX, Resource};
 use crate::state::partitions::waiting::Waiter;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
+use sbe_schemas::units::NS_PER_S;
 
 /// The largest spare, as a multiple of the use.
 const SPARE_FACTOR: i128 = 4;

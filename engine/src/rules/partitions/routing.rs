@@ -17,36 +17,16 @@ use crate::state::request_kind::{Class, Numbering, RequestKind, only_removes};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    AccountPart, CloseWhy, CommandFlags, EventFlags, FieldFaultCode, LogoutReasonCode, Objection,
-    RequestKind as FixForm, Verdict,
+    AccountPart, BusinessRejectReason, CloseWhy, CommandFlags, EventFlags, FieldFaultCode,
+    LogoutReasonCode, Objection, RequestKind as FixForm, Verdict,
 };
 use zerocopy::little_endian::U16;
 
 /// Logout reason: a routed session has tried to log on at another partition than the first.
 pub const LOG_ON_AT_FIRST: LogoutReasonCode = LogoutReasonCode(18);
 
-/// BusinessRejectReason: the disk of the order's partition is low.
-const SUSPENDED: u8 = 4;
-/// A direct session names a foreign instrument.
-pub const OTHER_PARTITION: u8 = 101;
-/// The reports of the order would go to a link whose queue is too long.
-pub const LINK_CONGESTED: u8 = 102;
-/// The request needs a partition whose link is down.
-pub const PARTITION_DOWN: u8 = 103;
-/// The request's partition has not defined the session or the instrument yet.
-pub const NOT_IN_PARTITION: u8 = 104;
-/// The orders or quotes of one request are for several partitions.
-pub const SEVERAL_PARTITIONS: u8 = 105;
-/// The order has waited for a link that was down.
-pub const DELAYED: u8 = 106;
-/// A cancel for all partitions may have missed one. It was executed in partition 1.
-pub const PARTLY_EXECUTED: u8 = 107;
-/// A possible resend was not executed. Its original may have been, or may still be.
-pub const RESEND_UNCHECKED: u8 = 108;
-/// A cancel has hit the order while it waited for funds, or behind one that did.
-pub const CANCELLED_WHILE_WAITING: u8 = 110;
-/// The same for a replace that a reduction has superseded. Only FIX reports have this fault, so the
-/// schema has no such value.
+/// A reduction has superseded a replace that waited. Only FIX reports have this fault, so the schema
+/// has no such value.
 pub const SUPERSEDED: Objection = Objection { tag: U16::new(11), fault: FieldFaultCode(129) };
 
 /// Where a request of a routed session is executed.
@@ -61,8 +41,7 @@ pub(super) enum Destination {
 /// Why a request cannot go to a link.
 #[derive(Clone, Copy)]
 pub(crate) enum Obstacle {
-    /// With this BusinessRejectReason.
-    Rejected(u8),
+    Rejected(BusinessRejectReason),
     Throttled,
 }
 
@@ -96,7 +75,7 @@ impl Engine {
                 self.forward_request(session, command, peer, CommandFlags::EMPTY).err()
             }
             Destination::Each(peers) => return self.begin_gather(session, command, peers, sink),
-            Destination::Mixed => Some(Obstacle::Rejected(SEVERAL_PARTITIONS)),
+            Destination::Mixed => Some(Obstacle::Rejected(BusinessRejectReason::SeveralPartitions)),
         };
         if let Some(obstacle) = obstacle {
             self.reject_for_obstacle(session, command, obstacle, sink);
@@ -173,12 +152,12 @@ impl Engine {
             .named_instruments(command)
             .any(|instrument| self.is_in_other_partition(instrument));
         let reason = if is_in_other_partition && !command.is_from_link() {
-            OTHER_PARTITION
+            BusinessRejectReason::OtherPartition
         } else if command.kind.enters_orders()
             && self.partitions.is_congested()
             && self.reports_over_link(session)
         {
-            LINK_CONGESTED
+            BusinessRejectReason::LinkCongested
         } else {
             return false;
         };
@@ -197,10 +176,19 @@ impl Engine {
         // The original of a resend cannot have passed a lasting obstacle.
         let is_lasting = matches!(
             obstacle,
-            Obstacle::Rejected(OTHER_PARTITION | SEVERAL_PARTITIONS | NOT_IN_PARTITION)
+            Obstacle::Rejected(
+                BusinessRejectReason::OtherPartition
+                    | BusinessRejectReason::SeveralPartitions
+                    | BusinessRejectReason::NotInPartition
+            )
         );
         if self.is_resent_order(&command) && !is_lasting {
-            return self.reject_request(session, command, RESEND_UNCHECKED, sink);
+            return self.reject_request(
+                session,
+                command,
+                BusinessRejectReason::ResendUnchecked,
+                sink,
+            );
         }
         match obstacle {
             Obstacle::Rejected(reason) => self.reject_request(session, command, reason, sink),
@@ -303,13 +291,15 @@ impl Engine {
         let would_ignore_recovery = self.recovery_flag_for(command.bytes) != CommandFlags::EMPTY
             && !rules_of_link(self, link.peer).shares_recovery();
         Err(match link.is_up {
-            true if would_ignore_recovery => Obstacle::Rejected(PARTITION_DOWN),
-            false if !((command.kind.cancels() || is_resend) && is_defined && has_room) => {
-                Obstacle::Rejected(PARTITION_DOWN)
+            true if would_ignore_recovery => {
+                Obstacle::Rejected(BusinessRejectReason::PartitionDown)
             }
-            true if !is_defined => Obstacle::Rejected(NOT_IN_PARTITION),
+            false if !((command.kind.cancels() || is_resend) && is_defined && has_room) => {
+                Obstacle::Rejected(BusinessRejectReason::PartitionDown)
+            }
+            true if !is_defined => Obstacle::Rejected(BusinessRejectReason::NotInPartition),
             true if link.is_suspended && command.kind.enters_orders() => {
-                Obstacle::Rejected(SUSPENDED)
+                Obstacle::Rejected(BusinessRejectReason::NotAvailable)
             }
             true if !has_room => Obstacle::Throttled,
             _ => return Ok(()),
@@ -346,12 +336,12 @@ impl Engine {
         } else if command.is_refused_replace() {
             self.pass_on_refused_replace(session, command, sink);
         } else if is_delayed && command.kind.enters_orders() {
-            self.reject_unexecuted(session, command, DELAYED, sink);
+            self.reject_unexecuted(session, command, BusinessRejectReason::Delayed, sink);
         } else if command.head.flags.has(CommandFlags::IN_RECOVERY)
             && (!self.recovery.is_active() || self.backlog.is_active)
             && !self.only_reduces(session, &command)
         {
-            self.reject_unexecuted(session, command, PARTITION_DOWN, sink);
+            self.reject_unexecuted(session, command, BusinessRejectReason::PartitionDown, sink);
         } else if !self.reject_if_not_local(session, command, sink)
             && !self.postpone_if_needed(session, command, Numbering::New, sink)
         {
@@ -364,13 +354,13 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
-        cause: u8,
+        cause: BusinessRejectReason,
         sink: &mut Output<'_>,
     ) {
         if !self.is_resent_order(&command) {
             return self.reject_request(session, command, cause, sink);
         }
-        let mut reason = RESEND_UNCHECKED;
+        let mut reason = BusinessRejectReason::ResendUnchecked;
         if let Some(cl_ord_id) = command.cl_ord_id() {
             if self.report_status_by_cl_ord_id(session, &cl_ord_id, sink) {
                 return;

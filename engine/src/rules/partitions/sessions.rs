@@ -20,9 +20,9 @@ use crate::state::sessions::session::Ending;
 use crate::state::sessions::subscriptions::Part;
 use crate::state::tasks::Scope;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AccountResult, Boolean, BooleanCode, CancelCause, CommandHead};
+use sbe_schemas::units::NS_PER_MS;
 
 impl Engine {
     /// Notifies the other partitions that a session's connection or protection has changed.

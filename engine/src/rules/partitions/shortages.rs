@@ -4,7 +4,7 @@
 //! and it gets their reject once the venue has no more. Next: `rules/orders/needs.rs`,
 //! `rules/slices/waiting.rs`.
 
-use super::routing::{Obstacle, PARTITION_DOWN};
+use super::routing::Obstacle;
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::OrderId;
@@ -18,6 +18,7 @@ use crate::state::partitions::resources::Resource;
 use crate::state::partitions::waiting::{Need, Shortage, Waiter};
 use crate::state::request_kind::RequestKind;
 use crate::state::risk::exposure::Exposure;
+use sbe_schemas::types::BusinessRejectReason;
 
 /// A mass quote can need many assets, and other orders can take what has arrived.
 const ASKS_MAX: u8 = 128;
@@ -144,7 +145,7 @@ impl Engine {
     fn judge_need(&self, waiter: Waiter, &Need { resource, peak, .. }: &Need) -> Verdict {
         let is_lacking = |amount: &i128| self.lacks(resource, *amount);
         let Some(amount) = peak.filter(is_lacking) else { return Verdict::Check };
-        let down = Verdict::GiveUp(Obstacle::Rejected(PARTITION_DOWN));
+        let down = Verdict::GiveUp(Obstacle::Rejected(BusinessRejectReason::PartitionDown));
         if let Some(wait) = self.partitions.waiting.waits.get(&waiter) {
             match wait.attempts.exhausted.get(&resource) {
                 Some(Shortage::Spent) => return Verdict::Check,

@@ -10,8 +10,8 @@ use crate::state::partitions::funds::sharing_peers;
 use crate::state::partitions::resources::AMOUNT_MAX;
 use crate::state::partitions::volumes::{Scan, VolumeKey};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::journal as j;
+use sbe_schemas::units::NS_PER_MS;
 use std::collections::BTreeMap;
 
 const ACCOUNTS_PER_STEP: u32 = 128;

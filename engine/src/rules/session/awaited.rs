@@ -8,9 +8,9 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::sessions::awaited::AwaitedResend;
 use crate::state::sessions::session::Ending;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CloseWhy, EventFlags, LogoutReason, TerminateReason};
+use sbe_schemas::units::NS_PER_S;
 
 /// Time for a client to begin a resend, or to continue it.
 const RESEND_NS: u64 = 10 * NS_PER_S;

@@ -13,10 +13,7 @@ use crate::state::sessions::unconfirmed::{KeptReport, pop_report};
 use crate::state::tasks::Carry;
 use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{EventFlags, EventHead};
-
-/// BusinessRejectReason of the notice that precedes an incomplete carry.
-pub const REPORTS_DROPPED: u8 = 109;
+use sbe_schemas::types::{BusinessRejectReason, EventFlags, EventHead};
 
 /// The reports about the fate of orders. Responses to queries are outdated after a reset.
 const CARRIED: [u16; 11] = [
@@ -37,19 +34,12 @@ impl Engine {
     /// Keeps a report of a session with hours. Its details are in `partitions.details`.
     pub(crate) fn keep_undelivered(&mut self, to: Recipient, event: &Event) {
         let session = to.session;
-        let (schema, template) = event.template();
-        let is_carried = match event.get::<oe::BusinessReject>() {
-            Some(notice) if notice.reason == REPORTS_DROPPED => self.rules.confirms_receipt(),
-            // An SBE client would match a reject with a request of its new version.
-            Some(reject) => reject.ref_id[0] != 0 && !self.is_binary(session),
-            None => schema == oe::SCHEMA_ID && CARRIED.contains(&template),
-        };
-        if !is_carried || !self.has_scheduled_resets(session) {
+        if !self.is_carried(session, event) || !self.has_scheduled_resets(session) {
             return;
         }
         let session_state = &self.sessions[session];
-        let doubt =
-            if session_state.bound.is_some() { EventFlags::POSS_RESEND } else { EventFlags::EMPTY };
+        let may_have_arrived = session_state.bound.is_some();
+        let doubt = if may_have_arrived { EventFlags::POSS_RESEND } else { EventFlags::EMPTY };
         let mut report = *event;
         report.head = EventHead {
             kind: event.head.kind,
@@ -68,7 +58,7 @@ impl Engine {
             return session_state.undelivered.push(&report, details.as_ref());
         }
         report.head.number = event.head.number;
-        if session_state.bound.is_some() {
+        if may_have_arrived {
             session_state.unconfirmed.keep_written(&KeptReport { report, details });
             self.schedule_probe(session);
         } else {
@@ -76,9 +66,23 @@ impl Engine {
         }
     }
 
+    fn is_carried(&self, session: SessionIndex, event: &Event) -> bool {
+        let (schema, template) = event.template();
+        match event.get::<oe::BusinessReject>() {
+            Some(notice) if notice.reason == BusinessRejectReason::ReportsDropped.code() => {
+                self.rules.confirms_receipt()
+            }
+            // An SBE client would match a reject with a request of its new version.
+            Some(reject) => reject.ref_id[0] != 0 && !self.is_binary(session),
+            None => schema == oe::SCHEMA_ID && CARRIED.contains(&template),
+        }
+    }
+
     fn has_scheduled_resets(&self, session: SessionIndex) -> bool {
         let session_state = &self.sessions[session];
-        let Some(hours) = self.hours.get((session_state.hours as usize).wrapping_sub(1)) else {
+        // The hours count from 1, and 0 means none.
+        let place = (session_state.hours as usize).checked_sub(1);
+        let Some(hours) = place.and_then(|place| self.hours.get(place)) else {
             return false;
         };
         let resets =
@@ -86,8 +90,7 @@ impl Engine {
         resets && session_state.has_message_store() && self.rules.carries_reports()
     }
 
-    /// Follows the acceptance of a Logon or Establish. `has_new_numbers`: the client cannot request
-    /// the reports that wait for it.
+    /// Follows the acceptance of a Logon or Establish. Only rules 17 read `has_new_numbers`.
     pub(crate) fn carry_after_logon(
         &mut self,
         session: SessionIndex,
@@ -145,7 +148,7 @@ impl Engine {
     pub(crate) fn report_dropped_reports(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let notice = oe::BusinessReject {
             ref_msg_type: *b"8\0\0\0\0\0\0\0",
-            reason: REPORTS_DROPPED,
+            reason: BusinessRejectReason::ReportsDropped.code(),
             ..Message::ZERO
         };
         self.send_to_session(session, &notice, EventFlags::EMPTY, sink);

@@ -10,8 +10,8 @@ use crate::state::indices::SessionIndex;
 use crate::state::sessions::awaited::AwaitedLogout;
 use crate::state::sessions::session::Ending;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{CloseWhy, EventFlags, LogoutReason, TerminateReason};
+use sbe_schemas::units::NS_PER_S;
 use sbe_schemas::{journal as j, order_entry as oe};
 
 /// Time for a client to confirm the venue's Logout.

@@ -7,9 +7,9 @@ use super::inbound::Inbound;
 use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::EventFlags;
+use sbe_schemas::units::NS_PER_S;
 use std::ops::RangeInclusive;
 
 /// One probe covers the reports of this time.

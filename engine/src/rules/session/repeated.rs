@@ -9,11 +9,8 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::request_kind::{Numbering, RequestKind};
 use sbe_schemas::header::Message;
-use sbe_schemas::types::EventFlags;
+use sbe_schemas::types::{BusinessRejectReason, EventFlags};
 use sbe_schemas::{journal as j, order_entry as oe};
-
-/// BusinessRejectReason for a number that was used before, if the request is not known.
-const NUMBER_USED: u8 = 100;
 
 /// The requests that change nothing.
 const QUERIES: [u16; 4] = [
@@ -86,7 +83,7 @@ impl Engine {
             ref_seq_num: command.head.msg_seq_num,
             ref_msg_type: command.msg_type(),
             ref_id: reference_of(&command),
-            reason: NUMBER_USED,
+            reason: BusinessRejectReason::SequenceUsed.code(),
             throttled: 0,
             ref_template: command.wire_template().into(),
             ref_field: 0.into(),

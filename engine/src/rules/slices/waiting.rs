@@ -10,7 +10,7 @@
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::event::CONTROL;
 use crate::log::output::Output;
-use crate::rules::partitions::routing::{CANCELLED_WHILE_WAITING, DELAYED, Obstacle};
+use crate::rules::partitions::routing::Obstacle;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::{Origin, Work};
 use crate::state::book::slot::OrderId;
@@ -21,8 +21,9 @@ use crate::state::partitions::fetches::Outcome;
 use crate::state::partitions::waiting::{Waiter, WaitingRequest};
 use crate::state::request_context::Awaits;
 use crate::state::request_kind::{Class, Numbering, RequestKind};
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
+use sbe_schemas::types::BusinessRejectReason;
+use sbe_schemas::units::NS_PER_S;
 
 /// An order that has been in the waiting room for longer, as after an outage, never enters.
 const AGE_MAX_NS: u64 = NS_PER_S;
@@ -133,7 +134,7 @@ impl Engine {
         );
         let request = self.waiting_request(session, command, Numbering::New);
         let obstacle = if request.is_cancelled {
-            Obstacle::Rejected(CANCELLED_WHILE_WAITING)
+            Obstacle::Rejected(BusinessRejectReason::CancelledWhileWaiting)
         } else if self.partitions.waiting.has_room(waiter) {
             self.add_to_waiting_room(session, request, sink);
             return true;
@@ -262,7 +263,7 @@ impl Engine {
         if gets_cancel_reject {
             self.reject_superseded(session, &command, sink);
         } else {
-            let obstacle = Obstacle::Rejected(CANCELLED_WHILE_WAITING);
+            let obstacle = Obstacle::Rejected(BusinessRejectReason::CancelledWhileWaiting);
             self.reject_for_obstacle(session, command, obstacle, sink);
         }
     }
@@ -313,7 +314,12 @@ impl Engine {
         if is_rejected && is_cancelled {
             self.reject_cancelled(session, command, sink);
         } else if is_rejected {
-            self.reject_for_obstacle(session, command, Obstacle::Rejected(DELAYED), sink);
+            self.reject_for_obstacle(
+                session,
+                command,
+                Obstacle::Rejected(BusinessRejectReason::Delayed),
+                sink,
+            );
         } else {
             self.partitions.waiting.running = Some(waiter);
             self.execute_resumed(session, command, numbering, sink);

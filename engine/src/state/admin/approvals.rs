@@ -6,9 +6,9 @@ use super::requests::RETENTION_NS;
 use crate::log::command::append_slot;
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_HOUR;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, CommandHead};
+use sbe_schemas::units::NS_PER_HOUR;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// How long a command waits, unless the venue sets another time.

@@ -1,7 +1,7 @@
 //! What each author has moved without an approval, in the assets that have a daily limit.
 
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
-use sbe_schemas::internal::NS_PER_HOUR;
+use sbe_schemas::units::NS_PER_HOUR;
 use std::collections::BTreeMap;
 
 /// A sum covers the current hour and so many before it, so no 24 hours exceed the limit.

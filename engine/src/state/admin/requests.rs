@@ -1,8 +1,8 @@
 //! Recent admin requests: their results make retries safe, and their notes are the audit trail.
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
-use sbe_schemas::internal::NS_PER_DAY;
 use sbe_schemas::types::{AdminResult, AdminResultCode};
+use sbe_schemas::units::NS_PER_DAY;
 use std::collections::BTreeMap;
 use std::ops::Bound::{Excluded, Unbounded};
 use std::sync::Arc;

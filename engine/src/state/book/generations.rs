@@ -8,7 +8,7 @@
 use super::Books;
 use super::slot::{SLOT_BITS, Slot};
 use crate::snapshot::{Reader, SnapshotError, Writer};
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 
 const WEB_ID_BITS: u32 = 48;
 /// OrderIDs stay positive as signed numbers.

@@ -10,9 +10,9 @@ use crate::log::command::{COMMAND_BYTES_MAX, COMMAND_HEAD_BYTES};
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::engine::Engine;
 use sbe_schemas::header::{Message, text};
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::{BTreeMap, VecDeque};
 
 /// How long a debit waits. Its caller waits for five seconds.

@@ -14,15 +14,14 @@ use crate::state::sessions::undelivered::Undelivered;
 
 impl Engine {
     /// Adds all sessions to a state hash.
-    pub(crate) fn hash_sessions(&self, hash: u64) -> u64 {
-        let hash = self.sessions.iter().zip(0..).fold(hash, |hash, (s, at)| {
-            self.ids.hash_row(
-                SessionIndex(at),
-                &s.finished,
-                self.reorder_buffer.hash(&s.parked, s.hash(hash)),
-            )
-        });
-        self.third_parties.hash(self.permissions.hash(hash))
+    pub(crate) fn hash_sessions(&self, mut hash: u64) -> u64 {
+        for (session, at) in self.sessions.iter().zip(0..) {
+            hash = session.hash(hash);
+            hash = self.reorder_buffer.hash(&session.parked, hash);
+            hash = self.ids.hash_row(SessionIndex(at), &session.finished, hash);
+        }
+        hash = self.permissions.hash(hash);
+        self.third_parties.hash(hash)
     }
 
     /// Writes the parking capacity, then every session with its parked commands.
@@ -49,7 +48,7 @@ impl Engine {
         }
     }
 
-    /// Writes what rules 17 add to the sessions and their orders.
+    /// Writes undelivered reports, awaited Logouts, the firms behind hubs, and annotations.
     pub(crate) fn save_session_additions(&self, w: &mut Writer<'_>) {
         for session in &self.sessions {
             w.flag(session.keeps_good_till);
@@ -111,8 +110,13 @@ impl Engine {
             self.sessions.push(session);
         }
         let sessions = (0..self.sessions.len() as u32).map(SessionIndex);
-        sessions.clone().for_each(|at| self.index_session(at, true));
-        sessions.for_each(|at| self.link_drop_copy(at));
+        for at in sessions.clone() {
+            self.index_session(at, true);
+        }
+        // A drop copy may come before the sessions that it covers.
+        for at in sessions {
+            self.link_drop_copy(at);
+        }
         self.load_permissions(r)?;
         if self.rules.saves_extended_sessions() {
             for session in &mut self.sessions {
@@ -131,7 +135,9 @@ impl Engine {
         }
         if self.rules.has_account_subscriptions() {
             self.subscriptions = Subscriptions::load(r, counts)?;
-            self.subscriptions.all().iter().for_each(|s| self.risk.set_watched(s.account, true));
+            for subscription in self.subscriptions.all() {
+                self.risk.set_watched(subscription.account, true);
+            }
         }
         r.check(seen.is_full(), "a place that is neither free nor used")
     }

@@ -8,8 +8,8 @@
 use crate::log::event::Event;
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::saved_messages::{load_message, save_message};
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{EventFlags, EventHead};
+use sbe_schemas::units::NS_PER_S;
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 use zerocopy::IntoBytes;

@@ -1,5 +1,6 @@
 //! Saves and restores the engine: the order of a snapshot's sections (docs/wire/snapshot.md).
 
+mod additions;
 mod extensions;
 mod protection_additions;
 mod request_additions;
@@ -15,7 +16,6 @@ use crate::state::indices::SessionIndex;
 use crate::state::market::instrument::Instrument;
 use crate::state::market::timetable::Line;
 use crate::state::partitions::FIRST;
-use crate::state::recovery::Recovery;
 use crate::state::request_context::RequestContext;
 use crate::state::work_limits::WorkLimits;
 use sbe_schemas::header::Message;
@@ -114,55 +114,6 @@ impl Engine {
         w.section(Section::Expiries, |w| expiry.save(w));
         w.section(Section::Trades, |w| trades.save(self.rules, w));
         w.finish();
-    }
-
-    /// Writes what later rules have appended to the section of the orders.
-    fn save_additions(&self, w: &mut Writer<'_>) {
-        if self.rules.bounds_work() {
-            self.save_bounded_work(w);
-        }
-        if self.rules.has_extensions() {
-            self.save_extensions(w);
-        }
-        if self.rules.has_customers() {
-            self.save_customers(w);
-        }
-        if self.rules.has_market_price() {
-            self.save_market_prices(w);
-        }
-        if self.rules.has_recovery() {
-            self.recovery.save(w);
-        }
-        if self.rules.carries_reports() {
-            self.save_session_additions(w);
-        }
-        if self.rules.shares_funds() && self.partitions.are_defined() {
-            self.save_shared_funds(w);
-        }
-        if self.rules.trails_remaining_trades() {
-            self.trailing.save_beginnings(w);
-        }
-        if self.rules.ends_extensions() {
-            self.save_auction_bounds(w);
-        }
-        if self.rules.routes_every_response() {
-            self.save_request_additions(w);
-        }
-        if self.rules.shares_recovery() {
-            self.save_partition_additions(w);
-        }
-        if self.rules.separates_probe_responses() {
-            self.save_protection_additions(w);
-        }
-        if self.rules.has_auction_collars() {
-            self.save_collars(w);
-        }
-        if self.rules.skips_lost_order_ids() {
-            self.save_skips(w);
-        }
-        if self.rules.lets_auctions_withhold_rebates() {
-            w.flag(self.pays_auction_rebates);
-        }
     }
 
     /// Restores the engine that [`Engine::save`] was called on. Memory is allocated for `limits`,
@@ -323,7 +274,7 @@ impl Engine {
             }
             self.orders.load_lists(r, books)?;
             self.trailing.load(r, &mut self.orders, &self.owners, books)?;
-            self.load_order_additions(r, counts)
+            self.load_additions(r, counts)
         })?;
         let lives = |slot| self.books.lives(slot);
         parts.section(Section::Expiries, |r| self.expiry.load(r, &mut self.orders, lives))?;
@@ -351,60 +302,6 @@ impl Engine {
         (0..self.sessions.len() as u32).for_each(|at| self.find_remote(SessionIndex(at)));
         if self.risk.money().has_rates() {
             self.update_valuations();
-        }
-        Ok(())
-    }
-
-    /// What later rules have added to the section of the orders.
-    fn load_order_additions(
-        &mut self,
-        r: &mut Reader<'_>,
-        counts: &Counts,
-    ) -> Result<(), SnapshotError> {
-        if self.rules.bounds_work() {
-            self.load_bounded_work(r, counts)?;
-        }
-        if self.rules.has_extensions() {
-            self.load_extensions(r, counts)?;
-        }
-        if self.rules.has_customers() {
-            self.load_customers(r, counts)?;
-        }
-        if self.rules.has_market_price() {
-            self.load_market_prices(r)?;
-        }
-        if self.rules.has_recovery() {
-            self.recovery = Recovery::load(r, self.instruments.len())?;
-        }
-        if self.rules.carries_reports() {
-            self.load_session_additions(r)?;
-        }
-        if self.rules.shares_funds() && self.partitions.are_defined() {
-            self.load_shared_funds(r)?;
-        }
-        if self.rules.trails_remaining_trades() {
-            self.trailing.load_beginnings(r)?;
-        }
-        if self.rules.ends_extensions() {
-            self.load_auction_bounds(r)?;
-        }
-        if self.rules.routes_every_response() {
-            self.load_request_additions(r)?;
-        }
-        if self.rules.shares_recovery() {
-            self.load_partition_additions(r)?;
-        }
-        if self.rules.separates_probe_responses() {
-            self.load_protection_additions(r)?;
-        }
-        if self.rules.has_auction_collars() {
-            self.load_collars(r)?;
-        }
-        if self.rules.skips_lost_order_ids() {
-            self.load_skips(r)?;
-        }
-        if self.rules.lets_auctions_withhold_rebates() {
-            self.pays_auction_rebates = r.flag()?;
         }
         Ok(())
     }

@@ -3,17 +3,14 @@
 use super::rig::Rig;
 use super::venue::{limits, partition, restored, routed_venue};
 use engine::Engine;
+use engine::Rules;
 use engine::log::simulated::Faults;
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
-use engine::state::partitions::incarnation::{Incarnation, rules_of_peer};
+use engine::state::partitions::incarnation::Incarnation;
 use sbe_schemas::journal as j;
 
 /// Partition 1's verdict on the greeting of another process of partition 2.
-fn verdict(
-    rig: &mut Rig,
-    copy: &Engine,
-    sender: Incarnation,
-) -> Result<(), LinkError> {
+fn verdict(rig: &mut Rig, copy: &Engine, sender: Incarnation) -> Result<(), LinkError> {
     let mut carrier = Carrier::new(sender, 1, LINK_TIMEOUT_NS);
     let mut greeting = Vec::new();
     carrier.connect(1);
@@ -65,3 +62,14 @@ fn another_timeline_needs_a_new_epoch_also_while_the_link_is_down() {
     }
 }
 
+#[test]
+fn a_partition_before_the_last_release_is_refused_with_the_fix() {
+    let oldest = Rules::OLDEST_SERVED.version() as u16;
+    let mut rig = Rig::of(routed_venue(2, 7, Faults::default()));
+    let mut old = routed_venue(2, 7, Faults::default());
+    old.hosts[1].partition.log_mut().rules = oldest - 1;
+    old.run(40);
+    let copy = restored(old.engine(1), limits());
+    assert_eq!(verdict(&mut rig, &copy, in_term(9)), Err(LinkError::OldRelease));
+    assert!(LinkError::OldRelease.to_string().contains("upgrade to 0.7.0 first"));
+}

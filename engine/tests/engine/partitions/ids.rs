@@ -6,10 +6,9 @@ use crate::oracle::commands::Generator;
 use crate::oracle::setup::MORNING;
 use crate::oracle::{Command, Oracle};
 use engine::log::simulated::Faults;
-use engine::rules::partitions::routing::OTHER_PARTITION;
 use engine::{Engine, Event, Limits, Step};
 use sbe_schemas::header::Message;
-use sbe_schemas::types::{CxlRejReason, EventKind, Phase, Side};
+use sbe_schemas::types::{BusinessRejectReason, CxlRejReason, EventKind, Phase, Side};
 use sbe_schemas::{journal as j, market_data as md, order_entry as oe};
 use testkit::tier::cases;
 use zerocopy::little_endian::U64;
@@ -116,7 +115,10 @@ fn a_foreign_instrument_and_a_foreign_order_id_find_nothing() {
 
     let events = venue.events(1);
     let rejected = events.iter().find_map(Event::get::<oe::BusinessReject>).unwrap();
-    assert_eq!((rejected.reason, &rejected.ref_id[..3]), (OTHER_PARTITION, &b"a1\0"[..]));
+    assert_eq!(
+        (rejected.reason, &rejected.ref_id[..3]),
+        (BusinessRejectReason::OtherPartition.code(), &b"a1\0"[..])
+    );
     let rejected = events.iter().find_map(Event::get::<oe::CancelReject>).unwrap();
     assert_eq!(rejected.reason, CxlRejReason::UnknownOrder.into());
     assert_eq!(

@@ -6,8 +6,8 @@ use crate::common::commands::{cancel, order};
 use engine::log::simulated::Faults;
 use engine::state::recovery::{Causes, IsolationRule, causes_of};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{CommandFlags, CommandHead, Side};
+use sbe_schemas::units::NS_PER_S;
 use sbe_schemas::{journal as j, order_entry as oe};
 
 const REOPEN_MS: u32 = 3000;

@@ -10,10 +10,10 @@ use engine::log::event::RELAYED;
 use engine::log::simulated::Faults;
 use engine::log::{Tail, scan};
 use engine::partition::carrier::LinkError;
-use engine::rules::partitions::routing::{LINK_CONGESTED, LOG_ON_AT_FIRST};
+use engine::rules::partitions::routing::LOG_ON_AT_FIRST;
 use engine::state::recovery::{Causes, causes_of};
 use sbe_schemas::header::Message;
-use sbe_schemas::types::{Decimal8Null, EventFlags, EventKind, Side};
+use sbe_schemas::types::{BusinessRejectReason, Decimal8Null, EventFlags, EventKind, Side};
 use sbe_schemas::{journal as j, order_entry as oe};
 use std::collections::BTreeSet;
 
@@ -230,7 +230,10 @@ fn a_long_outage_first_rejects_orders_and_then_halts_the_partition() {
     }
     let events = venue.events(1);
     let rejects = events.iter().filter_map(Event::get::<oe::BusinessReject>);
-    assert_eq!(Vec::from_iter(rejects.map(|it| it.reason)), [LINK_CONGESTED; 2]);
+    assert_eq!(
+        Vec::from_iter(rejects.map(|it| it.reason)),
+        [BusinessRejectReason::LinkCongested.code(); 2]
+    );
     assert_eq!(events.iter().filter_map(Event::get::<oe::ExecutionReportCanceled>).count(), 0);
     assert_eq!(causes_of(venue.engine(1)), Causes::QUEUE);
 

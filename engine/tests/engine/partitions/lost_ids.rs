@@ -5,9 +5,9 @@ use crate::common::commands::order;
 use engine::log::simulated::Faults;
 use engine::partition::outages::OutagePolicy;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::Side;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::BTreeSet;
 
 /// Trades, and returns to a random earlier point of the log, which may precede earlier skips.

@@ -5,15 +5,13 @@ use super::venue::{boolean, instrument, partition, session};
 use crate::common::MORNING;
 use crate::common::commands::{cancel, disconnected, name, on_behalf_of, slot_of};
 use engine::partition::carrier::LINK_TIMEOUT_NS;
-use engine::rules::partitions::routing::{
-    DELAYED, NOT_IN_PARTITION, PARTITION_DOWN, PARTLY_EXECUTED, SEVERAL_PARTITIONS,
-};
 use engine_rig::partitions::script::{extended, mass_action, quote};
 use engine_rig::reports::Output;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    AccountPart, CommandFlags, CommandHead, MassActionScope, MassActionType, Side,
+    AccountPart, BusinessRejectReason, CommandFlags, CommandHead, MassActionScope, MassActionType,
+    Side,
 };
 
 fn test_request(head: CommandHead) -> j::TestRequest {
@@ -26,7 +24,7 @@ fn a_partition_that_is_down_stops_only_its_instruments_and_cancels_wait_for_it()
     [("a", 1), ("b", 2), ("c", 2), ("d", 3)].into_iter().for_each(|(id, at)| rig.buy(1, id, at));
     rig.expect(1, &["ExecutionReportNew"; 4]);
     rig.cut_second();
-    let down = &*format!("BusinessReject reason={PARTITION_DOWN}");
+    let down = &*format!("BusinessReject reason={}", BusinessRejectReason::PartitionDown.code());
     rig.buy(1, "e", 2);
     rig.buy(1, "f", 3);
     rig.send(1, mass_status);
@@ -88,7 +86,8 @@ fn a_partition_that_is_cut_off_cancels_the_orders_of_protected_sessions() {
     rig.sell_there("s");
     assert_eq!([1, 2].map(|session| rig.venue.open_orders(1, session)), [1, 0]);
     rig.venue.settle();
-    let late = &*format!("BusinessReject refId=late reason={DELAYED}");
+    let late =
+        &*format!("BusinessReject refId=late reason={}", BusinessRejectReason::Delayed.code());
     rig.expect(2, &["ExecutionReportNew", "clOrdId=protected cause=Disconnect cumQty=0", late]);
     rig.seen = 0;
     rig.expect(1, &["clOrdId=stays", "ExecutionReportTrade", "BusinessReject refId=waits"]);
@@ -186,7 +185,8 @@ fn what_no_partition_can_execute_is_rejected_with_the_cause() {
     rig.venue.settle();
     rig.buy(3, "b", 4);
     let [several, lacking] =
-        [SEVERAL_PARTITIONS, NOT_IN_PARTITION].map(|it| format!("reason={it}"));
+        [BusinessRejectReason::SeveralPartitions, BusinessRejectReason::NotInPartition]
+            .map(|it| format!("reason={}", it.code()));
     rig.expect(3, &[&several, &lacking, "ExecutionReportNew instrument=4"]);
 
     rig.venue.is_suspended = true;
@@ -236,7 +236,8 @@ fn a_new_epoch_ends_the_requests_that_wait() {
     }
     rig.venue.run(100);
     rig.venue.settle();
-    let request_ended = format!("BusinessReject reason={PARTITION_DOWN}");
+    let request_ended =
+        format!("BusinessReject reason={}", BusinessRejectReason::PartitionDown.code());
     rig.expect(1, &["BusinessReject reason=112", "LogoutSent", &request_ended]);
 }
 
@@ -266,7 +267,7 @@ fn mass_cancels_that_wait_for_a_partition_do_not_keep_the_next_from_running() {
     (0..128).for_each(|n| cancel_all(&mut rig, &format!("m{n}")));
     rig.buy(1, "a", 1);
     cancel_all(&mut rig, "last");
-    let reject = format!("BusinessReject reason={PARTLY_EXECUTED}");
+    let reject = format!("BusinessReject reason={}", BusinessRejectReason::PartlyExecuted.code());
     rig.expect(1, &["ExecutionReportNew", "ExecutionReportCanceled", &reject]);
     rig.venue.settle();
     rig.expect(1, &["MassActionReport"; 128]);

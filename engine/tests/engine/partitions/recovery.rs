@@ -8,8 +8,8 @@ use engine::log::simulated::Faults;
 use engine::partition::outages::OutagePolicy;
 use engine::state::recovery::{Causes, causes_of};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_MS, NS_PER_S};
 use sbe_schemas::types::{Phase, Side, TimeInForce};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_MS, NS_PER_S};
 use sbe_schemas::{journal as j, market_data as md, order_entry as oe};
 
 const REOPEN_MS: u32 = 300;

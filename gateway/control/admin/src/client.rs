@@ -2,7 +2,7 @@
 //!
 //! Any host accepts a request and forwards it to the leader. The calls block.
 
-use crate::request::{Operation, Request};
+use crate::request::Request;
 use crate::response::{Outcome, Response};
 use app::operator::{POLL_INTERVAL, SOCKET};
 use sbe_schemas::types::AdminResult;

@@ -13,7 +13,7 @@ use engine::state::recovery::{Causes, causes_of};
 use problems::{Problem, ProblemKind, Severity};
 use sbe_schemas::Amount;
 use sbe_schemas::header::text;
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_S};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -5,8 +5,6 @@ use crate::reference::{
     Account, AdminKey, ApiKey, Asset, FeeTier, Fees, Firm, Hours, Instrument, LimitsTable,
     Schedule, ScheduleLine, Session, Venue,
 };
-use Property::*;
-use serde_json::Value;
 
 /// A property of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,7 +98,6 @@ impl Property {
     }
 }
 
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -111,7 +108,7 @@ mod tests {
             for (name, schema) in kind.properties() {
                 let description = schema["description"].as_str().unwrap_or_default();
                 if description.contains("a decimal") || description.contains("decimals") {
-                    assert!(Decimal.is_of(kind, &name), "{name}");
+                    assert!(Property::Decimal.is_of(kind, &name), "{name}");
                 }
             }
         }

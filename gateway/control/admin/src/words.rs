@@ -132,7 +132,6 @@ pub fn parse_market_command(line: &str) -> anyhow::Result<Command> {
     })
 }
 
-
 fn mass_action(action: Action, arguments: &[&str]) -> anyhow::Result<MassAction> {
     let (scope, target, mut filter) = match arguments {
         ["everyone", filter @ ..] => (Scope::Everyone, None, filter),
@@ -224,8 +223,7 @@ fn set_status(arguments: &[&str], status: &str) -> anyhow::Result<Command> {
 
 /// A text as one argument of a shell's command.
 pub fn shell_word(text: &str) -> String {
-    let is_plain = text.chars().all(|it| it.is_ascii_alphanumeric() || "-_./=:,".contains(it));
-    if is_plain { text.into() } else { format!("'{}'", text.replace('\'', r"'\''")) }
+    shlex::Quoter::new().allow_nul(true).quote(text).expect("NUL is allowed").into()
 }
 
 /// The kind with this name.

@@ -28,7 +28,7 @@ pub use index::TableIndex;
 use jiff::tz::TimeZone;
 use net::TransportLimits;
 pub use price_max::default_price_max;
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 pub use stated_keys::StatedKeys;
 pub use warnings::listed;
 

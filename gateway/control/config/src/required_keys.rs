@@ -16,38 +16,43 @@ pub(crate) fn missing_in(text: &str, file: &str) -> Option<Vec<ConfigError>> {
     let tables = DeTable::parse(text).ok()?;
     let line_ends = Vec::from_iter(text.match_indices('\n').map(|(at, _)| at));
     let mut errors = Vec::new();
-    let mut secrets = 0;
+    let mut lacks_required_key = false;
     for name in REQUIRED.tables() {
-        let keys = REQUIRED.in_table(name);
-        let mut check = |label: &str, table: Option<&Spanned<DeValue<'_>>>| {
+        for (label, table) in tables_named(tables.get_ref(), name) {
+            let value = table.map(Spanned::get_ref);
+            let mut missing = REQUIRED.in_table(name).to_vec();
+            missing.retain(|key| value.is_none_or(|value| value.get(*key).is_none()));
+            lacks_required_key |= !missing.is_empty();
+            if name == "session" {
+                missing.extend(value.and_then(missing_secret));
+            }
             let line = table.map(|it| 1 + line_ends.partition_point(|end| *end < it.span().start));
-            let is_missing = |key: &&&str| table.is_none_or(|it| it.get_ref().get(**key).is_none());
-            let secret = match (name, table) {
-                ("session", Some(session)) => missing_secret(session.get_ref()),
-                _ => None,
-            };
-            secrets += usize::from(secret.is_some());
-            errors.extend(keys.iter().filter(is_missing).chain(&secret).map(|key| ConfigError {
+            errors.extend(missing.into_iter().map(|key| ConfigError {
                 file: file.into(),
                 line,
                 key: format!("{label}.{key}"),
                 problem: format!("missing field `{key}`"),
                 fix: FIX.into(),
             }));
-        };
-        let table = tables.get_ref().get(name);
-        match table.map(Spanned::get_ref) {
-            Some(DeValue::Array(rows)) => {
-                for (at, row) in rows.iter().enumerate() {
-                    check(&format!("{name}[{at}]"), Some(row));
-                }
-            }
-            None if !REQUIRED.outermost().contains(&name) => {}
-            _ => check(name, table),
         }
     }
     // A missing secret is not what has stopped the parser.
-    (errors.len() > secrets).then_some(errors)
+    lacks_required_key.then_some(errors)
+}
+
+/// Each with its name in messages. `None`: the file lacks a table that it must have.
+fn tables_named<'file>(
+    file: &'file DeTable<'file>,
+    name: &str,
+) -> Vec<(String, Option<&'file Spanned<DeValue<'file>>>)> {
+    let table = file.get(name);
+    match table.map(Spanned::get_ref) {
+        Some(DeValue::Array(rows)) => {
+            rows.iter().enumerate().map(|(at, row)| (format!("{name}[{at}]"), Some(row))).collect()
+        }
+        None if !REQUIRED.outermost().contains(&name) => Vec::new(),
+        _ => vec![(name.into(), table)],
+    }
 }
 
 /// The usual key for the secret of a session that has none.

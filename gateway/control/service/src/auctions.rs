@@ -13,7 +13,6 @@ use engine::Engine;
 use engine::rules::market::extension::{
     check_release, extended_price, is_extended_by_range, waits_for_operator,
 };
-use engine::state::partitions::incarnation::oldest_rules_of_copies;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::AdminResult;
 use sbe_schemas::{Amount, journal as j};

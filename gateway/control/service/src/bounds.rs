@@ -3,7 +3,7 @@
 
 use crate::authors::KEY_PREFIX;
 use admin::{Fields, Problem};
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use serde_json::Value;
 use std::collections::BTreeMap;
 

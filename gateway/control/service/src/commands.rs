@@ -300,7 +300,6 @@ impl Core {
         }
     }
 
-
     async fn preview_action(&self, author: String, step: Change) -> Handled<Response> {
         self.on_engine(move |_, engine| {
             let slot = step.commands().next().expect("an action is one command");

@@ -9,10 +9,10 @@ use admin::{Problem, Response};
 use config::Config;
 use config::planning::phases::{Scheduled, phase_after};
 use config::planning::store::{Store, name_of};
+use engine::Engine;
 use engine::rules::admin::cancel::order_to_cancel;
 use engine::state::book::slot::OrderId;
 use engine::state::inspection::has_expired;
-use engine::{Engine, Rules};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, EntityStatus, Phase};
@@ -83,7 +83,6 @@ impl Core {
         }
     }
 }
-
 
 /// Replaces the general explanation of a rejection, if this command has a more exact one.
 fn explain(command: &Command, response: Response) -> Response {

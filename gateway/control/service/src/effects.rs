@@ -291,7 +291,7 @@ fn of_bust(engine: &Engine, trade_id: u64) -> Option<Effect> {
         name_of(&instrument.symbol),
         Amount::from(trade.report.last_px),
         account_id(engine, trade.seller),
-        timestamp(trade.time - trade.time % sbe_schemas::internal::NS_PER_S),
+        timestamp(trade.time - trade.time % sbe_schemas::units::NS_PER_S),
     )))
 }
 

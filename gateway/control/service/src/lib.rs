@@ -317,8 +317,6 @@ impl Core {
         self.state.borrow().view.rules
     }
 
-
-
     fn confirm(&self, seq: u64) {
         let confirmed = &mut self.state.borrow_mut().confirmed;
         *confirmed = seq.max(*confirmed);

@@ -9,8 +9,8 @@ use engine::state::market::outlook::{NextPhase, Outlook};
 use engine::state::partitions::foreign_home;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
-use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::types::{self, EntityStatus};
+use sbe_schemas::units::NS_PER_MS;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

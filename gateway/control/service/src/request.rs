@@ -232,7 +232,6 @@ impl Line {
             .filter(|line| matches!(line, Self::Show(..) | Self::Status | Self::Invalid(_)))
     }
 
-
     fn invalid(error: anyhow::Error) -> Self {
         Self::Invalid(error.to_string())
     }

@@ -172,8 +172,7 @@ impl Network for TcpNetwork {
                 // Otherwise it ends, and the host connects again.
                 let added = self.inbox.add(Some(hello.id), receiver);
                 self.responses.remove(&hello.id);
-                if added.and_then(|()| sender.give_up_after(TIMEOUT)).is_ok()
-                {
+                if added.and_then(|()| sender.give_up_after(TIMEOUT)).is_ok() {
                     self.responses.insert(hello.id, sender);
                 }
             }

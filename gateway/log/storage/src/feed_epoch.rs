@@ -58,34 +58,26 @@ pub fn stored_epoch<D: Disk>(disk: &D, data: &Path) -> io::Result<u32> {
 ///
 /// # Errors
 /// An error of the file system, or the file is damaged.
-#[doc(hidden)]
 pub fn raise_epoch<D: Disk>(disk: &D, data: &Path, now_ns: u64) -> io::Result<()> {
-    internal::move_epoch(disk, data, internal::next_epoch(disk, data, now_ns)?)
+    move_epoch(disk, data, next_epoch(disk, data, now_ns)?)
 }
 
-pub(crate) mod internal {
-    use super::{epoch_after, keep, move_to_epoch, stored_epoch};
-    use std::io;
-    use std::path::Path;
-    use sys::Disk;
+/// The epoch that `raise_epoch` would give the log. Writes nothing.
+///
+/// # Errors
+/// An error of the file system, or the file is damaged.
+pub fn next_epoch<D: Disk>(disk: &D, data: &Path, now_ns: u64) -> io::Result<u32> {
+    epoch_after(stored_epoch(disk, data)?, now_ns)
+}
 
-    /// The epoch that `raise_epoch` would give the log. Writes nothing.
-    ///
-    /// # Errors
-    /// An error of the file system, or the file is damaged.
-    pub fn next_epoch<D: Disk>(disk: &D, data: &Path, now_ns: u64) -> io::Result<u32> {
-        epoch_after(stored_epoch(disk, data)?, now_ns)
-    }
-
-    /// `raise_epoch` with the result of [`next_epoch`].
-    ///
-    /// # Errors
-    /// An error of the file system, or the file is damaged.
-    pub fn move_epoch<D: Disk>(disk: &D, data: &Path, new: u32) -> io::Result<()> {
-        let old = stored_epoch(disk, data)?;
-        keep(disk, &data.join("journal"), new)?;
-        move_to_epoch(disk, data, old, new)
-    }
+/// `raise_epoch` with the result of [`next_epoch`].
+///
+/// # Errors
+/// An error of the file system, or the file is damaged.
+pub fn move_epoch<D: Disk>(disk: &D, data: &Path, new: u32) -> io::Result<()> {
+    let old = stored_epoch(disk, data)?;
+    keep(disk, &data.join("journal"), new)?;
+    move_to_epoch(disk, data, old, new)
 }
 
 /// Replaces a damaged or missing file whose epoch would be below that of the feed history.
@@ -93,7 +85,6 @@ pub(crate) mod internal {
 ///
 /// # Errors
 /// An error of the file system.
-#[doc(hidden)]
 pub fn repair_epoch<D: Disk>(disk: &D, data: &Path, now_ns: u64) -> io::Result<()> {
     let Some(published) = highest_epoch(disk, data)? else { return Ok(()) };
     match stored_epoch(disk, data) {

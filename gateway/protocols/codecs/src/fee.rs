@@ -2,7 +2,7 @@
 
 use sbe_schemas::types::Decimal8;
 
-const ONE: i128 = sbe_schemas::internal::ONE as i128;
+const ONE: i128 = sbe_schemas::units::ONE as i128;
 
 /// Its value at the trade's price, rounded to the nearest. `i64::MIN`: it does not fit.
 pub(crate) fn in_quote_asset(fee: Decimal8, price: Decimal8) -> Decimal8 {

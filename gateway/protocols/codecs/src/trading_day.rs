@@ -3,7 +3,7 @@
 use jiff::ToSpan;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 
 const FIRST_DATE: Date = Date::constant(1970, 1, 1);
 /// 1 January 2026, in days since 1970.

@@ -4,8 +4,8 @@
 //! packet is never divided, and one that has no partner leaves unchanged. Next: `unicast.rs`.
 
 use marketdata::packet::{HEADER_BYTES, PACKET_BYTES_MAX};
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
 use sbe_schemas::types::{PacketFlags, PacketHeader};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use zerocopy::FromBytes;
 
 /// Log time between the first and the last packet that are joined.

@@ -111,8 +111,8 @@ impl<L: Lines> Publisher<L> {
 mod tests {
     use super::*;
     use sbe_schemas::header::Message;
-    use sbe_schemas::internal::NS_PER_S;
     use sbe_schemas::types::{EventHead, EventKind};
+    use sbe_schemas::units::NS_PER_S;
     use sys::threads::event_ring::event_ring;
 
     impl Lines for usize {

@@ -124,9 +124,9 @@ mod tests {
     use engine::{CommandBuffer, Commands, Limits};
     use net::multicast::datagram::{DatagramKind, DatagramRoute, open_datagrams};
     use sbe_schemas::header::{Message, fill_text};
-    use sbe_schemas::internal::NS_PER_MS;
     use sbe_schemas::journal as j;
     use sbe_schemas::types::{Decimal8, Phase};
+    use sbe_schemas::units::NS_PER_MS;
 
     fn engine_with_an_instrument() -> Engine {
         let one = Decimal8::new(1);

@@ -7,8 +7,8 @@
 
 use crate::joiner::Joiner;
 use net::multicast::udp::UnicastSocket;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::market_data as md;
+use sbe_schemas::units::NS_PER_S;
 use std::hash::{BuildHasher, RandomState};
 use std::net::SocketAddr;
 

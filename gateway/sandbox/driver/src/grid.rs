@@ -1,7 +1,7 @@
 //! The tick and the lot of an instrument of which only the symbol and a price are known.
 
 use crate::values::Decimal;
-use sbe_schemas::internal::ONE;
+use sbe_schemas::units::ONE;
 
 /// The most prices that the venue allows.
 const TICKS_MAX: i64 = 1 << 48;

@@ -1,7 +1,7 @@
 //! The options with which a sandbox starts, and starts again after a reset.
 
 use crate::values::{Decimal, Interval, parse_time};
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 

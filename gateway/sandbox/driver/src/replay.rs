@@ -14,7 +14,7 @@ use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use market_replay::Player;
 use market_replay::file::StatedKind;
 use market_replay::verdict::{SHARE_MIN_PERCENT, Verdict};
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::io::Write;

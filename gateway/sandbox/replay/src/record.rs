@@ -8,7 +8,7 @@ use serde::Serialize;
 pub type Price = i64;
 
 /// The mantissa of 1.
-pub const ONE: i64 = sbe_schemas::internal::ONE;
+pub const ONE: i64 = sbe_schemas::units::ONE;
 
 /// One record of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

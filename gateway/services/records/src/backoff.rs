@@ -1,33 +1,35 @@
 //! Pauses between attempts: exponential, with jitter, so that recorders do not retry in step.
 
+use backon::{BackoffBuilder, ExponentialBackoff, ExponentialBuilder};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use storage::identity::random_id;
 
 const FIRST: Duration = Duration::from_millis(100);
 /// Interval at which a pause checks for a stop.
 const POLL: Duration = Duration::from_millis(20);
 
 pub(crate) struct Backoff {
-    limit: Duration,
-    longest: Duration,
+    builder: ExponentialBuilder,
+    pauses: ExponentialBackoff,
 }
 
 impl Backoff {
     pub(crate) fn up_to(longest: Duration) -> Self {
-        Self { limit: FIRST, longest }
+        // The jitter adds up to the same again.
+        let builder = ExponentialBuilder::new()
+            .with_min_delay(FIRST / 2)
+            .with_max_delay(longest / 2)
+            .with_jitter()
+            .without_max_times();
+        Self { builder, pauses: builder.build() }
     }
 
     pub(crate) fn reset(&mut self) {
-        self.limit = FIRST;
+        self.pauses = self.builder.build();
     }
 
-    /// Between half of the current limit and all of it. The limit then doubles.
     pub(crate) fn next(&mut self) -> Duration {
-        let half = self.limit / 2;
-        let thousandths = (random_id() >> 1) % 1000;
-        self.limit = (2 * self.limit).min(self.longest);
-        half + half * thousandths as u32 / 1000
+        self.pauses.next().expect("the attempts are unlimited")
     }
 }
 

@@ -11,6 +11,7 @@
 //! | `log/` | the copy of the log, and the engines that read it |
 //! | `facts/` | events to rows; the tables |
 //! | `stores/` | SQLite, PostgreSQL, Redis, Kafka, archives: everything once and in order |
+//! | `migrations/` | takes over the stores of earlier releases |
 //! | `position.rs` | which history a store holds |
 //! | `health/` | status and metrics |
 //! | `repair.rs` | `rewind`, `skip-gap`, `retry` |
@@ -67,6 +68,8 @@ pub mod config;
 pub mod health;
 #[cfg(feature = "databases")]
 pub mod log;
+#[cfg(feature = "databases")]
+mod migrations;
 #[cfg(feature = "databases")]
 pub mod partitions;
 #[cfg(feature = "databases")]

@@ -1,7 +1,7 @@
 //! Decimals as text. The exchange counts in 10⁻⁸; the API always writes eight decimals.
 
 /// Units of a mantissa in 1.
-pub const ONE: i128 = sbe_schemas::internal::ONE as i128;
+pub const ONE: i128 = sbe_schemas::units::ONE as i128;
 
 /// Text of a mantissa of 10⁻⁸.
 pub fn text(mantissa: impl Into<i128>) -> String {

@@ -30,6 +30,7 @@ mod admission;
 mod connections;
 pub mod decimal;
 mod dispatch;
+#[cfg(any(test, feature = "simulation"))]
 pub mod fuzzing;
 mod gap;
 mod health;

@@ -9,10 +9,10 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use storage::identity::Identity;
-use storage::internal::currency::{
+use storage::log_stream::copy::LogCopy;
+use storage::log_stream::currency::{
     HostWatch, Ranking, Verdict, is_leaderless, subscribe_to_current_host,
 };
-use storage::log_stream::copy::LogCopy;
 use storage::log_stream::subscription::Subscription;
 use storage::log_stream::{Rejection, Source, StartAt, StreamError, replacement};
 use storage::lost_end::LossMarks;

@@ -3,7 +3,7 @@
 //! Next: `admin/src/import/parts.rs` explains how the check of a part covers the earlier ones.
 
 use super::{EXIT_UNKNOWN, OperateArgs, caller, input};
-use admin::import::parts::{Added, PART, Part, PartResult, Tally, send};
+use admin::import::parts::{Added, Part, PartResult, Tally, send};
 use admin::import::{FILE_BYTES_MAX, Fault, File, Import, Row};
 use admin::response::Change;
 use admin::{Kind, Problem};

@@ -11,8 +11,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use storage::membership::Shared;
-use storage::membership::successor_with_room;
 use storage::membership::status::MembershipRequest;
+use storage::membership::successor_with_room;
 use sys::{Disk, RealDisk};
 
 /// Interval of the checks.

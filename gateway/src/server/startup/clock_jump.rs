@@ -4,8 +4,8 @@
 
 use engine::Engine;
 use engine::state::book::slot::Slot;
-use sbe_schemas::internal::NS_PER_HOUR;
 use sbe_schemas::types::TimeInForce;
+use sbe_schemas::units::NS_PER_HOUR;
 
 /// Longer than a weekend with two holidays. Such a gap is reported even if no order expires.
 const UNUSUAL_GAP_HOURS: u64 = 5 * 24;

@@ -341,7 +341,7 @@ impl Feed {
         let reference = &admin.reference;
         let OpenFeed { mut lines, mut snapshots, fallback } =
             allocations_of(|| open_channels(config))?;
-        if let Some(core) = host.publisher {
+        if let placement::Publisher::OwnThread { core } = host.publisher {
             let begin = move || pin(core).unwrap_or_else(|error| panic!("{error:#}"));
             let own = lines.on_own_thread(placement::waiting(config, host.cores), begin);
             lines = own.context("cannot create a doorbell (eventfd)")?;

@@ -102,18 +102,11 @@ impl Dialer {
     }
 
     /// `serve` returns when its connection has ended.
-    fn keep_connected(
-        &self,
-        kind: u8,
-        mut serve: impl FnMut(Connection) -> io::Result<()>,
-    ) {
+    fn keep_connected(&self, kind: u8, mut serve: impl FnMut(Connection) -> io::Result<()>) {
         let mut warning_due = Some(Instant::now() + WARNING_DELAY);
         while !self.stop.load(Ordering::Acquire) {
             for host in &self.hosts {
-                match self
-                    .connect(host, kind)
-                    .and_then(&mut serve)
-                {
+                match self.connect(host, kind).and_then(&mut serve) {
                     Ok(()) => warning_due = Some(Instant::now() + WARNING_DELAY),
                     Err(error) => {
                         if warning_due.take_if(|due| Instant::now() >= *due).is_some()

@@ -2,7 +2,7 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use storage::internal::session_directories;
+use storage::derived::message_store::directories::session_directories;
 use storage::journal::synced::SyncedPosition;
 use storage::lost_end::LossMarks;
 use sys::host::boot;

@@ -39,7 +39,6 @@ use crate::server::threads::EnginePart;
 use anyhow::Context;
 use config::Config;
 use engine::partition::outages::OutagePolicy;
-use engine::{Log, Rules};
 use leader::Leader;
 use lost_end::LogEnd;
 pub use placement::{Assignment, Launch};

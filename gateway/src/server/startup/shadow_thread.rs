@@ -14,7 +14,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
 use std::time::Duration;
-use storage::derived::internal::SharedResender;
+use storage::derived::SharedResender;
 use storage::derived::shadow_engine::{Done, ShadowEngine, Stop};
 use storage::journal::{Durability, JournalReader};
 use sys::threads::background::Bursts;

@@ -5,7 +5,7 @@ use super::first_memory::request_first_memory;
 use super::gateways::open_transport;
 use super::log_stream::{open_log_stream, watch_read_keys};
 use super::lost_end::LogEnd;
-use super::placement::{self, Layout, pin};
+use super::placement::{self, Layout, Publisher, pin};
 use super::process::Process;
 use super::replay::{Follower, replay};
 use super::shadow_thread::{Doorbells, spawn_shadow_engine};
@@ -19,7 +19,8 @@ use crate::server::threads::{EnginePart, Flags, Released};
 use ::cluster::venue_log::VenueLog;
 use acceptors::back_pressure::{Health, StallWatch};
 use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
-use acceptors::links::Links;
+use acceptors::fix_market_data::remote::FeedEntrance;
+use acceptors::links::{LinkEntrance, Links};
 use anyhow::Context;
 use config::{Config, Placement};
 use engine::partition::pacing::PacketRule;
@@ -34,8 +35,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::Duration;
+use storage::derived::ReportSource;
 use storage::derived::feed_history as history;
-use storage::derived::internal::ReportSource;
 use storage::derived::report_counts::ReportCounts;
 use storage::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
@@ -52,6 +53,7 @@ use storage::recovery::{EndRules, start};
 use sys::fs::budget::WriteBudget;
 use sys::fs::file::DataDir;
 use sys::populate::{self, allocations_of};
+use sys::tcp::encrypted::{self, Sender};
 use sys::threads::clock::SteadyClock;
 use sys::threads::event_ring::{EventReader, event_ring};
 use sys::threads::idle::Waiting;
@@ -166,15 +168,8 @@ impl Standby {
         if let Some(mut server) = server {
             if let Some(entrance) = peers.as_ref().map(Links::entrance) {
                 let feeds = Arc::clone(&process.feed_entrance);
-                server.serve_links(move |message, (mut sender, receiver)| {
-                    let &[kind, peer, ref version @ ..] = message else { return };
-                    if kind == LINK {
-                        entrance.accept(peer, version.first().copied(), (sender, receiver));
-                    } else if let Some(feeds) = feeds.get()
-                        && sender.put(&[&[kind]]).and_then(|()| sender.flush()).is_ok()
-                    {
-                        feeds.serve(peer, (sender, receiver));
-                    }
+                server.serve_links(move |message, connection| {
+                    serve_peer(message, connection, &entrance, feeds.get())
                 });
             }
             process.serve_log_stream(
@@ -253,13 +248,31 @@ impl Standby {
     }
 }
 
+/// Passes on the connection of another partition: a link, or its feed.
+fn serve_peer(
+    message: &[u8],
+    (mut sender, receiver): (Sender, encrypted::Receiver),
+    links: &LinkEntrance,
+    feeds: Option<&FeedEntrance>,
+) {
+    let &[kind, peer, ref version @ ..] = message else { return };
+    if kind == LINK {
+        return links.accept(peer, version.first().copied(), (sender, receiver));
+    }
+    let Some(feeds) = feeds else { return };
+    let confirmed = sender.put(&[&[kind]]).and_then(|()| sender.flush());
+    if confirmed.is_ok() {
+        feeds.serve(peer, (sender, receiver));
+    }
+}
+
 impl Process {
     fn open_host(&self, config: &Config, start: &super::Start) -> anyhow::Result<Host> {
         let mut host = allocations_of(|| Host::open(config, &self.layout))?;
         if start.simulated.is_some() {
             // A sandbox's packets must not depend on timing, and have left when a control returns.
             host.packet_rule = PacketRule::EachBatch;
-            host.publisher = None;
+            host.publisher = Publisher::Inline;
         }
         Ok(host)
     }
@@ -282,7 +295,7 @@ impl Process {
     ) -> anyhow::Result<()> {
         let stop = Arc::clone(&self.cold.stop);
         let admin = admin.clone();
-        server.serve_admin_by_role(move |role, message| admin.on_message(role, message));
+        server.serve_admin(move |role, message| admin.on_message(role, message));
         watch_read_keys(config, server.read_keys(), Arc::clone(&stop))?;
         server.serve_consumers(Arc::clone(&consumers));
         server.serve_reports(Arc::clone(&reports));
@@ -469,8 +482,7 @@ pub(super) struct Host {
     pub(super) cores: usize,
     pub(super) placement: Placement,
     pub(super) packet_rule: PacketRule,
-    /// See [`Layout::publisher`].
-    pub(super) publisher: Option<Option<usize>>,
+    pub(super) publisher: Publisher,
     /// One for each gateway, at least one.
     pub(super) transports: Vec<BoxedTransport>,
     /// Why io_uring is not used.

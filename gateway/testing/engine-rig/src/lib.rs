@@ -11,4 +11,4 @@ pub mod reports;
 pub mod rings;
 
 /// 2026-01-05, 09:00 UTC.
-pub const MORNING: u64 = (20_458 * 24 + 9) * 3600 * sbe_schemas::internal::NS_PER_S;
+pub const MORNING: u64 = (20_458 * 24 + 9) * 3600 * sbe_schemas::units::NS_PER_S;

@@ -172,7 +172,7 @@ fn a_part_is_checked_against_the_room_and_the_assets_of_the_others() {
     let check = |kind: Kind, row: &str, instruments, earlier: &str| {
         let others = Added { instruments, ..Added::default() };
         let part = Part { kind, others, earlier: serde_json::from_str(earlier).unwrap() };
-        send(&venue.data(), Caller::Local("test".into()), true, kind, row, Some(&part))
+        send(&venue.data(), Caller::Local("test".into()), true, kind, row, &part)
     };
     let row = r#"{"symbol": "X", "tick": "1", "lot": "1", "quantity_max": "1"}"#;
     let listed = done(&venue, "show instruments")["rows"].as_array().unwrap().len() as u32;

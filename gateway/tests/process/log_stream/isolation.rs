@@ -29,7 +29,7 @@ fn consumers_leave_a_host_that_is_cut_off() {
     let back_up = |hosts: &str| Copy::from_hosts(hosts, &backup, LOG_KEY, &["--once"]).wait();
     let source = Source { hosts: hosts.to_vec(), key: SharedKey::new(KEY.as_bytes()) };
     wait_until("c has no leader", || {
-        storage::internal::currency::is_leaderless(&source, &hosts[0])
+        storage::log_stream::currency::is_leaderless(&source, &hosts[0])
     });
     assert!(back_up(&hosts[0]).contains("has no leader"));
 

@@ -1,7 +1,8 @@
 //! Continues clusters whose credentials, ledger and reference data a release has logged.
 
 use super::{
-    adopted_hashes, assert_replays_agree, has_newest_rules, replay_as_recorded, unpack_into,
+    adopted_hashes, assert_replays_agree, has_newest_rules, replay_as_recorded,
+    start_without_one_host, unpack_into,
 };
 use crate::sbe::client::SbeClient;
 use crate::sbe::schema::{Schema, XML};
@@ -92,6 +93,7 @@ fn continue_cluster(fixture: &str, lock: &str, check_more: impl FnOnce(&Venue)) 
         assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
         host.configure(|config| config.set("sbe.listen", free_address()));
     }
+    start_without_one_host(&mut cluster);
     cluster.settle();
     wait_until("every host has the newest rules", || cluster.hosts.iter().all(has_newest_rules));
     let leader = cluster.elected_leader();

@@ -3,7 +3,7 @@
 use marketdata::packet::Packet;
 use marketdata::{FeedEvent, Line, Subscriber, SubscriberLimits};
 use net::multicast::udp::MulticastReceiver;
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use std::net::Ipv4Addr;
 use std::time::Duration;
 use testkit::fix::now_ns;

@@ -6,9 +6,9 @@ use codecs::directory::{Directory, Specification};
 use codecs::fix::versions::FixVersion;
 use engine::Event;
 use sbe_schemas::header::{Message, fill_text};
-use sbe_schemas::internal::ONE;
 use sbe_schemas::market_data::InstrumentDefinition;
 use sbe_schemas::types::{Side, TimeInForce};
+use sbe_schemas::units::ONE;
 use std::sync::Arc;
 
 /// Each version with its name in the names of cases.

@@ -33,7 +33,7 @@ const FINISHED_KEPT: u32 = 64 * 4096;
 /// 0.0001: notionals stay far below the maximum of a Decimal8.
 pub(crate) const TICK: i64 = 10_000;
 /// A quantity of 1.
-pub(crate) const LOT: i64 = sbe_schemas::internal::ONE;
+pub(crate) const LOT: i64 = sbe_schemas::units::ONE;
 /// Largest OrderQty, above every order of a flow, sweeps included.
 const QTY_MAX: i64 = u32::MAX as i64 * LOT;
 /// Value of every risk limit: all limits are checked, and none is ever reached.

@@ -5,12 +5,12 @@
 use engine::GRANULE_BYTES;
 use engine::log::command::{seal_slot, slot_bytes, write_slot};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::ONE;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     Conditions, Decimal8, Decimal8Null, MassActionScope, MassActionType, OrdType, Phase, Protocol,
     SelfTrade, Side, TimeInForce,
 };
+use sbe_schemas::units::ONE;
 
 /// The last trade price at the start of each scenario.
 pub(super) const MID: u32 = 10_000;

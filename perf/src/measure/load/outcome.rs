@@ -12,7 +12,7 @@
 use super::audit::Work;
 use crate::report::distribution::Distribution;
 use crate::report::thread_times::ThreadTime;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::ops::Range;
 use std::time::Duration;
 

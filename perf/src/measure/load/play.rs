@@ -13,7 +13,7 @@ use crate::workload::arrivals::{Offer, Schedule};
 use crate::workload::market::{BookSide, Choice, Market, quoted_side};
 use crate::workload::mix::{Act, ActKind};
 use anyhow::{Context, ensure};
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::io::IsTerminal;

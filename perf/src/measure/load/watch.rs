@@ -3,8 +3,8 @@
 
 use anyhow::{Context, ensure};
 use std::collections::{BTreeSet, HashMap};
-use std::io::{ErrorKind, Read, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::io::ErrorKind;
+use std::net::SocketAddr;
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -110,13 +110,10 @@ impl Probe {
         }))
     }
 
-    fn scrape(&self) -> std::io::Result<String> {
-        let mut stream = TcpStream::connect_timeout(&self.metrics, TIMEOUT)?;
-        stream.set_read_timeout(Some(TIMEOUT))?;
-        stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: venue\r\nConnection: close\r\n\r\n")?;
-        let mut text = String::new();
-        stream.read_to_string(&mut text)?;
-        Ok(text)
+    fn scrape(&self) -> Result<String, ureq::Error> {
+        let request = ureq::get(format!("http://{}/metrics", self.metrics));
+        let request = request.config().proxy(None).timeout_global(Some(TIMEOUT)).build();
+        request.call()?.body_mut().read_to_string()
     }
 }
 

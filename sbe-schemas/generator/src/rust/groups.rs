@@ -47,7 +47,8 @@ impl Tails {
         constants(&mut self.constants, name, &level.fields);
         let mut call = String::new();
         let end = parts(level);
-        let terms = format!("{block_length} bytes{}, gaps {}", required_bytes(level), gaps(&fields));
+        let terms =
+            format!("{block_length} bytes{}, gaps {}", required_bytes(level), gaps(&fields));
         line!(call, "    {name}{id}, {name}View, {name}Encoder to {end}: {terms};");
         let mut next = 1;
         let mut part = |name: &str, description: &str, since: u16, kind: String| {
@@ -69,7 +70,6 @@ impl Tails {
         }
         super::call(&mut self.calls, "sbe_tail", &call);
     }
-
 }
 
 /// Number of parts that an encoder of this level writes: the block, groups, var-data.

@@ -88,10 +88,6 @@ impl Engine {
         self.check_replaced_order(session, slot, replace, terms, |_, _| {})
     }
 
-    #[expect(
-        clippy::too_many_lines,
-        reason = "the rulebook's checks, in the order of their rejects"
-    )]
     fn check_replaced_order(
         &self,
         session: SessionIndex,
@@ -108,23 +104,7 @@ impl Engine {
 
         // 1. Fixed terms, trading phase, blocks and permissions.
         let is_for_auction = before.is_active_market();
-        if is_for_auction && !self.rules.has_auction_ranges()
-            || !repeats_fixed_terms(definition, order, replace)
-        {
-            return Err(C::NotChangeable);
-        }
-        match definition.phase {
-            Phase::Closed => return Err(C::ExchangeClosed),
-            Phase::Halted => return Err(C::Halted),
-            _ => {}
-        }
-        let account = self.owners.get(order.owner).account;
-        if let Some(blocked) = self.find_block(session, account) {
-            return Err(blocked.into());
-        }
-        if self.sessions[session].restricted.any() {
-            self.check_permissions(session, order.instrument, terms_of_open(order))?;
-        }
+        let account = self.check_changeable(session, before, order, replace)?;
 
         // 2. Prices and quantities.
         let (price, stop_ticks) = self.replaced_prices(before, replace)?;
@@ -139,17 +119,7 @@ impl Engine {
             let has_room = self.ids.has_room(1);
             return if has_room { Ok(reduced_to_cum_qty(order)) } else { Err(C::CapacityReached) };
         }
-        let display_lots = match replace.display_qty.get() {
-            None => 0,
-            Some(qty) => definition.lots(qty).filter(|d| *d <= lots).ok_or(C::InvalidDisplayQty)?,
-        };
-        let has_too_many_slices =
-            |other| self.has_too_many_slices(lots, self.orders.get(other).display_lots);
-        if self.has_too_many_slices(lots - order.filled_lots, display_lots)
-            || self.oco_sibling(slot).is_some_and(has_too_many_slices)
-        {
-            return Err(C::TooManySlices);
-        }
+        let display_lots = self.replaced_display_lots(slot, order, replace, lots)?;
 
         // 3. The prices against the market.
         let is_exit = order.role == ListRole::Exit;
@@ -158,13 +128,7 @@ impl Engine {
         }
         let opposite = self.books.best_of(order.instrument.0, opposite(order.side));
         if let Some(ticks) = price.filter(|ticks| *ticks != order.ticks && !is_exit) {
-            if definition.is_outside_band(ticks) {
-                return Err(C::PriceOutsideBand);
-            }
-            let limit = matches!(order.ord_type, OrdType::Limit | OrdType::MarketToLimit);
-            if limit && is_through_collar(definition, order.side, price, opposite) {
-                return Err(C::PriceThroughCollar);
-            }
+            check_new_price(definition, order, ticks, opposite)?;
         }
 
         // 4. The new limit, and whether the order keeps its priority.
@@ -199,15 +163,120 @@ impl Engine {
         {
             return Err(C::NotionalTooSmall);
         }
-        let lower = |other| TickPrice(self.orders.get(other).ticks.min(ticks));
+        let after = Order { ticks, stop_ticks, lots, ..*order };
+        self.check_notional_of_pair(slot, &after)?;
+        let counted_ticks = self.check_replaced_risk(
+            before,
+            order,
+            after,
+            account,
+            becomes_immediate,
+            before_risk_checks,
+        )?;
+
+        // 6. Capacity.
+        if !self.ids.has_room(1) {
+            return Err(C::CapacityReached);
+        }
+        if !becomes_immediate {
+            self.check_price_pages(account, &Order { stop_ticks, ..*order }, ticks)?;
+        }
+        Ok(Replacement {
+            ticks,
+            counted_ticks,
+            stop_ticks,
+            lots,
+            display_lots,
+            keeps_priority,
+            terms,
+        })
+    }
+
+    /// Returns the order's account. `order` has the terms that the replace changes.
+    #[inline(always)]
+    fn check_changeable(
+        &self,
+        session: SessionIndex,
+        before: &Order,
+        order: &Order,
+        replace: &j::ReplaceOrder,
+    ) -> Result<u32, CxlRejReason> {
+        use CxlRejReason as C;
+        let definition = &self.instruments[order.instrument];
+        if before.is_active_market() && !self.rules.has_auction_ranges()
+            || !repeats_fixed_terms(definition, order, replace)
+        {
+            return Err(C::NotChangeable);
+        }
+        match definition.phase {
+            Phase::Closed => return Err(C::ExchangeClosed),
+            Phase::Halted => return Err(C::Halted),
+            _ => {}
+        }
+        let account = self.owners.get(order.owner).account;
+        if let Some(blocked) = self.find_block(session, account) {
+            return Err(blocked.into());
+        }
+        if self.sessions[session].restricted.any() {
+            self.check_permissions(session, order.instrument, terms_of_open(order))?;
+        }
+        Ok(account)
+    }
+
+    #[inline(always)]
+    fn replaced_display_lots(
+        &self,
+        slot: Slot,
+        order: &Order,
+        replace: &j::ReplaceOrder,
+        lots: i64,
+    ) -> Result<i64, CxlRejReason> {
+        use CxlRejReason as C;
+        let definition = &self.instruments[order.instrument];
+        let display_lots = match replace.display_qty.get() {
+            None => 0,
+            Some(qty) => definition.lots(qty).filter(|d| *d <= lots).ok_or(C::InvalidDisplayQty)?,
+        };
+        let has_too_many_slices =
+            |other| self.has_too_many_slices(lots, self.orders.get(other).display_lots);
+        if self.has_too_many_slices(lots - order.filled_lots, display_lots)
+            || self.oco_sibling(slot).is_some_and(has_too_many_slices)
+        {
+            return Err(C::TooManySlices);
+        }
+        Ok(display_lots)
+    }
+
+    /// At negative prices, the other order of a pair can have the larger notional.
+    #[inline(always)]
+    fn check_notional_of_pair(&self, slot: Slot, after: &Order) -> Result<(), CxlRejReason> {
+        let definition = &self.instruments[after.instrument];
+        let lower = |other| TickPrice(self.orders.get(other).ticks.min(after.ticks));
         let lowest = self.oco_sibling(slot).map(lower);
         if definition.ticks_below != 0
             && lowest.is_some_and(|ticks| {
-                definition.notional(ticks, Lots(lots)) > self.risk.notional_ceiling
+                definition.notional(ticks, Lots(after.lots)) > self.risk.notional_ceiling
             })
         {
-            return Err(C::NotionalTooLarge);
+            return Err(CxlRejReason::NotionalTooLarge);
         }
+        Ok(())
+    }
+
+    /// Returns the price at which the order counts. `order` has the new terms, and `after` also the
+    /// new prices and quantity.
+    #[inline(always)]
+    fn check_replaced_risk(
+        &self,
+        before: &Order,
+        order: &Order,
+        mut after: Order,
+        account: u32,
+        becomes_immediate: bool,
+        before_risk_checks: impl FnOnce(&Exposure, &Exposure),
+    ) -> Result<Ticks, CxlRejReason> {
+        let definition = &self.instruments[order.instrument];
+        let Order { ticks, stop_ticks, lots, .. } = after;
         let old = self.exposure_of(order);
         let limit = TickPrice(ticks);
         let open = Lots(lots - order.filled_lots);
@@ -223,14 +292,13 @@ impl Engine {
                 Pricing::Market { stop_ticks }
             };
         let counted = self.counted_exposure(&new, pricing);
-        let mut after = Order { ticks, stop_ticks, lots, ..*order };
         after.counted_ticks = self.counted_ticks_to_keep(&Order { ticks, ..*order }, counted.ticks);
         let (old, new) = if order.role.has_other() {
             self.exposures_of_pair(order, counted)
         } else {
             (old, counted)
         };
-        if !is_exit {
+        if order.role != ListRole::Exit {
             before_risk_checks(&old, &new);
             let checked = if self.lowers_exposure(before, &counted) {
                 self.check_reduction(before, &mut after, &old, &new)
@@ -239,23 +307,7 @@ impl Engine {
             };
             checked.map_err(RiskReject::of_replace)?;
         }
-
-        // 6. Capacity.
-        if !self.ids.has_room(1) {
-            return Err(C::CapacityReached);
-        }
-        if !becomes_immediate {
-            self.check_price_pages(account, &Order { stop_ticks, ..*order }, ticks)?;
-        }
-        Ok(Replacement {
-            ticks,
-            counted_ticks: after.counted_ticks,
-            stop_ticks,
-            lots,
-            display_lots,
-            keeps_priority,
-            terms,
-        })
+        Ok(after.counted_ticks)
     }
 
     /// Checks a replace that does not raise an order's value at the market, and sets the price at which
@@ -348,4 +400,21 @@ fn repeats_fixed_terms(definition: &Instrument, order: &Order, replace: &j::Repl
         && (!order.is_market() || replace.price.get().is_none())
         && stop_fits
         && replace.display_qty.get().is_some() == (order.display_lots != 0)
+}
+
+#[inline(always)]
+fn check_new_price(
+    definition: &Instrument,
+    order: &Order,
+    ticks: Ticks,
+    opposite: Option<Ticks>,
+) -> Result<(), CxlRejReason> {
+    if definition.is_outside_band(ticks) {
+        return Err(CxlRejReason::PriceOutsideBand);
+    }
+    let limit = matches!(order.ord_type, OrdType::Limit | OrdType::MarketToLimit);
+    if limit && is_through_collar(definition, order.side, Some(ticks), opposite) {
+        return Err(CxlRejReason::PriceThroughCollar);
+    }
+    Ok(())
 }

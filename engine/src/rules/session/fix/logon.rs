@@ -11,11 +11,11 @@ use crate::state::sessions::awaited::Awaited;
 use crate::state::sessions::session::{Bound, Ending, RequestedRange};
 use crate::state::sessions::unconfirmed::Unconfirmed;
 use crate::state::sessions::undelivered::Undelivered;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     Boolean, CancelOnDisconnectType, CloseWhy, EventFlags, FixVersion, LogoutReason,
 };
+use sbe_schemas::units::NS_PER_S;
 
 impl Engine {
     /// Applies a Logon. On a connection that `is_logged_on`, only a valid sequence reset is

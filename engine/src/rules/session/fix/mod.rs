@@ -19,7 +19,8 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
-    CloseWhy, CommandFlags, CommandHead, DueWhat, EventFlags, LogoutReason, RefTag, Verdict,
+    BusinessRejectReason, BusinessRejectReasonCode, CloseWhy, CommandFlags, CommandHead, DueWhat,
+    EventFlags, LogoutReason, RefTag, Verdict,
 };
 use sequence::{Arrival, Decision, Sequencing, is_valid_new_seq_no, last_to_resend};
 use zerocopy::little_endian::U16;
@@ -29,9 +30,6 @@ const TAG_ON_BEHALF_OF: i32 = 115;
 
 /// SessionRejectReason (373): value is incorrect for this tag.
 const VALUE_INCORRECT: u8 = 5;
-
-/// BusinessRejectReason (380): not authorized.
-const NOT_AUTHORIZED: u8 = 6;
 
 /// SessionRejectReason (373): other.
 const OTHER: u8 = 99;
@@ -319,7 +317,7 @@ impl Engine {
             ref_seq_num: command.head.msg_seq_num,
             ref_msg_type: command.msg_type(),
             ref_id: [0; 36],
-            reason: NOT_AUTHORIZED,
+            reason: BusinessRejectReason::NotAuthorized.code(),
             throttled: 0,
             ref_template: self.wire_template_of(session, &command),
             ref_field: 0.into(),
@@ -332,9 +330,10 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         command: Inbound<'_>,
-        reason: u8,
+        reason: impl Into<BusinessRejectReasonCode>,
         sink: &mut Output<'_>,
     ) {
+        let BusinessRejectReasonCode(reason) = reason.into();
         let reject = oe::BusinessReject { reason, ..self.business_reject_of(session, &command) };
         self.send_business_reject(session, &command, &reject, sink);
     }

@@ -11,7 +11,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::quotes::QuoteMarks;
 use crate::state::request_kind::Numbering;
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
 

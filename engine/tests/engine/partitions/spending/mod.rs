@@ -19,9 +19,9 @@ use engine::state::partitions::waiting::waited;
 use engine_rig::partitions::script::{Script, mass_action};
 use engine_rig::reports::{Output, comparable};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AccountPart, Decimal8, MassActionScope, MassActionType, Side};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_S};
 use std::collections::BTreeSet;
 
 const ONE: i64 = 100_000_000;

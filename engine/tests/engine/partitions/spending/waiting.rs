@@ -8,9 +8,9 @@ use engine::log::simulated::Faults;
 use engine_rig::partitions::script::mass_action;
 use engine_rig::reports::Output;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{MassActionScope, MassActionType, Side};
+use sbe_schemas::units::NS_PER_S;
 
 fn cancel_order(rig: &mut Rig, id: &str, instrument: u32) {
     rig.send(1, |head| j::CancelOrder {

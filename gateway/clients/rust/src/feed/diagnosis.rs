@@ -1,7 +1,7 @@
 //! Finds out why a subscriber that receives packets has no book.
 
 use marketdata::{State, Statistics, Subscriber};
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::fmt;
 
 /// The counts are compared at this interval.

@@ -32,7 +32,7 @@ use events::{Events, MarketEvent};
 use marketdata::{Book, Line, State, Subscriber, SubscriberLimits};
 use options::FeedOptions;
 use readers::{Interest, ReaderId, Readers};
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use sockets::FeedSockets;
 use std::os::fd::{AsFd, BorrowedFd};
 use std::time::{Duration, Instant};

@@ -3,7 +3,7 @@
 use super::events::{MarketEvent, TimedEvent};
 use super::readers::Interest;
 use crate::notices::Notices;
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use std::collections::{HashSet, VecDeque};
 use std::mem::discriminant;
 

@@ -8,7 +8,7 @@ use super::{Feed, SOURCE};
 use crate::Error;
 use crate::waiting::nanos;
 use marketdata::{Line, Way};
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 use std::time::Duration;
 
 /// After such a pause, the packets in the sockets may be old, and the newest may be dropped.

@@ -130,7 +130,7 @@ fn interval(age_limit: Duration) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sbe_schemas::internal::NS_PER_S;
+    use sbe_schemas::units::NS_PER_S;
 
     const LIMIT: Duration = Duration::from_secs(3);
     /// Far from any clock of this host.

@@ -6,7 +6,7 @@
 use super::Feed;
 use crate::Error;
 use marketdata::State;
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use std::time::{Duration, Instant};
 
 /// A venue that does not respond is awaited for at most this part of the pause before. So a program

@@ -7,11 +7,11 @@ use super::cancel_request::{CancelRequest, Scope};
 use super::echo;
 use super::identity::{Amendment, Identities, OrderName};
 use sbe_client::{Report, TypedReport};
-use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     BusinessRejectReason, BusinessRejectReasonCode, CancelCause, CxlRejReason, CxlRejResponseTo,
 };
+use sbe_schemas::units::NS_PER_MS;
 use std::collections::VecDeque;
 use std::fmt;
 use std::ops::Range;
@@ -42,6 +42,13 @@ struct Failure {
     order_id: Option<u64>,
     /// The number of events before its final reject; `None`: no event tells the program.
     event_index: Option<u64>,
+}
+
+/// A cancel whose pause is over.
+pub(super) enum Postponed {
+    Repeat(Cancel),
+    /// It has failed, because a repeat would end newer orders too.
+    Overtaken(Cancel),
 }
 
 /// What a report means for the cancels.
@@ -214,8 +221,8 @@ impl Cancels {
         }
     }
 
-    /// The next one to repeat, from `repeat_at` on. One that is overtaken has failed instead.
-    pub(super) fn take_postponed(&mut self) -> Option<Cancel> {
+    /// Call it from `repeat_at` on.
+    pub(super) fn take_postponed(&mut self) -> Option<Postponed> {
         let Some(cancel) = self.postponed.iter_mut().rev().find_map(VecDeque::pop_front) else {
             self.repeat_at = u64::MAX;
             self.pause_ns = PAUSE_NS_MAX.min(2 * self.pause_ns);
@@ -223,8 +230,9 @@ impl Cancels {
         };
         if cancel.is_overtaken {
             self.note_failure(Failure { cancel, order_id: None, event_index: None });
+            return Some(Postponed::Overtaken(cancel));
         }
-        Some(Cancel { is_repeat: true, ..cancel })
+        Some(Postponed::Repeat(Cancel { is_repeat: true, ..cancel }))
     }
 
     fn note_failure(&mut self, mut failure: Failure) {

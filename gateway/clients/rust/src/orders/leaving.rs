@@ -3,7 +3,7 @@
 use super::Client;
 use crate::Error;
 use crate::network::Network;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::io::Write;
 use std::time::Duration;
 

@@ -7,7 +7,7 @@
 use super::Client;
 use super::search::TICK_NS;
 use crate::network::Network;
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 use std::time::Duration;
 
 /// A program that polls more often never pays for the check.

@@ -20,7 +20,7 @@ use crate::network::Network;
 use crate::network::tls::BAD_CERTIFICATE;
 use crate::waiting::nanos;
 use sbe_client::Memory;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 
 /// The response timeouts for which a connection may stay silent after its leader has responded on
 /// another. They grow while takeovers bring no report, because the path is then slow, not broken.

@@ -1,6 +1,6 @@
 //! Shows each report to the open requests, and queues it for the program.
 
-use super::cancels::Outcome;
+use super::cancels::{Outcome, Postponed};
 use super::connection::Now;
 use super::{Client, Event, echo};
 use crate::network::Network;
@@ -99,13 +99,14 @@ impl<N: Network> Client<N> {
     }
 
     pub(super) fn repeat_cancels(&mut self) {
-        while let Some(cancel) = self.cancels.take_postponed() {
-            if cancel.is_overtaken {
-                self.notices.warn(format!(
+        while let Some(postponed) = self.cancels.take_postponed() {
+            match postponed {
+                Postponed::Repeat(cancel) => {
+                    self.queue_cancel(cancel, &mut cancel.request.message().to_vec());
+                }
+                Postponed::Overtaken(cancel) => self.notices.warn(format!(
                     "{cancel} is not repeated, because it would end newer orders too"
-                ));
-            } else {
-                self.queue_cancel(cancel, &mut cancel.request.message().to_vec());
+                )),
             }
         }
     }

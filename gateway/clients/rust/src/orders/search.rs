@@ -8,8 +8,8 @@ use super::options::Options;
 use crate::Error;
 use crate::network::{Endpoint, Network};
 use sbe_client::{Memory, Received};
-use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::types::{EstablishRejectReason, NegotiateRejectReason};
+use sbe_schemas::units::NS_PER_MS;
 use std::collections::BTreeMap;
 
 /// Interval at which a search checks its times and its names.

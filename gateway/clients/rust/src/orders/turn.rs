@@ -11,8 +11,8 @@ use crate::Error;
 use crate::network::Network;
 use crate::waiting::nanos;
 use sbe_client::Received;
-use sbe_schemas::internal::NS_PER_MS;
 use sbe_schemas::types::TerminateReason;
+use sbe_schemas::units::NS_PER_MS;
 use std::time::Duration;
 
 /// A load balancer may have another host behind the suspect address. That is tried after so many

@@ -1,7 +1,6 @@
 //! API keys of customers and of administrators.
 
 use super::Status;
-use crate::properties::Property::*;
 use crate::properties::table;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -5,10 +5,9 @@ mod arguments;
 pub use arguments::*;
 
 use crate::command::Command;
-use crate::entity::fields_of;
 use crate::inspect::{Search, Subject};
 use crate::state_table::{StateTable, TableName};
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 /// A request to a venue. It has no `Debug`, because it can contain secrets.
 #[derive(Clone, Deserialize, Serialize)]
@@ -135,7 +134,6 @@ impl Operation {
             _ => false,
         }
     }
-
 }
 
 impl From<Received> for Request {

@@ -4,7 +4,7 @@ use crate::index::TableIndex;
 use crate::{Config, ConfigError, is_name};
 use acceptors::fix_market_data::Settings;
 use acceptors::limits::ConnectionLimits;
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

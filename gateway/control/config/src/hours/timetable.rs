@@ -10,7 +10,7 @@ use admin::reference::{Phase, ScheduleLine};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 
 /// Days ahead in which a line must act, or it is over.
 const DAYS_AHEAD: i64 = 400;

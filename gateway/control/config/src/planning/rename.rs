@@ -11,8 +11,8 @@ use admin::audit::Note;
 use admin::reference::Status;
 use admin::response::Change;
 use admin::{Fields, Key, Kind, Problem};
+use engine::Engine;
 use engine::log::admin_request as log;
-use engine::{Engine, Rules};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
@@ -203,7 +203,6 @@ impl Renamer<'_> {
         }
         self.step.put(&new, &document(entity));
     }
-
 
     fn reject(&self, result: AdminResult, problem: &str, fix: &str) -> Result<(), Rejection> {
         Err((result, Problem::new(self.key, problem, fix)))

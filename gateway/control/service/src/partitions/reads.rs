@@ -22,7 +22,6 @@ use admin::response::Table;
 use admin::state_table::{StateTable, TableName};
 use admin::{Fields, Outcome, Query, Response};
 use config::planning::export::Export;
-use engine::log::Rules;
 use sbe_schemas::types::AdminResult;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

@@ -9,7 +9,7 @@ use admin::Response;
 use admin::current_problems::CurrentProblem;
 use admin::response::HostDrift;
 use engine::Engine;
-use engine::state::partitions::incarnation::{is_rival, rules_of_peer};
+use engine::state::partitions::incarnation::is_rival;
 use serde_json::Value;
 use std::cell::RefMut;
 use std::collections::{BTreeMap, VecDeque};

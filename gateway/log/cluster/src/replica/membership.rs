@@ -1,8 +1,8 @@
 //! Who takes part: new hosts, replacements, new addresses, and what other threads may know.
 
-use engine::Rules;
 use super::{Phase, Replica};
 use crate::conf_change::conf_change;
+use engine::Rules;
 use raft::StateRole;
 use sbe_schemas::journal::HostChange;
 use std::sync::atomic::Ordering;

@@ -20,9 +20,5 @@ mod snapshot_writer;
 pub mod snapshots;
 mod to_files;
 
-/// What the server needs of this module. It is not a part of the public API.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::resends::rebuild::ReportSource;
-    pub use super::resends::{Served, SharedResender};
-}
+pub use resends::rebuild::ReportSource;
+pub use resends::{Served, SharedResender};

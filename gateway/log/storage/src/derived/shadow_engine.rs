@@ -22,7 +22,7 @@ use engine::partition::CHECKPOINT_BATCHES;
 use engine::{Engine, Event};
 use marketdata::EventAssembler;
 use problems::ProblemKind;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::VecDeque;
 use std::io;
 use std::path::PathBuf;
@@ -57,7 +57,6 @@ pub trait Source {
     fn tail(&self) -> Tail;
 
     /// The files with the batches from `position` on, unless the device has them.
-    #[doc(hidden)]
     fn unsynced_files(&self, _position: u64) -> Vec<PathBuf> {
         Vec::new()
     }
@@ -258,7 +257,6 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     }
 
     /// Leaves the writing of snapshots to a thread of its own, which keeps to `budget`.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_snapshot_thread(self, budget: WriteBudget) -> Self {
         let writer = SnapshotWriter::start(self.keeping.snapshots.clone(), budget);
@@ -266,7 +264,6 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     }
 
     /// For a thread that serves resends while this engine does other work.
-    #[doc(hidden)]
     pub fn resender(&self) -> SharedResender<D> {
         self.resender.clone()
     }
@@ -420,7 +417,6 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     ///
     /// # Errors
     /// An error of the file system. The process must stop.
-    #[doc(hidden)]
     pub fn finish_snapshot(&mut self) -> io::Result<()> {
         if self.writing.is_some()
             && let Some(writer) = &self.writer
@@ -475,7 +471,6 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     ///
     /// # Errors
     /// An error of the file system. The process must stop.
-    #[doc(hidden)]
     pub fn apply_retention(&mut self) -> io::Result<()> {
         self.resender.lock().message_stores.flush()?;
         self.expire_before(&SnapshotPoint::of(&self.engine, self.source.tail(), 0))

@@ -18,14 +18,12 @@
 
 mod beginning;
 mod copying;
-#[doc(hidden)]
 pub mod end_check;
 mod errors;
 mod reader;
 mod recent;
 mod recovery;
 pub(crate) mod segments;
-#[doc(hidden)]
 pub mod synced;
 mod walk;
 mod writer;
@@ -34,8 +32,7 @@ pub use copying::CopyError;
 pub use errors::OpenError;
 pub use reader::{JournalReader, JournalReaders};
 pub use recovery::Recovered;
-use segments::PagePreparer;
-pub use segments::SegmentAllocator;
+pub use segments::{PagePreparer, SegmentAllocator};
 
 // The journal tools (cli/journal/reading/files.rs) use the same checks as a start.
 pub use recovery::{check_files, judge};
@@ -338,7 +335,6 @@ impl<D: Disk> Journal<D> {
     ///
     /// # Panics
     /// If the segment allocator runs already.
-    #[doc(hidden)]
     pub fn limit_zeros(&mut self, budget: WriteBudget) {
         self.segment_allocator.as_mut().expect("the allocator does not run yet").budget = budget;
     }
@@ -349,7 +345,6 @@ impl<D: Disk> Journal<D> {
     ///
     /// # Panics
     /// If the segment allocator runs already.
-    #[doc(hidden)]
     pub fn page_preparer(&mut self) -> Option<PagePreparer<D>> {
         if self.durability == Durability::Disk {
             return None;
@@ -373,7 +368,6 @@ impl<D: Disk> Journal<D> {
 
     /// Lets readers take the newest batches from memory. Has no effect unless the durability is
     /// `disk`: otherwise the kernel's cache has them.
-    #[doc(hidden)]
     pub fn keep_recent_bytes(&mut self, bytes: usize) {
         if self.durability == Durability::Disk {
             self.commit_point.recent.get_or_init(|| RecentBytes::new(bytes));
@@ -425,7 +419,6 @@ impl<D: Disk> Journal<D> {
     }
 
     /// For the thread that records how far the device has this log.
-    #[doc(hidden)]
     pub fn syncer(&self, data: &Path) -> LogSyncer<D> {
         LogSyncer {
             disk: self.disk.clone(),

@@ -137,7 +137,6 @@ impl LogCopy {
     }
 
     /// The other partitions of its venue, as far as the copy has been applied.
-    #[doc(hidden)]
     pub fn other_partitions(&self) -> Vec<u8> {
         let Some((own, count)) = engine::state::partitions::partition_of(self.shadow.engine())
         else {

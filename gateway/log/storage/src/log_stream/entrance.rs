@@ -42,7 +42,6 @@ impl Entrance {
         self.shared.status()
     }
 
-
     /// Passes the connection of a host to the replica.
     pub fn enter(&self, hello: Hello, connection: Connection) {
         let status = self.status();

@@ -20,26 +20,40 @@
 //! | `copy.rs` | `portcullis follow`: a data directory that `serve` can start from |
 //! | `replacement.rs` | replaces such a copy when it is too far behind |
 
+#[doc(hidden)]
 pub mod batches;
+#[doc(hidden)]
 pub mod consumers;
+#[doc(hidden)]
 pub mod copy;
-pub(crate) mod currency;
+#[doc(hidden)]
+pub mod currency;
+#[doc(hidden)]
 pub mod entrance;
 pub mod follower;
+#[doc(hidden)]
 pub mod lobby;
+#[doc(hidden)]
 pub mod messages;
+#[doc(hidden)]
 pub mod mirror;
+#[doc(hidden)]
 pub mod read_keys;
 #[doc(hidden)]
 pub mod replacement;
 #[doc(hidden)]
 pub mod reports;
+#[doc(hidden)]
 pub mod server;
+#[doc(hidden)]
 pub mod subscription;
 
 #[doc(inline)]
 pub use engine::Engine;
 pub use follower::{Follower, Update};
+#[doc(inline)]
 pub use messages::{Rejection, StartAt};
+#[doc(hidden)]
 pub use server::LogStreamServer;
+#[doc(inline)]
 pub use subscription::{Source, StreamError};

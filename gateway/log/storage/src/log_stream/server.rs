@@ -156,19 +156,17 @@ impl LogStreamServer {
     }
 
     /// Accepts the reports of consumers about their health.
-    #[doc(hidden)]
     pub fn serve_reports(&mut self, reports: Arc<Reports>) {
         self.shared.services.reports = Some(reports);
     }
 
     /// Passes the connections of other partitions to `take`.
-    #[doc(hidden)]
     pub fn serve_links(&mut self, take: impl Fn(&[u8], Connection) + Send + Sync + 'static) {
         self.shared.services.links = Some(Box::new(take));
     }
 
     /// The same for all peers: `respond` decides what a reader may do.
-    pub fn serve_admin_by_role(
+    pub fn serve_admin(
         &mut self,
         respond: impl Fn(PeerRole, &[u8]) -> Vec<u8> + Send + Sync + 'static,
     ) {
@@ -296,7 +294,7 @@ fn serve(peer: Proved, address: SocketAddr, shared: &Shared, stop: &AtomicBool) 
             to_peer.sender.flush()
         }
         Some(First::Status) => {
-            let status = stored.cluster.as_ref().map(Entrance::report);
+            let status = stored.cluster.as_ref().map(Entrance::status);
             to_peer.put_json(Kind::Status, &status)?;
             to_peer.sender.flush()
         }

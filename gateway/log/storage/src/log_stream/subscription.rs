@@ -160,18 +160,18 @@ impl std::error::Error for StreamError {}
 /// # Errors
 /// The host cannot be reached.
 pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
-        let began = Instant::now();
-        let timeouts = probe_timeouts();
-        let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
-        sender.put(&[&[Kind::Status as u8]])?;
-        sender.flush()?;
-        // A slow name lookup must not make the host look dead.
-        let rest = timeouts.total.saturating_sub(began.elapsed()).max(timeouts.tcp);
-        let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
-        match Message::parse(message) {
-            Some(Message::Status(status)) => Ok(status),
-            _ => Err(io::ErrorKind::TimedOut.into()),
-        }
+    let began = Instant::now();
+    let timeouts = probe_timeouts();
+    let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
+    sender.put(&[&[Kind::Status as u8]])?;
+    sender.flush()?;
+    // A slow name lookup must not make the host look dead.
+    let rest = timeouts.total.saturating_sub(began.elapsed()).max(timeouts.tcp);
+    let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
+    match Message::parse(message) {
+        Some(Message::Status(status)) => Ok(status),
+        _ => Err(io::ErrorKind::TimedOut.into()),
+    }
 }
 
 /// Whether the host is a venue by itself, or has led for a while without committing `seq`. A new

@@ -33,7 +33,6 @@ pub fn set_own_disk(shared: &Shared, disk: Option<DiskSpace>) {
     *lock(&shared.disk) = disk;
 }
 
-
 /// The disk of a member of `status`; `None`: it is unreachable, or reports none.
 pub fn disk_of(shared: &Shared, status: &Status, id: u64) -> Option<DiskSpace> {
     if id == status.id {
@@ -85,7 +84,8 @@ mod tests {
         }
         shared.set_status(status);
         for ((id, address), free) in (2..).zip(["b", "c"]).zip(free) {
-            shared.set_peer(address, Some(Status { id, disk: free.map(disk), ..Status::default() }));
+            shared
+                .set_peer(address, Some(Status { id, disk: free.map(disk), ..Status::default() }));
         }
         shared
     }
@@ -108,5 +108,4 @@ mod tests {
         shared.set_peer("b", None);
         assert_eq!(successor_with_room(&shared), None, "its report is outdated");
     }
-
 }

@@ -54,7 +54,6 @@ impl Hello {
     }
 }
 
-
 /// What a host does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]

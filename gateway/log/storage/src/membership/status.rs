@@ -314,3 +314,20 @@ impl Shared {
         all
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_host_before_the_last_release_is_refused_with_the_fix() {
+        let objection = |rules: &str| {
+            let hello = format!(r#"{{"id": 2, "name": "b", "address": "b:1"{rules}}}"#);
+            Status::default().objection_to(&serde_json::from_str(&hello).unwrap())
+        };
+        assert_eq!(objection(r#", "rules": 21"#), None);
+        for rules in ["", r#", "rules": 20"#] {
+            assert!(objection(rules).unwrap().contains("upgrade to 0.7.0 first"), "{rules}");
+        }
+    }
+}

@@ -7,6 +7,7 @@ pub(crate) mod connections;
 pub mod mio;
 pub mod proxied;
 pub mod reads;
+#[cfg(any(test, feature = "simulation"))]
 pub mod sim;
 pub mod timestamps;
 #[cfg(not(counted))]

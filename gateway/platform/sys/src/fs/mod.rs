@@ -8,4 +8,5 @@ pub mod mounts;
 pub mod reading;
 pub mod rotating;
 pub mod secret;
+#[cfg(any(test, feature = "simulation"))]
 pub mod sim_disk;

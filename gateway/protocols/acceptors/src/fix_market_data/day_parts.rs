@@ -32,7 +32,6 @@ impl DayPart {
         }
     }
 
-
     pub(super) fn join(self, other: Self) -> Self {
         let [_, high, low, _, Some(volume @ 1..)] = self.figures else {
             return if other.figures == Figures::default() { self } else { other };

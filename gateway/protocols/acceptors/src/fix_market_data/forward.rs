@@ -6,10 +6,7 @@
 use super::Packets;
 use super::day_parts::DayParts;
 use super::gaps::{Follower, Gaps};
-use super::remote::{
-    Connection, DAY_PARTS, INCREMENTAL, NOTHING, SILENCE_MAX, SNAPSHOT,
-    Wanted,
-};
+use super::remote::{Connection, DAY_PARTS, INCREMENTAL, NOTHING, SILENCE_MAX, SNAPSHOT, Wanted};
 use super::statistics::{Statistics, Update};
 use crate::reference::{MarketWatch, Reference};
 use marketdata::Line;
@@ -78,12 +75,7 @@ impl Forwarder {
         mut now: impl FnMut() -> u64,
     ) -> io::Result<()> {
         sender.give_up_after(with_slack(10 * SILENCE_MAX))?;
-        let mut out = Uplink {
-            sender,
-            position: None,
-            figures: None,
-            failure: Ok(()),
-        };
+        let mut out = Uplink { sender, position: None, figures: None, failure: Ok(()) };
         let mut wanted = Wanted::default();
         let mut sent_at = now();
         let mut done = 0;
@@ -166,7 +158,6 @@ impl Uplink {
         }
         self.figures = Some(current);
     }
-
 }
 
 impl Follower for Uplink {

@@ -4,9 +4,9 @@
 //! Next: `forward.rs`, the other end.
 
 use super::books::Books;
-use super::day_parts::{DayPart, DayParts, Figures};
+use super::day_parts::DayParts;
 use marketdata::Line;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};

@@ -28,8 +28,8 @@ use engine::rules::session::fix::sequence::{
 };
 use feed::replay::rate_limit::Bucket;
 use sbe_schemas::header::fill_text;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::{LogoutReason, Verdict};
+use sbe_schemas::units::NS_PER_S;
 
 /// Longest TestReqID (112), as in order entry.
 const TEST_REQ_ID_BYTES_MAX: usize = 64;

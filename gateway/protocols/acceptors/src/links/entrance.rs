@@ -59,11 +59,7 @@ impl LinkEntrance {
     ///
     /// # Errors
     /// The connection has ended, or the hot threads take none.
-    pub fn enter(
-        &self,
-        peer: u8,
-        (sender, receiver): Connection,
-    ) -> io::Result<LinkEnd> {
+    pub fn enter(&self, peer: u8, (sender, receiver): Connection) -> io::Result<LinkEnd> {
         let connection = Detached::of(sender, receiver)?;
         let (engine_end, gateway_end) = frame_pipe(self.engine.clone(), self.gateway.clone());
         let (alive, end) = sync_channel(0);

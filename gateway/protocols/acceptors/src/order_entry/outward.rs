@@ -17,11 +17,11 @@ use codecs::sbe::peer::Peer;
 use engine::Event;
 use net::{Close, ConnId};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Boolean, CommandHead, DisconnectReason, EventFlags, EventKind};
+use sbe_schemas::units::NS_PER_S;
 use storage::derived::message_store::MessageStoreId;
 use storage::derived::shadow_engine::{Piece, PieceRequest};
 

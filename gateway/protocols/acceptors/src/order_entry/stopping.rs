@@ -5,8 +5,8 @@ use crate::order_entry::Gateway;
 use codecs::command_slot::Slot;
 use net::Close;
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::journal as j;
+use sbe_schemas::units::NS_PER_S;
 
 /// Progress of a planned stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

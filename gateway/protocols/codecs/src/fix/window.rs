@@ -9,8 +9,8 @@ use crate::fix::SOH;
 use crate::fix::decimal::{self, ONE, POWERS_OF_TEN};
 use crate::fix::time::parse_timestamp;
 use crate::fix::vectors::{LANES, Ranges};
-use sbe_schemas::internal::{NS_PER_MINUTE, NS_PER_S};
 use sbe_schemas::types::Decimal8Null;
+use sbe_schemas::units::{NS_PER_MINUTE, NS_PER_S};
 use wide::u8x16;
 
 /// Follows the body twice, so that a comparison can tell where it ends. No reader accepts it.

@@ -33,7 +33,6 @@ fn message_in(bytes: &[u8]) -> Option<&[u8]> {
     packet.messages().next()
 }
 
-
 /// The EchoRequest in a packet. It belongs to a running request, so it is no [`Request`].
 pub(super) fn echo_request_in(bytes: &[u8]) -> Option<md::EchoRequest> {
     md::EchoRequest::decode_owned(message_in(bytes)?).ok().map(|(request, ..)| request)

@@ -1,6 +1,6 @@
 //! Rate limits per peer: a token bucket, and a bounded table of them by address.
 
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 

@@ -19,7 +19,7 @@ use admin::entity::Fields;
 use anyhow::{Context, ensure};
 use app::redaction::{TomlError, shown_place};
 use sbe_client::Wants;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use serde_json::Value;
 use std::net::SocketAddr;
 use std::path::Path;

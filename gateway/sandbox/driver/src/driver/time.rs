@@ -5,7 +5,7 @@ use crate::market::STEP_NS;
 use crate::options::ClockMode;
 use crate::values::later_time;
 use crate::venue::protocol::Clock;
-use sbe_schemas::internal::{NS_PER_MINUTE, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MINUTE, NS_PER_S};
 use std::time::Duration;
 use sys::threads::clock::monotonic_ns;
 

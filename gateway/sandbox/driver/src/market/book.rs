@@ -6,8 +6,8 @@ use crate::market::prices::{FairPrice, Random};
 use crate::market::trader::{Instrument, Order};
 use crate::values::Decimal;
 use anyhow::ensure;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::Side;
+use sbe_schemas::units::NS_PER_S;
 use serde::Serialize;
 use std::collections::BTreeMap;
 

@@ -4,7 +4,7 @@
 //! with periods from half a second to three months. It is therefore the same however the clock is
 //! advanced, has a past, and continues after a restart.
 
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::f64::consts::TAU;
 use std::ops::RangeInclusive;
 

@@ -17,7 +17,7 @@ use crate::wire::{Kind, Message, Protocol, sbe};
 use admin::command::Command;
 use admin::request::{Action, MassAction, Scope};
 use mio::net::TcpStream;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::net::Shutdown;
 use std::time::{Duration, Instant};
 use sys::threads::clock::utc_now_ns;

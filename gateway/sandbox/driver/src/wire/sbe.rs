@@ -7,11 +7,11 @@ use crate::wire::order_kind::SbeTerms;
 use crate::wire::{Kind, Message, OrderKind};
 use hmac::{Hmac, KeyInit, Mac};
 use sbe_schemas::header::{Message as Template, MessageHeader, text};
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     EstablishRejectReason, NegotiateRejectReason, OrdType, ReportHead, RequestHead, Side,
 };
+use sbe_schemas::units::NS_PER_S;
 use sha2::Sha256;
 use std::mem::offset_of;
 use std::time::Duration;

@@ -12,7 +12,7 @@ use super::row::{Content, Row};
 use super::symbols::Symbols;
 use crate::record::{Action, Detail, Omission, Price, Print, Shown, Side, Status};
 use anyhow::{bail, ensure};
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 
 const PREFIX_BYTES: usize = 2;
 /// Type, stock locate, tracking number and timestamp.

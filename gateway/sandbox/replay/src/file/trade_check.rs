@@ -6,7 +6,7 @@
 use super::ladder::{Ladder, SIDES};
 use crate::record::{Price, Print, Side, opposite, rank, row};
 use rustc_hash::FxHashMap;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 
 /// A trade long after the last level counts only once the levels continue.
 const BOOK_AGE_NS_MAX: u64 = 60 * NS_PER_S;

@@ -20,7 +20,7 @@ use parquet::file::reader::{FileReader, SerializedFileReader};
 use parquet::file::writer::{SerializedColumnWriter, SerializedFileWriter};
 use parquet::record::Field;
 use parquet::schema::parser::parse_message_type;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::sync::Arc;

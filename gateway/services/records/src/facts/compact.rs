@@ -10,7 +10,7 @@ use crate::facts::orders::Terms;
 use crate::facts::stored::{NO_PRICE, Report, StoredFill, StoredOrder, narrow};
 use crate::facts::tables::{Balance, Candle, NetPosition};
 use crate::facts::text::{AssetName, Text};
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 

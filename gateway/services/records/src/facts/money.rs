@@ -20,7 +20,7 @@ pub(crate) const OUTSIDE: i64 = -1;
 pub(crate) const IN_TRANSIT: i64 = -2;
 /// Lengths of candles in seconds.
 pub(crate) const CANDLE_SECONDS: [u64; 6] = [1, 60, 300, 3600, 14_400, 86_400];
-pub(crate) const ONE: i128 = sbe_schemas::internal::ONE as i128;
+pub(crate) const ONE: i128 = sbe_schemas::units::ONE as i128;
 
 /// Where something happened in the log.
 #[derive(Clone, Copy, Debug)]

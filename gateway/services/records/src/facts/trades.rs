@@ -10,9 +10,9 @@ use crate::facts::tables::{Bust, Candle, Fill, NetPosition};
 use crate::facts::text::AssetName;
 use crate::facts::{Changes, text_of};
 use engine::Engine;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{EventFlags, Side};
+use sbe_schemas::units::NS_PER_S;
 
 /// One side of a trade or of its bust.
 struct Moved<'a> {

@@ -6,7 +6,7 @@
 use crate::log::lock;
 use engine::Engine;
 use engine::log::{BATCH_ALIGN, Tail};
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_S};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;

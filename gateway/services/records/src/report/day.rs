@@ -9,7 +9,7 @@ use crate::stores::sql::dead_letters;
 use crate::stores::sql::schema::Gap;
 use anyhow::{Context, ensure};
 use jiff::civil::Date;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 
 pub(super) struct Day {
     pub(super) begins_ns: u64,

@@ -17,7 +17,7 @@ use crate::stores::sql::SqlStore;
 use crate::stores::transaction::{Transaction, layout_of, write};
 use crate::stores::{Connect, End, Failure, Progress, Store, overlap};
 use engine::state::partitions::partition_of;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 

@@ -9,8 +9,7 @@ use admin::secrets::SecretsKey;
 use anyhow::{Context, anyhow, bail, ensure};
 use app::keys::{key_at, public_key};
 use app::redaction::{TomlError, shown_place};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
+use base64ct::{Base64, Encoding};
 use ed25519_dalek::{Signature, VerifyingKey};
 use hmac::{Hmac, KeyInit, Mac};
 use sbe_schemas::header::fill_text;
@@ -175,7 +174,7 @@ impl Key {
                 checked.is_some_and(|(mac, digits)| mac.verify_slice(&digits).is_ok())
             }
             Secret::Ed25519(key) => {
-                let bytes = STANDARD.decode(signature).ok();
+                let bytes = Base64::decode_vec(signature).ok();
                 let signature = bytes.and_then(|bytes| Signature::from_slice(&bytes).ok());
                 signature.is_some_and(|signature| key.verify_strict(message, &signature).is_ok())
             }
@@ -213,14 +212,12 @@ impl Keys {
         Ok(Self { origin, ..Self::parse(&text).with_context(name)? })
     }
 
-
     fn parse(text: &str) -> anyhow::Result<Self> {
         let File { venue, key, partition: partitions } = toml::from_str(text)
             .map_err(|error| anyhow!("{}", TomlError::new(text, error.span(), error.message())))?;
         ensure!(!venue.hosts.is_empty(), "venue.hosts is empty: name the FIX address of each host");
         let password = text_at(&venue.password).context("venue.password")?;
-        let VenueTable { hosts, comp_id, session, data, password: password_place } =
-            venue;
+        let VenueTable { hosts, comp_id, session, data, password: password_place } = venue;
         for (at, PartitionTable { number, hosts }) in partitions.iter().enumerate() {
             let is_new = *number > 1 && partitions[..at].iter().all(|it| it.number != *number);
             ensure!(is_new, "partition[{at}]: number is below 2, or used twice");
@@ -340,7 +337,7 @@ fn public(key: &str) -> anyhow::Result<VerifyingKey> {
         "ed25519_key: neither 64 hexadecimal digits nor the location of a PEM file of a public key";
     let pem = text_at(key).context(problem)?;
     let lines = pem.lines().map(str::trim).filter(|line| !line.starts_with("-----"));
-    let der = STANDARD.decode(lines.collect::<String>()).context(problem)?;
+    let der = Base64::decode_vec(&lines.collect::<String>()).ok().context(problem)?;
     let bytes = der.get(DER_HEAD_BYTES..).and_then(|key| key.try_into().ok()).context(problem)?;
     VerifyingKey::from_bytes(bytes).context(problem)
 }

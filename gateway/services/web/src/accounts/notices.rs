@@ -56,7 +56,6 @@ impl Notice {
         Some((notice, Tag { id, expires: m.expires_ms.get().try_into().ok()? }))
     }
 
-
     pub(crate) fn parse(test_req_id: &[u8]) -> Option<(Self, Tag)> {
         let parts = Vec::from_iter(str::from_utf8(test_req_id).ok()?.split(':'));
         let (notice, id, expires) = match parts[..] {

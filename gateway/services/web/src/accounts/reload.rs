@@ -7,7 +7,7 @@ use crate::{App, Trading};
 use admin::secrets::SecretsKey;
 use problems::ProblemKind;
 use std::os::unix::fs::MetadataExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::signal::unix::Signal;
 use tokio::task::block_in_place;
@@ -35,36 +35,57 @@ impl FileVersion {
 /// Runs until the process ends. `secrets_key` is the place of that key.
 pub(crate) async fn watch(app: &App, secrets_key: Option<&str>, mut hangups: Signal) {
     let Some(trading) = &app.trading else { return };
-    let (path, mut loaded) = trading.keys.file().origin.clone();
-    let mut previous = loaded;
-    let mut is_checked = false;
+    let (path, loaded) = trading.keys.file().origin.clone();
+    let mut file = WatchedFile { path, loaded, at_last_poll: loaded, has_known_sessions: false };
     loop {
         let is_hangup = timeout(POLL_INTERVAL, hangups.recv()).await.is_ok();
         block_in_place(|| {
-            if let Some(place) = secrets_key
-                && is_hangup
-            {
+            if is_hangup && let Some(place) = secrets_key {
                 reload_secrets_key(app, &trading.keys, place);
             }
-            // A file that is still changing may be half written.
-            let version = FileVersion::of(&path);
-            if is_hangup || (version != loaded && version == previous) {
-                loaded = version;
-                is_checked = false;
-                reload_file(app, trading, &path);
-                if app.number == 1 {
-                    trading.keys.file().samples.report();
-                }
+            let has_changed = file.poll();
+            if is_hangup || has_changed {
+                file.reload(app, trading);
             }
-            previous = version;
             // The other partitions copy their keys and sessions from the first.
             if app.is_current() && app.number == 1 {
-                trading.keys.report_unreadable();
-                if !is_checked {
-                    is_checked = !report_unknown_sessions(app, &trading.keys.file());
-                }
+                file.report_unusable_keys(app, trading);
             }
         });
+    }
+}
+
+struct WatchedFile {
+    path: PathBuf,
+    loaded: Option<FileVersion>,
+    at_last_poll: Option<FileVersion>,
+    /// The venue has the session of each loaded key.
+    has_known_sessions: bool,
+}
+
+impl WatchedFile {
+    /// Whether there is a new version. One that is still changing may be half written.
+    fn poll(&mut self) -> bool {
+        let version = FileVersion::of(&self.path);
+        let is_settled = version == self.at_last_poll;
+        self.at_last_poll = version;
+        is_settled && version != self.loaded
+    }
+
+    fn reload(&mut self, app: &App, trading: &Trading) {
+        self.loaded = self.at_last_poll;
+        self.has_known_sessions = false;
+        reload_file(app, trading, &self.path);
+        if app.number == 1 {
+            trading.keys.file().samples.report();
+        }
+    }
+
+    fn report_unusable_keys(&mut self, app: &App, trading: &Trading) {
+        trading.keys.report_unreadable();
+        if !self.has_known_sessions {
+            self.has_known_sessions = !report_unknown_sessions(app, &trading.keys.file());
+        }
     }
 }
 

@@ -26,7 +26,7 @@ mod tokens;
 mod trades;
 mod venue;
 
-use crate::admission::{Lane, Payer};
+use crate::admission::Payer;
 use crate::monitoring::{Api, Handled, diagnosis};
 use crate::{App, dispatch, page};
 use axum::Router;
@@ -56,7 +56,6 @@ impl AdminApi {
     pub(crate) fn new(source: Source) -> Self {
         Self { tokens: Tokens::default(), relay: Relay::new(source) }
     }
-
 
     /// Applies the changes of admin keys. Called by the thread that follows the log.
     pub(crate) fn follow(&self, engine: &Engine) {
@@ -130,4 +129,3 @@ fn with_own_problems(app: &App, reply: Reply) -> Reply {
     status["current_problems"] = serde_json::json!(diagnosis::with_own(app, of_venue));
     response.into()
 }
-

@@ -311,10 +311,7 @@ impl Route {
     where
         T: DeserializeOwned + JsonSchema + 'static,
     {
-        Self::command(path, summary, Shape::of::<T>(), move |input| {
-            let command = command(input.json()?);
-            command.command_line().transpose().map_err(Reply::malformed).map(|_| command)
-        })
+        Self::command(path, summary, Shape::of::<T>(), move |input| input.json().map(command))
     }
 
     /// It can halt, cancel or revoke.

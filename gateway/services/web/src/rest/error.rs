@@ -5,9 +5,10 @@ use crate::history::Unavailable;
 use axum::http::StatusCode;
 use codecs::fix::outbound::texts;
 use engine::rules::partitions::funds::NOT_AT_HAND;
-use engine::rules::partitions::routing::{DELAYED, PARTITION_DOWN};
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{CxlRejReason, OrdRejReason};
+use sbe_schemas::types::{
+    BusinessRejectReason, BusinessRejectReasonCode, CxlRejReason, OrdRejReason,
+};
 use serde_json::{Value, json};
 
 /// A rejected request.
@@ -341,15 +342,14 @@ impl ApiError {
     /// The venue has rejected a request as a whole. Throttled: it exceeded the rate limit, or too
     /// many requests are queued in the engine.
     pub fn business_rejected(reject: &oe::BusinessReject) -> Self {
-        match reject.reason {
-            NOT_AT_HAND => return Self::transfer_uncovered(),
-            PARTITION_DOWN | DELAYED => {
-                return Self::new(
-                    -2010,
-                    "Part of the account is unavailable. The request was not executed.",
-                );
-            }
-            _ => {}
+        use BusinessRejectReason::{Delayed, PartitionDown};
+        let reason = BusinessRejectReasonCode(reject.reason);
+        if reason == NOT_AT_HAND {
+            return Self::transfer_uncovered();
+        }
+        if matches!(reason.known(), Some(PartitionDown | Delayed)) {
+            let message = "Part of the account is unavailable. The request was not executed.";
+            return Self::new(-2010, message);
         }
         let mut error = Self::rejected_with_text(texts::business_rejected(
             reject.reason,

@@ -6,7 +6,7 @@ use crate::App;
 use crate::json::responses;
 use admin::reference::Phase;
 use engine::state::market::outlook::Outlook;
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 
 responses! {
     struct Phases {

@@ -119,6 +119,12 @@ struct Connection {
     pending_bytes: Arc<Semaphore>,
 }
 
+struct Authenticated {
+    caller: Caller,
+    /// The request has no signature of its own.
+    needs_logon: bool,
+}
+
 struct Subscription {
     _stream: Arc<UserSubscription>,
     caller: Caller,
@@ -166,7 +172,7 @@ impl Protocol for Connection {
             parameters.text("returnRateLimits").map_or(self.shows_limits, |it| it != "false");
         responder.weight_max = shows_limits.then_some(self.app.weight_max);
         let Some(endpoint) = endpoints::named(&method) else {
-            let result = self.on_own(&method, parameters).map(|body| body.to_string());
+            let result = self.on_session_request(&method, parameters).map(|body| body.to_string());
             let subscribers = self.subscriptions.values().map(|subscription| &subscription.caller);
             let caller = self.logon.as_ref().map(|(caller, _)| caller);
             self.callers.send_replace(subscribers.chain(caller).cloned().collect());
@@ -238,9 +244,15 @@ impl Connection {
     }
 
     /// Requests about the connection itself.
-    fn on_own(&mut self, method: &str, mut parameters: Parameters) -> Result<Value, ApiError> {
+    fn on_session_request(
+        &mut self,
+        method: &str,
+        mut parameters: Parameters,
+    ) -> Result<Value, ApiError> {
         match method {
-            "session.logon" => self.logon = Some((self.who(parameters)?.0, Time::now())),
+            "session.logon" => {
+                self.logon = Some((self.authenticate(parameters)?.caller, Time::now()))
+            }
             "session.status" => {}
             "session.logout" => {
                 self.logon = None;
@@ -281,8 +293,7 @@ impl Connection {
         time.in_unit(self.client.unit)
     }
 
-    /// Also returns whether it relies on the logon.
-    fn who(&self, parameters: Parameters) -> Result<(Caller, bool), ApiError> {
+    fn authenticate(&self, parameters: Parameters) -> Result<Authenticated, ApiError> {
         let trading = self.app.lead().trading.as_ref().ok_or_else(ApiError::no_trading)?;
         let (credentials, mut parameters) = self.credentials(parameters);
         let caller = private::check(trading, &credentials, &mut parameters)?;
@@ -293,11 +304,11 @@ impl Connection {
         }
         caller.check(self.app.lead(), self.peer.address)?;
         self.client.connection.assign(&Payer::Key(caller.key.clone()));
-        Ok((caller, needs_logon))
+        Ok(Authenticated { caller, needs_logon })
     }
 
     fn subscribe(&mut self, parameters: Parameters) -> Result<i64, ApiError> {
-        let (caller, needs_logon) = self.who(parameters)?;
+        let Authenticated { caller, needs_logon } = self.authenticate(parameters)?;
         self.app.lead().exchange().history(&caller.session).ok_or_else(ApiError::no_session)?;
         if self.subscriptions.values().any(|known| known.caller.session == caller.session) {
             return Err(ApiError::subscribed());

@@ -85,6 +85,7 @@ fn check(script: &[&str], expected: &[&str]) -> Requests {
         Logged::Postponed { seq, .. } => format!("postponed {seq}"),
         Logged::Completed(seq, response) => format!("completed {seq} {:?}", ids(response)),
         Logged::Mark(mark) => mark.clone(),
+        Logged::Notice(..) => "notice".into(),
     });
     assert_eq!(logged.collect::<Vec<_>>(), expected);
     requests

@@ -2,7 +2,7 @@
 
 use crate::request::{RECV_WINDOW_MS, now_ms, signature};
 use crate::web::Web;
-use base64::Engine as _;
+use base64ct::{Base64, Encoding};
 use ed25519_dalek::{Signer, SigningKey};
 use serde_json::{Value, json};
 use std::io::{self, Read, Write};
@@ -107,7 +107,7 @@ pub(crate) fn create_ed25519_key(venue: &Venue, web: &Web, settings: &str) {
 }
 
 pub(crate) fn ed25519_signature(message: &str) -> String {
-    base64::prelude::BASE64_STANDARD.encode(private_key().sign(message.as_bytes()).to_bytes())
+    Base64::encode_string(&private_key().sign(message.as_bytes()).to_bytes())
 }
 
 /// These parameters with key, time and signature.

@@ -5,7 +5,7 @@
 //! File Format" (opsawg-pcap), RFC 791, RFC 768.
 
 use crate::cli::listen::recording::append::Append;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::io;
 use std::net::SocketAddrV4;
 use std::path::Path;

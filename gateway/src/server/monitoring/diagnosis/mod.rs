@@ -5,14 +5,14 @@ use super::shadow_lag::Lag;
 use super::voter_lag::VoterLag;
 use admin::current_problems::{TradingHealth, is_nearly_full};
 use problems::{Increase, Problem, ProblemKind as Kind};
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 use service::operator::cluster::{MemberView, members};
 use std::collections::BTreeMap;
 use std::time::Instant;
 use storage::log_stream::consumers::ConsumerStatus;
 use storage::log_stream::reports::StandbyStatus;
-use storage::membership::Shared;
 use storage::membership::DiskSpace;
+use storage::membership::Shared;
 
 /// Above the time that it takes to encode an ordinary snapshot.
 const SHADOW_LAG_NS_MAX: u64 = 5000 * NS_PER_MS;

@@ -4,7 +4,7 @@ use super::*;
 use engine::state::inspection::Capacity;
 use engine::state::partitions::LinkStatus;
 use engine::state::recovery::Causes;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use std::time::Duration;
 use storage::membership::status::Unfit;
 use storage::membership::{Member, Part, Status};

@@ -7,10 +7,10 @@
 use super::Host;
 use anyhow::{bail, ensure};
 use engine::log::FIX_FOR_OLD_PEER;
-use storage::membership::members::Hello;
 use std::collections::BTreeSet;
 use std::path::Path;
 use storage::identity::Identity;
+use storage::membership::members::Hello;
 use storage::membership::status::Fault;
 use storage::membership::{Member, Status};
 use storage::truncation::retired_members;

@@ -41,6 +41,15 @@ pub(super) struct Layout {
     plan: Option<Plan>,
 }
 
+/// The thread that sends the feed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Publisher {
+    /// That of the first gateway.
+    Inline,
+    /// `None`: it is not pinned.
+    OwnThread { core: Option<usize> },
+}
+
 impl Layout {
     /// Decides, and keeps all other threads off the cores of the pinned ones. Called before any
     /// thread starts.
@@ -142,13 +151,16 @@ impl Layout {
         self.plan.as_ref()?.cpus_of(Thread::Shadow).next()
     }
 
-    /// Whether the feed is sent on a thread of its own, and its core if it has one.
-    pub(super) fn publisher(&self, config: &Config) -> Option<Option<usize>> {
+    pub(super) fn publisher(&self, config: &Config) -> Publisher {
         let hot = usize::from(config.host.gateway_count())
             + usize::from(self.placement == Placement::Split);
         let core = self.plan.as_ref().map(|plan| plan.cpus_of(Thread::Publisher).next());
         let is_free = core.map_or(self.cores >= hot + CORES_BESIDE_HOT, |core| core.is_some());
-        config.feed.own_thread.unwrap_or(is_free).then_some(core.flatten())
+        if config.feed.own_thread.unwrap_or(is_free) {
+            Publisher::OwnThread { core: core.flatten() }
+        } else {
+            Publisher::Inline
+        }
     }
 
     /// Which batches share packets. In a cluster the log alone must decide that, for line B.
@@ -157,7 +169,7 @@ impl Layout {
             0 if config.cluster.is_some() => PacketRule::EachBatch,
             0 if config.host.durability != Durability::Disk => PacketRule::WhileBusy(HELD_NS_MAX),
             // A packet does not wait for the next commit, unless it would wait for the publisher.
-            0 if self.publisher(config).is_some() => PacketRule::WhileBusy(0),
+            0 if self.publisher(config) != Publisher::Inline => PacketRule::WhileBusy(0),
             0 => PacketRule::EachBatch,
             us => PacketRule::Windows(us * 1000),
         }
@@ -301,7 +313,7 @@ mod tests {
             let layout =
                 Layout { cores, placement: Placement::Split, is_exclusive: false, plan: None };
             let config = parsed(builder).unwrap();
-            (layout.publisher(&config).is_some(), layout.packet_rule(&config))
+            (layout.publisher(&config) != Publisher::Inline, layout.packet_rule(&config))
         };
         let fast = || Builder::demo().set("host.durability", "process");
         assert_eq!(on(5, fast()), (true, PacketRule::WhileBusy(HELD_NS_MAX)));

@@ -17,7 +17,6 @@ use engine::log::event::RELAYED;
 use engine::log::simulated::{Dice, Faults};
 use engine::log::{Tail, scan};
 use engine::partition::carrier::{LINK_TIMEOUT_NS, LinkError};
-use engine::partition::frame::VERSION;
 use engine::partition::outages::OutagePolicy;
 use engine::state::partitions::{LinkStatus, links};
 use engine::{Engine, Event, Limits};

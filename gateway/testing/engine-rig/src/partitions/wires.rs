@@ -40,10 +40,7 @@ impl<A: Administration> Venue<A> {
             {
                 self.wires[link] = Wire { is_open: [true; 2], ..Wire::default() };
                 for side in [0, 1] {
-                    self.hosts[link * side]
-                        .carrier(peer_of(link, side))
-                        .unwrap()
-                        .connect(self.now);
+                    self.hosts[link * side].carrier(peer_of(link, side)).unwrap().connect(self.now);
                 }
             }
         }

@@ -3,7 +3,7 @@
 
 use engine::log::simulated::Dice;
 use std::time::Duration;
-use storage::internal::currency::{AfterCheck, Detector, Probe, Response, Verdict};
+use storage::log_stream::currency::{AfterCheck, Detector, Probe, Response, Verdict};
 
 /// An idle host's interval between two reports.
 const REPORT_STEPS: u64 = 250;

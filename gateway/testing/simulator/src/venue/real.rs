@@ -12,7 +12,7 @@ use engine::log::simulated::Dice;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use storage::derived::shadow_engine::DerivedStores;
-use storage::internal::PagePreparer;
+use storage::journal::PagePreparer;
 use storage::journal::{Durability, Journal, JournalReader, SegmentAllocator, Settings};
 use storage::recovery;
 use sys::fs::sim_disk::{Fault, Lie, SimDisk, SimWrite};

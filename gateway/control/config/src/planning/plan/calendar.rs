@@ -159,10 +159,10 @@ mod tests {
     use engine::log::admin_request::encode;
     use engine::{Commands, Engine, Limits, Rules, Step};
     use sbe_schemas::header::Message;
-    use sbe_schemas::internal::NS_PER_HOUR;
     use sbe_schemas::journal as j;
     use sbe_schemas::types::CommandHead;
     use sbe_schemas::types::Phase::{Closed, Continuous, PreOpen};
+    use sbe_schemas::units::NS_PER_HOUR;
     use serde_json::{Value, json};
 
     fn run(engine: &mut Engine, hour: u64, slot: &[u8]) {

@@ -11,14 +11,13 @@ use admin::properties::Property;
 use admin::reference::{Asset, Fees, Instrument, LimitsTable, Status};
 use admin::stored_names::phase_name;
 use admin::{Key, Kind};
-use engine::Rules;
 use engine::state::admin::approvals::APPROVAL_HOURS_DEFAULT;
 use engine::state::partitions::foreign_home;
 use engine::state::recovery::IsolationRule;
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Boolean, Decimal8, EntityKind, EntityStatus, MassActionScope, Phase};
+use sbe_schemas::types::{Boolean, Decimal8, EntityKind, MassActionScope, Phase};
 use std::collections::BTreeSet;
 
 const ORDER_LOTS_MAX: i64 = 1 << 47;
@@ -77,15 +76,10 @@ impl Planner<'_> {
     /// The defaults of these keys are not those of an engine, so a new venue logs them too.
     fn plan_new_defaults(&mut self, edit: &Edit) -> Checked {
         let is_new = edit.before.is_none();
-        if edit.sets_field("outage_ms")
-            || edit.sets_field("reopen_ms")
-            || is_new
-        {
+        if edit.sets_field("outage_ms") || edit.sets_field("reopen_ms") || is_new {
             self.push(&self.settings.define_recovery())?;
         }
-        if edit.sets_field("auction_rebates")
-            || is_new
-        {
+        if edit.sets_field("auction_rebates") || is_new {
             self.push(&self.settings.define_auction_fees())?;
         }
         let is_new_partition = is_new && self.settings.is_further_partition();
@@ -195,9 +189,7 @@ impl Planner<'_> {
         }
         let has_terms = terms != j::InstrumentTerms { symbol: define.symbol, ..Message::ZERO };
         // Without terms, the command only removes earlier ones.
-        if edit.changes_any(Property::Term)
-            && (has_terms || known.is_some())
-        {
+        if edit.changes_any(Property::Term) && (has_terms || known.is_some()) {
             self.push(&terms)?;
         }
         let is_command = known.is_some() && self.origin != Origin::File;
@@ -266,9 +258,7 @@ impl Planner<'_> {
     fn first_phase(&self, table: &Instrument) -> Phase {
         let own = table.phase.known();
         // The engine's own choice also holds if the schedule acts before the step is applied.
-        let is_needed = |phase: &Phase| {
-            !self.scheduled.is_of_market(*phase)
-        };
+        let is_needed = |phase: &Phase| !self.scheduled.is_of_market(*phase);
         let scheduled = self.scheduled_phase(table).filter(is_needed);
         scheduled.filter(|_| own == Phase::Continuous).unwrap_or(own)
     }
@@ -391,35 +381,6 @@ impl Planner<'_> {
     pub(super) fn asset_code(&self, name: &str) -> Result<[u8; 8], ConfigError> {
         let code = self.validator.asset_code(name.as_bytes(), self.rules);
         code.map_err(|error| self.settings.rejection_error(&error))
-    }
-
-    /// A log of an earlier version can have instruments and sessions that its first file lacks.
-    pub(super) fn close_unlisted(&mut self) {
-        let closed = j::StatusSet { status: EntityStatus::Closed.into(), ..Message::ZERO };
-        for (number, known) in (1u32..).zip(self.engine.instruments()) {
-            if !self.instruments.is_empty()
-                && !self.instruments.contains_key(name_of(&known.symbol).as_str())
-            {
-                let mut set = j::StatusSet { kind: EntityKind::Instrument.into(), ..closed };
-                set.name[..known.symbol.len()].copy_from_slice(&known.symbol);
-                self.step.push(&set);
-                self.step.push(&j::PhaseSet {
-                    instrument: number.into(),
-                    phase: Phase::Closed.into(),
-                    ..Message::ZERO
-                });
-            }
-        }
-        for known in self.engine.sessions() {
-            if self.status(&Key::new(Kind::Session, name_of(&known.comp_id))).is_none() {
-                self.step.push(&j::StatusSet {
-                    kind: EntityKind::Session.into(),
-                    name: known.comp_id,
-                    ..closed
-                });
-            }
-        }
-        self.end_step();
     }
 }
 

@@ -6,7 +6,7 @@
 //!
 //! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
 //! `calendar.rs`, `deposits.rs`, `balances.rs`, `loosening.rs`, `partitions.rs`,
-//! `rebalancing.rs`, `session_account.rs` and `hazards.rs`.
+//! `rebalancing.rs`, `session_account.rs`, `hazards.rs` and `old_logs.rs`.
 
 mod ambiguous_lines;
 mod balances;
@@ -17,6 +17,7 @@ mod implied;
 mod loosening;
 mod market;
 mod members;
+mod old_logs;
 mod partitions;
 mod rebalancing;
 mod session_account;
@@ -27,7 +28,6 @@ pub use loosening::loosened;
 use super::draft::{Draft, Edit, Origin};
 use super::export::omit_unwritten;
 use super::former_names::FileSymbols;
-use super::funding::EARLIER_ACCOUNTS;
 use super::import::Place;
 use super::memory::Growth;
 use super::phases::Scheduled;
@@ -37,7 +37,7 @@ use super::store::{
 };
 use crate::{Config, ConfigError, Instrument, StatedKeys, TableIndex};
 use admin::audit::Note;
-use admin::entity::{FIRST_ORDERS_MAX, status_of};
+use admin::entity::status_of;
 use admin::import::parts::PartResult;
 use admin::reference::Status;
 use admin::response::Change;
@@ -47,7 +47,6 @@ use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
 use engine::rules::admin::gate::Gate;
 use engine::rules::admin::validation::Validator;
-use engine::state::partitions::incarnation::oldest_rules_of_copies;
 use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -197,11 +196,7 @@ fn digest_step(digest: &str, file_symbols: &FileSymbols, store: &Store) -> log::
 }
 
 /// Adds the edits that a draft implies, and takes out what must wait. Returns what waits for a key.
-fn complete(
-    draft: &mut Draft,
-    store: &Store,
-    engine: &Engine,
-) -> Vec<loosening::Loosening> {
+fn complete(draft: &mut Draft, store: &Store, engine: &Engine) -> Vec<loosening::Loosening> {
     if draft.file_digest.is_some() {
         draft.problems.append(&mut draft.file_symbols.problems);
     }
@@ -259,24 +254,6 @@ struct Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
-    fn note_first_orders_max(&mut self) {
-        if self.engine.admin().catalog.get(FIRST_ORDERS_MAX.as_bytes()).is_none() {
-            // The orders of an earlier version's log keep their ids.
-            let first = match self.engine.sessions() {
-                [] => self.settings.limits.orders_max as usize,
-                _ => self.engine.limits().orders_max,
-            };
-            self.step.put(FIRST_ORDERS_MAX.as_bytes(), first.to_string().as_bytes());
-        }
-    }
-
-    fn note_earlier_accounts(&mut self) {
-        if self.engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes()).is_none() {
-            let count = self.engine.risk().accounts().count();
-            self.step.put(EARLIER_ACCOUNTS.as_bytes(), count.to_string().as_bytes());
-        }
-    }
-
     /// New instruments get their numbers in the order of `edits`.
     fn build_index(&mut self, edits: &'a [Edit]) {
         let known = &self.store.names.instruments;

@@ -13,7 +13,6 @@ use engine::rules::partitions::handovers::unfit_positions;
 use engine::rules::partitions::rerouting::is_session_busy;
 use engine::state::indices::SessionIndex;
 use engine::state::partitions::handovers::holds;
-use engine::state::partitions::incarnation::{oldest_rules_of_copies, rules_of_peer};
 use engine::state::partitions::{foreign_home, links, partition_of};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -80,7 +79,6 @@ impl Planner<'_> {
             Ok(())
         }
     }
-
 
     fn is_forced(&self) -> bool {
         self.origin == Origin::Copy && !self.is_trial

@@ -16,7 +16,6 @@ const PROBES_MAX: usize = 4096;
 
 impl<D: Disk> MessageStores<D> {
     /// The message stores whose last message at this state cannot be read, with its number.
-    #[doc(hidden)]
     pub fn lacking(&self, engine: &Engine) -> Vec<(MessageStoreId, u64)> {
         let stored = (1..)
             .zip(engine.sessions())
@@ -84,7 +83,6 @@ impl<D: Disk> MessageStores<D> {
     ///
     /// # Errors
     /// An error of the kernel.
-    #[doc(hidden)]
     pub fn damaged_ranges(
         &mut self,
         id: MessageStoreId,

@@ -14,7 +14,6 @@ impl<D: Disk> MessageStores<D> {
     ///
     /// # Errors
     /// An error of the kernel.
-    #[doc(hidden)]
     pub fn list_session(&mut self, session: u32) -> io::Result<()> {
         self.index.insert(session, self.read_directory(session)?);
         Ok(())
@@ -24,7 +23,6 @@ impl<D: Disk> MessageStores<D> {
     ///
     /// # Errors
     /// An error of the kernel.
-    #[doc(hidden)]
     pub fn list_session_once(&mut self, session: u32) -> io::Result<()> {
         if self.index.contains_key(&session) { Ok(()) } else { self.list_session(session) }
     }

@@ -9,7 +9,7 @@
 
 mod damage;
 mod details;
-pub(crate) mod directories;
+pub mod directories;
 mod index;
 mod messages;
 mod packed;

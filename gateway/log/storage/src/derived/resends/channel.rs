@@ -96,7 +96,6 @@ impl MessageStoreClient {
 
     /// Passes on a report that its client is likely to request soon. If the ring is full, that
     /// request waits for the shadow engine.
-    #[doc(hidden)]
     #[cold]
     pub fn offer_missed(&mut self, report: &Event, details: Option<&Event>) {
         if report.head.flags.has(UNSTORED) || self.missed.slots() < 2 {

@@ -6,13 +6,12 @@
 use super::Resender;
 use super::channel::{Piece, PieceRequest};
 use crate::derived::message_store::MessageStoreId;
-use engine::rules::session::carry::REPORTS_DROPPED;
 use engine::{Engine, Event};
 use problems::ProblemKind;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal::SequenceSkipped;
 use sbe_schemas::order_entry::BusinessReject;
-use sbe_schemas::types::EventFlags;
+use sbe_schemas::types::{BusinessRejectReason, EventFlags};
 use std::io;
 use std::ops::RangeInclusive;
 use sys::Disk;
@@ -55,7 +54,7 @@ impl<D: Disk> Resender<D> {
         } else {
             let notice = BusinessReject {
                 ref_msg_type: *b"8\0\0\0\0\0\0\0",
-                reason: REPORTS_DROPPED,
+                reason: BusinessRejectReason::ReportsDropped.code(),
                 ..Message::ZERO
             };
             piece.messages[0] = self.stand_in(id, from, EventFlags::EMPTY, &notice);

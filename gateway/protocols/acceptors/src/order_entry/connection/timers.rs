@@ -4,8 +4,8 @@
 
 use super::{Connection, State, Tick, WireProtocol};
 use crate::limits::silence_ns;
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::types::DueWhat;
+use sbe_schemas::units::NS_PER_S;
 
 /// A `Due` without effect is reported again after this time.
 const DUE_AGAIN_NS: u64 = NS_PER_S;

@@ -1,6 +1,6 @@
 //! Decides whether requests have a lasting queue. One pause or one burst is none.
 
-use sbe_schemas::internal::{NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_MS, NS_PER_S};
 
 /// A wait from this length on is long.
 const LONG_WAIT_NS: u64 = 50 * NS_PER_MS;

@@ -6,7 +6,7 @@ use super::read_queue::{Progress, ReadQueue, Scope, Stop, Visit};
 use super::turn_budget::{Load, TurnBudget};
 use net::ConnId;
 use net::stream::reads::{ClockReading, Read, ReadStart};
-use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::units::NS_PER_MS;
 
 struct Rig {
     arrivals: Arrivals,

@@ -11,9 +11,9 @@ use crate::fix::tables::tag;
 use crate::fix::time::parse_date;
 use FieldFault::{Conflict, TooMany, Unknown, UnsupportedValue};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_MS};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AccountPart, FieldFault, RequestKind};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_MS};
 
 pub(super) fn positions(m: &Request<'_>, slot: &mut Slot) -> Result<(), Violation> {
     use AccountPart::{Positions, PositionsSubscribe, PositionsUnsubscribe};

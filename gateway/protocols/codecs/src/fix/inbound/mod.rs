@@ -47,7 +47,8 @@ use sbe_schemas::header::Message;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    Boolean, BooleanCode, CommandFlags, CommandHead, FixVersion, RefTag, Route, Verdict,
+    Boolean, BooleanCode, BusinessRejectReason, CommandFlags, CommandHead, FixVersion, RefTag,
+    Route, Verdict,
 };
 
 /// Cancel on disconnect, set at logon: `Y`, `L` (not after a Logout of the client) or `N`. A tag of
@@ -85,10 +86,6 @@ const OWN_TAGS: [u16; 15] = [
 const COMP_ID_PROBLEM: u8 = 9;
 /// SessionRejectReason (373): SendingTime accuracy problem.
 const SENDING_TIME_ACCURACY: u8 = 10;
-/// BusinessRejectReason (380): unsupported message type.
-const UNSUPPORTED_MESSAGE: u8 = 3;
-/// BusinessRejectReason (380): application not available.
-const APPLICATION_NOT_AVAILABLE: u8 = 4;
 /// Origin of a third party's message: CompID, SubID, LocationID.
 const ON_BEHALF_OF: [u16; 3] =
     [tag::ON_BEHALF_OF_COMP_ID, tag::ON_BEHALF_OF_SUB_ID, tag::ON_BEHALF_OF_LOCATION_ID];
@@ -389,7 +386,7 @@ fn check_rate(msg_type: &[u8], expected: &Expected<'_>) -> Result<(), Violation>
                 | msg_type::ORDER_CANCEL_REPLACE_REQUEST
         )
     {
-        return Err(business(Verdict::BusinessReject, APPLICATION_NOT_AVAILABLE));
+        return Err(business(Verdict::BusinessReject, BusinessRejectReason::NotAvailable.code()));
     }
     Ok(())
 }
@@ -479,7 +476,8 @@ struct Request<'a> {
 impl Request<'_> {
     #[inline]
     fn translate(&self, slot: &mut Slot) -> Result<(), Violation> {
-        let unsupported = Err(business(Verdict::BusinessReject, UNSUPPORTED_MESSAGE));
+        let unsupported =
+            Err(business(Verdict::BusinessReject, BusinessRejectReason::UnsupportedMessage.code()));
         match self.kind {
             msg_type::NEW_ORDER_SINGLE => orders::new_order(self, slot),
             msg_type::ORDER_CANCEL_REQUEST => orders::cancel_order(self, slot),
@@ -503,7 +501,6 @@ impl Request<'_> {
             _ => unsupported,
         }
     }
-
 }
 
 /// Logon (A), without its secrets.

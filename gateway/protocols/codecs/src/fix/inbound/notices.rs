@@ -13,12 +13,8 @@ pub const NOTICE_TAGS: [u16; 5] = [5031, 5032, 5033, 5034, 5035];
 pub const MOVE_TAGS: [u16; 5] = [5036, 5037, 5038, 5039, 5040];
 
 /// Only a session that acts for others can have verified a signature. Readers of the log rely on it.
-pub(super) fn is_notice(
-    fields: &Fields<'_>,
-    expected: &Expected<'_>,
-) -> bool {
-    expected.acts_for_others
-        && fields.get(NOTICE_TAGS[0]).is_some()
+pub(super) fn is_notice(fields: &Fields<'_>, expected: &Expected<'_>) -> bool {
+    expected.acts_for_others && fields.get(NOTICE_TAGS[0]).is_some()
 }
 
 pub(super) fn notice(fields: &Fields<'_>, head: CommandHead) -> Result<j::WebNotice, Violation> {
@@ -35,8 +31,7 @@ pub(super) fn notice(fields: &Fields<'_>, head: CommandHead) -> Result<j::WebNot
 }
 
 pub(super) fn is_move(fields: &Fields<'_>, expected: &Expected<'_>) -> bool {
-    expected.acts_for_others
-        && fields.get(MOVE_TAGS[0]).is_some()
+    expected.acts_for_others && fields.get(MOVE_TAGS[0]).is_some()
 }
 
 pub(super) fn funds_move(

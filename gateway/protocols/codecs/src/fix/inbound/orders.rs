@@ -9,6 +9,7 @@ use super::{Request, TAG_CONTINGENCY_TYPE, Violation, annotations};
 use crate::command_slot::Slot;
 use crate::fix::dictionary::treatment::HARMLESS_IN_CANCEL;
 use crate::fix::fields::Fields;
+use crate::fix::outbound::texts::CONDITIONALLY_REQUIRED;
 use crate::fix::tables::{msg_type, tag};
 use engine::log::command::TAG_CANCEL_RESTRICTIONS;
 use sbe_schemas::header::{Message, fill_text};
@@ -16,9 +17,6 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     Boolean, Conditions, Decimal8, Decimal8Null, FieldFault, Objection, Verdict,
 };
-
-/// BusinessRejectReason (380): conditionally required field missing.
-const CONDITIONALLY_REQUIRED: u8 = 5;
 
 pub(super) fn new_order(request: &Request<'_>, slot: &mut Slot) -> Result<(), Violation> {
     let reader = &mut Reader::new(request.fields);
@@ -173,4 +171,3 @@ fn extend(
     }
     Ok(())
 }
-

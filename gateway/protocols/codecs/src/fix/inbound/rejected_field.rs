@@ -8,7 +8,6 @@ use crate::fix::fields::{Fields, Scanner};
 use crate::fix::frame::{self, Frame};
 use crate::fix::validate::check;
 use crate::fix::versions::version_of;
-use engine::log::Rules;
 use engine::log::command::extensions;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;

@@ -1,16 +1,10 @@
 //! Every Text (58) that clients can get. docs/fix/reasons.md lists all of them, and a test below
 //! compares both: clients look up on that page what they have received.
 
-use engine::rules::partitions::epochs::VENUE_RESTORED;
 use engine::rules::partitions::funds::NOT_AT_HAND;
-use engine::rules::partitions::routing::{
-    CANCELLED_WHILE_WAITING, DELAYED, LINK_CONGESTED, NOT_IN_PARTITION, OTHER_PARTITION,
-    PARTITION_DOWN, PARTLY_EXECUTED, RESEND_UNCHECKED, SEVERAL_PARTITIONS,
-};
-use engine::rules::session::carry::REPORTS_DROPPED;
 use sbe_schemas::types::{
-    AccountResult, CancelCause, CxlRejReason, FieldFault, LogoutReason, MassRejReason,
-    OrdRejReason, RestateCause,
+    AccountResult, BusinessRejectReason, BusinessRejectReasonCode, CancelCause, CxlRejReason,
+    FieldFault, LogoutReason, MassRejReason, OrdRejReason, RestateCause,
 };
 
 /// Text (58) of a Logout.
@@ -65,7 +59,11 @@ pub fn reject_text(reason: u8) -> &'static [u8] {
 }
 
 /// BusinessRejectReason (380) "other", for a NewOrderList with too many orders.
-pub(crate) const LIST_TOO_LONG: u8 = 0;
+pub(crate) const LIST_TOO_LONG: u8 = BusinessRejectReason::Other.code();
+/// BusinessRejectReason (380): unknown security.
+const UNKNOWN_SECURITY: u8 = 2;
+/// BusinessRejectReason (380): conditionally required field missing.
+pub(crate) const CONDITIONALLY_REQUIRED: u8 = 5;
 
 /// What follows the name of a field that rejects its request.
 pub(crate) fn field_fault(fault: FieldFault) -> &'static [u8] {
@@ -92,44 +90,67 @@ pub(super) fn other_port(reason: u8, msg_type: &[u8]) -> Option<&'static [u8]> {
 
 /// Text (58) of a BusinessMessageReject, by BusinessRejectReason (380).
 pub fn business_rejected(reason: u8, throttled: bool) -> &'static [u8] {
-    match reason {
-        _ if throttled => b"too many messages; slow down",
-        LIST_TOO_LONG => b"more than 12 orders: split the list with LastFragment (893)",
-        3 => b"Unsupported Message Type",
-        4 => b"new orders are suspended (low disk space); cancels are accepted",
-        5 => b"Conditionally Required Field Missing",
-        6 => b"Not authorized",
-        OTHER_PARTITION => b"the instrument trades in another partition",
-        LINK_CONGESTED => b"new orders are suspended (partition 1 takes no reports)",
-        PARTITION_DOWN => b"a partition that the request needs is down",
-        NOT_IN_PARTITION => b"a partition does not have this session or instrument yet",
-        SEVERAL_PARTITIONS => {
+    use BusinessRejectReason as Reason;
+    if throttled {
+        return b"too many messages; slow down";
+    }
+    if reason == CONDITIONALLY_REQUIRED {
+        return b"Conditionally Required Field Missing";
+    }
+    match BusinessRejectReasonCode(reason).known() {
+        Some(Reason::Other) => b"more than 12 orders: split the list with LastFragment (893)",
+        Some(Reason::UnsupportedMessage) => b"Unsupported Message Type",
+        Some(Reason::NotAvailable) => {
+            b"new orders are suspended (low disk space); cancels are accepted"
+        }
+        Some(Reason::NotAuthorized) => b"Not authorized",
+        Some(Reason::OtherPartition) => b"the instrument trades in another partition",
+        Some(Reason::LinkCongested) => b"new orders are suspended (partition 1 takes no reports)",
+        Some(Reason::PartitionDown) => b"a partition that the request needs is down",
+        Some(Reason::NotInPartition) => b"a partition does not have this session or instrument yet",
+        Some(Reason::SeveralPartitions) => {
             b"the instruments are in several partitions: send one request for each"
         }
-        DELAYED => b"not executed: the request has waited for a partition that was down",
-        RESEND_UNCHECKED => {
+        Some(Reason::Delayed) => {
+            b"not executed: the request has waited for a partition that was down"
+        }
+        Some(Reason::ResendUnchecked) => {
             b"the resend could not be checked, and its original may have been executed"
         }
-        CANCELLED_WHILE_WAITING => CANCELLED_IN_WAIT,
-        VENUE_RESTORED => b"the venue was restored: request trades and mass status",
-        REPORTS_DROPPED => b"older reports were dropped: request trades and mass status",
-        PARTLY_EXECUTED => b"executed, but perhaps not in all partitions: send it again",
-        _ => b"",
+        Some(Reason::CancelledWhileWaiting) => CANCELLED_IN_WAIT,
+        Some(Reason::VenueRestored) => b"the venue was restored: request trades and mass status",
+        Some(Reason::ReportsDropped) => {
+            b"older reports were dropped: request trades and mass status"
+        }
+        Some(Reason::PartlyExecuted) => {
+            b"executed, but perhaps not in all partitions: send it again"
+        }
+        Some(Reason::SequenceUsed) | None => b"",
     }
 }
 
 /// BusinessRejectReason (380) of a reject. FIX has no values for the venue's own reasons.
 pub(super) fn business_reject_reason(reason: u8) -> u8 {
-    match reason {
-        OTHER_PARTITION => 2,
-        LINK_CONGESTED | PARTITION_DOWN | NOT_IN_PARTITION | DELAYED | PARTLY_EXECUTED
-        | RESEND_UNCHECKED => 4,
-        SEVERAL_PARTITIONS
-        | REPORTS_DROPPED
-        | VENUE_RESTORED
-        | CANCELLED_WHILE_WAITING
-        | NOT_AT_HAND => 0,
-        standard => standard,
+    use BusinessRejectReason as Reason;
+    let reason = BusinessRejectReasonCode(reason);
+    match reason.known() {
+        Some(Reason::OtherPartition) => UNKNOWN_SECURITY,
+        Some(
+            Reason::LinkCongested
+            | Reason::PartitionDown
+            | Reason::NotInPartition
+            | Reason::Delayed
+            | Reason::PartlyExecuted
+            | Reason::ResendUnchecked,
+        ) => Reason::NotAvailable.code(),
+        Some(
+            Reason::SeveralPartitions
+            | Reason::ReportsDropped
+            | Reason::VenueRestored
+            | Reason::CancelledWhileWaiting,
+        ) => Reason::Other.code(),
+        None if reason == NOT_AT_HAND => Reason::Other.code(),
+        _ => reason.0,
     }
 }
 

@@ -11,7 +11,7 @@
 use sbe_schemas::{Amount, AmountError};
 
 /// One, in units of 10⁻⁸.
-pub const ONE: i64 = sbe_schemas::internal::ONE;
+pub const ONE: i64 = sbe_schemas::units::ONE;
 /// Number of decimals.
 const DECIMALS: usize = 8;
 const EIGHT_DIGITS: u64 = ONE.unsigned_abs();

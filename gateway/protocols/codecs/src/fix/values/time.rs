@@ -6,7 +6,7 @@
 //! after all of second 59 and before the next day, which the start of the next second would not be.
 
 use super::decimal::three_digits;
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_S};
 
 /// Nanoseconds per unit of the last decimal, by number of decimals.
 const SCALES: [u64; 10] =

@@ -46,7 +46,11 @@ impl<'m> Check<'m> {
         Violation::Request { number: self.number, name: *self.name, verdict, reason, field }
     }
 
-    pub(super) fn business_reject(&mut self, reason: BusinessRejectReason, field: u16) -> Violation {
+    pub(super) fn business_reject(
+        &mut self,
+        reason: BusinessRejectReason,
+        field: u16,
+    ) -> Violation {
         self.bad(Verdict::BusinessReject, reason as u8, field)
     }
 
@@ -62,7 +66,12 @@ impl<'m> Check<'m> {
     }
 
     /// The order of the request, by OrderID or by ClOrdID.
-    pub(super) fn target(&mut self, name: &[u8; 36], field: u16, order_id: u64) -> Result<(), Violation> {
+    pub(super) fn target(
+        &mut self,
+        name: &[u8; 36],
+        field: u16,
+        order_id: u64,
+    ) -> Result<(), Violation> {
         self.require(is_text(name, usize::from(order_id == 0)), field)
     }
 }

@@ -251,11 +251,3 @@ fn unknown(message: &[u8], mut head: CommandHead, expected: &Expected) -> Violat
         Err(bad) => bad,
     }
 }
-
-
-
-
-
-
-
-

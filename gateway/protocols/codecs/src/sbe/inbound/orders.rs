@@ -3,12 +3,12 @@
 use super::check::{Check, Effect, block, is_text, symbol};
 use super::{Request, Violation};
 use crate::command_slot::Slot;
-use sbe_schemas::internal::request_fields as fields;
-use sbe_schemas::journal as j;
-use sbe_schemas::order_entry as oe;
 use engine::LIST_ORDERS_MAX;
 use engine::state::orders::quotes::QUOTES_MAX;
 use sbe_schemas::header::{self, Message};
+use sbe_schemas::internal::request_fields as fields;
+use sbe_schemas::journal as j;
+use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CommandHead, Decimal8Null, OrdType};
 
 /// OrderCapacity (528): agency, proprietary, individual, principal, riskless principal, agent for
@@ -23,9 +23,8 @@ const ORDERS_AT: usize = size_of::<header::MessageHeader>() + size_of::<oe::NewO
 pub(super) fn new_order(request: Request<'_>, slot: &mut Slot) -> Result<(), Violation> {
     use fields::new_order as field;
     let Request { message, mut head, expected, directory } = request;
-            let m = block::<oe::NewOrder>(message)?;
-            let mut check =
-                Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsRisk)?;
+    let m = block::<oe::NewOrder>(message)?;
+    let mut check = Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsRisk)?;
     check.name(&m.cl_ord_id, field::CL_ORD_ID)?;
     check.require(is_text(&m.account, 0), field::ACCOUNT)?;
     check.require(m.side.known().is_some(), field::SIDE)?;
@@ -61,9 +60,9 @@ pub(super) fn new_order(request: Request<'_>, slot: &mut Slot) -> Result<(), Vio
 pub(super) fn new_order_short(request: Request<'_>, slot: &mut Slot) -> Result<(), Violation> {
     use fields::new_order_short as field;
     let Request { message, mut head, expected, directory } = request;
-            let m = block::<oe::NewOrderShort>(message)?;
-            let name = decimal_name(m.cl_ord_id.get());
-            let mut check = Check::begin(&mut head, m.head, &name, expected, Effect::AddsRisk)?;
+    let m = block::<oe::NewOrderShort>(message)?;
+    let name = decimal_name(m.cl_ord_id.get());
+    let mut check = Check::begin(&mut head, m.head, &name, expected, Effect::AddsRisk)?;
     check.require(m.side.known().is_some(), field::SIDE)?;
     check.require(m.time_in_force.known().is_some(), field::TIME_IN_FORCE)?;
     let (instrument, symbol) = symbol(directory, m.instrument.get());
@@ -110,11 +109,11 @@ fn decimal_name(number: u64) -> [u8; 36] {
 #[inline]
 pub(super) fn cancel_replace(request: Request<'_>, slot: &mut Slot) -> Result<(), Violation> {
     let Request { message, mut head, expected, .. } = request;
-            let m = block::<oe::CancelReplace>(message)?;
-            match Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsRisk) {
-                Ok(mut check) => replace_order(&m, head, &mut check, slot)?,
-                Err(refusal) => refused_replace(&m, head, refusal, slot)?,
-            }
+    let m = block::<oe::CancelReplace>(message)?;
+    match Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsRisk) {
+        Ok(mut check) => replace_order(&m, head, &mut check, slot)?,
+        Err(refusal) => refused_replace(&m, head, refusal, slot)?,
+    }
     Ok(())
 }
 
@@ -165,22 +164,21 @@ fn replace_order(
 
 #[inline]
 pub(super) fn cancel(request: Request<'_>, slot: &mut Slot) -> Result<(), Violation> {
-            use fields::cancel as field;
+    use fields::cancel as field;
     let Request { message, mut head, expected, .. } = request;
-            let m = block::<oe::Cancel>(message)?;
-            let mut check =
-                Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsNoRisk)?;
-            check.name(&m.cl_ord_id, field::CL_ORD_ID)?;
-            check.target(&m.orig_cl_ord_id, field::ORIG_CL_ORD_ID, m.order_id.get())?;
-            check.require(m.side.known().is_some(), field::SIDE)?;
-            slot.set(&j::CancelOrder {
-                head,
-                cl_ord_id: m.cl_ord_id,
-                orig_cl_ord_id: m.orig_cl_ord_id,
-                order_id: m.order_id,
-                instrument: m.instrument,
-                side: m.side,
-            });
+    let m = block::<oe::Cancel>(message)?;
+    let mut check = Check::begin(&mut head, m.head, &m.cl_ord_id, expected, Effect::AddsNoRisk)?;
+    check.name(&m.cl_ord_id, field::CL_ORD_ID)?;
+    check.target(&m.orig_cl_ord_id, field::ORIG_CL_ORD_ID, m.order_id.get())?;
+    check.require(m.side.known().is_some(), field::SIDE)?;
+    slot.set(&j::CancelOrder {
+        head,
+        cl_ord_id: m.cl_ord_id,
+        orig_cl_ord_id: m.orig_cl_ord_id,
+        order_id: m.order_id,
+        instrument: m.instrument,
+        side: m.side,
+    });
     Ok(())
 }
 
@@ -221,9 +219,9 @@ pub(super) fn mass_quote(request: Request<'_>, slot: &mut Slot) -> Result<(), Vi
 
 pub(super) fn quote_cancel(request: Request<'_>, slot: &mut Slot) -> Result<(), Violation> {
     let Request { message, mut head, expected, .. } = request;
-            let m = block::<oe::QuoteCancel>(message)?;
-            Check::begin(&mut head, m.head, &[0; 36], expected, Effect::AddsNoRisk)?;
-            slot.set(&j::QuoteCancel { head, quote_id: m.quote_id, instrument: m.instrument });
+    let m = block::<oe::QuoteCancel>(message)?;
+    Check::begin(&mut head, m.head, &[0; 36], expected, Effect::AddsNoRisk)?;
+    slot.set(&j::QuoteCancel { head, quote_id: m.quote_id, instrument: m.instrument });
     Ok(())
 }
 
@@ -295,5 +293,4 @@ mod tests {
             assert_eq!(text(&decimal_name(number)), number.to_string().as_bytes());
         }
     }
-
 }

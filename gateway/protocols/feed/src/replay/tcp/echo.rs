@@ -7,8 +7,8 @@ use crate::replay::control::{Framed, echo_request_in, next_framed};
 use crate::replay::recent_packets::Window;
 use crate::replay::source::Supply;
 use crate::replay::tcp::{PIECE_ROOM, Peer, State, TcpReplay};
-use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::market_data as md;
+use sbe_schemas::units::NS_PER_S;
 use sys::Disk;
 
 /// How late a heartbeat may be before the publisher counts as stopped.

@@ -5,7 +5,7 @@ use crate::certify::runner::Order;
 use crate::controls::Direction;
 use crate::proxy::transcript::Transcript;
 use crate::wire::{Kind, Message};
-use sbe_schemas::internal::ONE;
+use sbe_schemas::units::ONE;
 use std::collections::BTreeMap;
 
 /// What a client can be asked about.

@@ -18,7 +18,7 @@ use crate::market::Random;
 use crate::values::Decimal;
 use anyhow::{Context, ensure};
 use explanation::{Reports, Subject};
-use sbe_schemas::internal::ONE;
+use sbe_schemas::units::ONE;
 use std::collections::BTreeSet;
 
 const SYMBOL: &str = "ACME";

@@ -13,8 +13,8 @@ use admin::entity::Fields;
 use admin::reference::Phase;
 use admin::request::SetPhase;
 use anyhow::Context;
-use sbe_schemas::internal::{NS_PER_S, ONE};
 use sbe_schemas::types::Side;
+use sbe_schemas::units::{NS_PER_S, ONE};
 use serde_json::Value;
 
 /// The limit of a marketable order, in cents beyond the middle.

@@ -17,7 +17,7 @@ use crate::wire::fix::Fields;
 use anyhow::ensure;
 use codecs::fix::inbound::rejected_field::rejected_tags;
 use codecs::fix::versions::tag_name;
-use sbe_schemas::internal::ONE;
+use sbe_schemas::units::ONE;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Of the session, or without them it would be another order. The venue rejects their wrong values.

@@ -13,7 +13,7 @@ use dbn::decode::dbn::fsm::{DbnFsm, ProcessResult};
 use dbn::{BidAskPair, MboMsg, Mbp1Msg, Mbp10Msg, TradeMsg};
 use dbn::{Schema, TsSymbolMap, UNDEF_TIMESTAMP, VersionUpgradePolicy, rtype};
 use rustc_hash::FxHashMap;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 
 /// Magic, version and length of the metadata.
 const PRELUDE_BYTES: usize = 8;

@@ -7,7 +7,6 @@
 //! The log file fixes where a write ends, and everything else follows from it. So an interrupted
 //! write is repeated with the same content, and the files that exist are skipped.
 
-mod earlier;
 mod rewind;
 
 pub use crate::archive::restore;
@@ -24,7 +23,7 @@ use crc32c::crc32c;
 use engine::Engine;
 use engine::state::partitions::partition_of;
 use object_store::UpdateVersion;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -222,7 +221,10 @@ impl Store for Archive {
         let first_seq = if is_opening { part.engine.seq() } else { part.from.seq + 1 };
         if self.parts == 0 {
             if self.manifest.version < 2 {
-                earlier::remove_unfinished(&self.files, &self.manifest.position)?;
+                crate::migrations::archive::remove_unfinished(
+                    &self.files,
+                    &self.manifest.position,
+                )?;
             }
             origin.map_or(Ok(()), |origin| self.check_origin(origin))?;
             match is_opening {

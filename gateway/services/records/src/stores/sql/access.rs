@@ -32,7 +32,7 @@ pub(super) const VIEW_DEPENDENCIES: &str = "pg_rewrite r JOIN pg_depend d ON d.o
 const MARKER: &str = "cmax";
 
 /// Whether the server is too old to apply a reader's rights in a view.
-pub(super) fn lacks_support(database: &mut dyn Database) -> Result<bool, Failure> {
+pub(crate) fn lacks_support(database: &mut dyn Database) -> Result<bool, Failure> {
     if database.dialect() == Dialect::Sqlite {
         return Ok(false);
     }
@@ -49,7 +49,7 @@ pub(super) fn require_support(database: &mut dyn Database) -> Result<(), Failure
 }
 
 /// Whether a view reads a table with row security, and ignores the policies of its readers.
-pub(super) fn bypasses_policies(database: &mut dyn Database, view: &str) -> Result<bool, Failure> {
+pub(crate) fn bypasses_policies(database: &mut dyn Database, view: &str) -> Result<bool, Failure> {
     if database.dialect() == Dialect::Sqlite || is_invoker(database, view)? {
         return Ok(false);
     }
@@ -82,7 +82,7 @@ pub(super) fn views_that_bypass_policies(
 }
 
 /// Applies the table at the top of this file to a view, within a transaction.
-pub(super) fn secure(database: &mut dyn Database, view: &str) -> Result<(), Failure> {
+pub(crate) fn secure(database: &mut dyn Database, view: &str) -> Result<(), Failure> {
     if database.dialect() == Dialect::Sqlite || is_invoker(database, view)? {
         return Ok(());
     }
@@ -156,7 +156,7 @@ pub(super) fn shown_ids() -> String {
 }
 
 /// Lets the roles that may read all of one table read another.
-pub(super) fn share_readers(
+pub(crate) fn share_readers(
     database: &mut dyn Database,
     from: &str,
     to: &str,

@@ -9,7 +9,7 @@ use super::views::web_order_id;
 use crate::database::Database;
 use crate::failure::Failure;
 
-pub(super) fn restart(database: &mut dyn Database) -> Result<(), Failure> {
+pub(crate) fn restart(database: &mut dyn Database) -> Result<(), Failure> {
     database.execute(
         "UPDATE progress SET backfill_order_id = -1, backfill_trade_id = -1, backfill_exec_id = -1
          WHERE EXISTS (SELECT 1 FROM orders) OR EXISTS (SELECT 1 FROM fills)",

@@ -9,11 +9,11 @@ use crate::facts::money::CANDLE_SECONDS;
 use crate::facts::table::{FromRow, Record};
 use crate::facts::tables::{CANDLES, Candle, Fill};
 use crate::failure::Failure;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::ops::Range;
 
 /// The candles that a recorded trade belongs to.
-pub(super) fn rebuild_for(database: &mut dyn Database, trade_id: u64) -> Result<(), Failure> {
+pub(crate) fn rebuild_for(database: &mut dyn Database, trade_id: u64) -> Result<(), Failure> {
     let sql = format!("SELECT instrument, time_ns FROM fills WHERE trade_id = {trade_id}");
     match database.one(&sql)? {
         Some((instrument, time_ns)) => rebuild(database, instrument, time_ns, trade_id),

@@ -7,24 +7,24 @@ const CHUNK_ROWS: u64 = 10_000;
 
 /// A position in `orders` or `fills`.
 #[derive(Clone, Copy)]
-pub(super) struct Cursor {
+pub(crate) struct Cursor {
     table: &'static str,
     key: &'static str,
     /// The highest key of the chunks so far.
     pub(super) after: i64,
     /// The number of their rows.
-    pub(super) rows: u64,
+    pub(crate) rows: u64,
     /// The last chunk reached the end of the table.
-    pub(super) has_ended: bool,
+    pub(crate) has_ended: bool,
 }
 
 impl Cursor {
-    pub(super) const ORDERS: Self =
+    pub(crate) const ORDERS: Self =
         Self { table: "orders", key: "order_id", after: -1, rows: 0, has_ended: false };
-    pub(super) const FILLS: Self = Self { table: "fills", key: "trade_id", ..Self::ORDERS };
+    pub(crate) const FILLS: Self = Self { table: "fills", key: "trade_id", ..Self::ORDERS };
 
     /// Advances over the next rows, and returns the SQL condition for them.
-    pub(super) fn next_chunk(&mut self, database: &mut dyn Database) -> Result<String, Failure> {
+    pub(crate) fn next_chunk(&mut self, database: &mut dyn Database) -> Result<String, Failure> {
         let Self { table, key, after, .. } = *self;
         let (last, rows): (i64, u64) = database.one(&format!(
                 "SELECT COALESCE(MAX({key}), {after}), COUNT(*) FROM
@@ -38,7 +38,7 @@ impl Cursor {
 }
 
 /// The number of rows in `orders` and `fills`.
-pub(super) fn count_rows(database: &mut dyn Database) -> Result<u64, Failure> {
+pub(crate) fn count_rows(database: &mut dyn Database) -> Result<u64, Failure> {
     let sql = "SELECT (SELECT COUNT(*) FROM orders) + (SELECT COUNT(*) FROM fills)";
     Ok(database.one::<(u64,)>(sql)?.unwrap_or_default().0)
 }

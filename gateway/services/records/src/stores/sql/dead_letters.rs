@@ -10,7 +10,7 @@ use crate::database::{Arrival, Database};
 use crate::facts::tables::{self, Bust, Fill};
 use crate::facts::{Changes, Wants};
 use crate::failure::Failure;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::BTreeMap;
 
 /// The end of the reason where an earlier version has kept only some rows.

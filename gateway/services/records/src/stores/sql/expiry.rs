@@ -8,7 +8,7 @@ use crate::facts::table::Record;
 use crate::facts::tables::LedgerEntry;
 use crate::failure::Failure;
 use problems::ProblemKind;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use std::collections::BTreeMap;
 
 /// Entries that are written at once.

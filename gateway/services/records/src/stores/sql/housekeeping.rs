@@ -13,7 +13,7 @@ use crate::failure::Failure;
 use admin::order_numbers::OrderNumbers;
 use engine::Engine;
 use problems::ProblemKind;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use std::time::{Duration, Instant};
 
 /// Pause before postponed work is tried again.

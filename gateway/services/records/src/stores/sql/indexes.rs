@@ -42,7 +42,7 @@ fn by_range(name: &'static str, table: &str, value: &str, dialect: Dialect) -> I
 }
 
 /// Creates each index of a layout, if it is missing.
-pub(super) fn statements(layout: Layout, dialect: Dialect) -> impl Iterator<Item = String> {
+pub(crate) fn statements(layout: Layout, dialect: Dialect) -> impl Iterator<Item = String> {
     all(layout, dialect).map(|index| index.statement())
 }
 

@@ -21,7 +21,7 @@ static PLAIN_TRADING_DAYS: LazyLock<Table> =
 static PLANNED_DAYS: Table = Table { name: "planned_days", ..TRADING_DAYS };
 
 /// The relations whose kind depends on the layout, with the columns that readers see.
-pub(super) fn shown_tables() -> [&'static Table; 5] {
+pub(crate) fn shown_tables() -> [&'static Table; 5] {
     [&PLAIN_ORDERS.table, &PLAIN_FILLS, &EXECUTIONS, &LEDGER, &PLAIN_TRADING_DAYS]
 }
 
@@ -56,14 +56,14 @@ impl Layout {
         }
     }
 
-    pub(super) fn orders(self) -> &'static Table {
+    pub(crate) fn orders(self) -> &'static Table {
         match self {
             Self::Plain => &PLAIN_ORDERS.table,
             Self::Compact => &ORDERS_STORED.table,
         }
     }
 
-    pub(super) fn fills(self) -> &'static Table {
+    pub(crate) fn fills(self) -> &'static Table {
         match self {
             Self::Plain => &PLAIN_FILLS,
             Self::Compact => &FILLS_STORED.table,

@@ -7,7 +7,7 @@
 //! | `layout.rs` | the tables of the plain and the compact layout |
 //! | `schema.rs`, `indexes.rs`, `views.rs`, `views.sql`, `trading_days.rs` | definitions |
 //! | `access.rs` | applies readers' rights in the compact layout |
-//! | `upgrade/`, `backfill.rs` | upgrades the tables of earlier versions; completes their rows |
+//! | `backfill.rs` | completes rows after a migration or a rewind |
 //! | `conversion/` | from the plain layout to the compact one |
 //! | `chunks.rs`, `triggers.rs` | walks through large tables; suspends users' triggers |
 //! | `housekeeping.rs`, `partitions.rs`, `expiry.rs` | upkeep, partitions and `keep_days` |
@@ -16,27 +16,26 @@
 //! | `dead_letters.rs` | rejected rows, and their retry |
 //! | `jumps.rs` | `rewind` and `skip-gap` |
 
-mod access;
+pub(crate) mod access;
 pub(crate) mod backfill;
-mod candles;
-mod chunks;
+pub(crate) mod candles;
+pub(crate) mod chunks;
 pub(crate) mod connection;
 pub(crate) mod conversion;
 pub(crate) mod dead_letters;
 mod expiry;
 mod housekeeping;
-mod indexes;
+pub(crate) mod indexes;
 mod jumps;
-mod layout;
-mod partitions;
+pub(crate) mod layout;
+pub(crate) mod partitions;
 mod reconcile;
 mod rows;
 pub(crate) mod schema;
 mod store;
-mod subscribers;
-mod trading_days;
-mod triggers;
-mod upgrade;
+pub(crate) mod subscribers;
+pub(crate) mod trading_days;
+pub(crate) mod triggers;
 pub(crate) mod venue_views;
 pub(crate) mod views;
 

@@ -6,7 +6,7 @@
 use super::{access, triggers};
 use crate::database::{Database, Dialect};
 use crate::failure::Failure;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 use std::collections::HashMap;
 use std::ops::Range;
 
@@ -18,9 +18,9 @@ const DAILY_KEEP_DAYS_MAX: u32 = 8;
 /// A longer retention is divided into this many partitions.
 const PARTITIONS_KEPT: u32 = 4;
 
-pub(super) struct Partition {
+pub(crate) struct Partition {
     /// As an identifier of SQL.
-    pub(super) name: String,
+    pub(crate) name: String,
     times_ns: Range<u64>,
 }
 
@@ -173,7 +173,7 @@ pub(super) fn delete_before(
 }
 
 /// The partitions of a table, except for a default one.
-pub(super) fn list(database: &mut dyn Database, table: &str) -> Result<Vec<Partition>, Failure> {
+pub(crate) fn list(database: &mut dyn Database, table: &str) -> Result<Vec<Partition>, Failure> {
     if database.dialect() == Dialect::Sqlite {
         return Ok(Vec::new());
     }

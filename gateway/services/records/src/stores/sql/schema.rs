@@ -14,7 +14,7 @@ use crate::stores::lost::{LOST_FILLS, LOST_REQUESTS, LOST_TRANSFERS};
 pub const VERSION: i64 = 6;
 
 /// SQLite's type for a sum. Unlike INTEGER, it does not turn a number in text into a float.
-pub(super) const SQLITE_SUM: &str = "BLOB";
+pub(crate) const SQLITE_SUM: &str = "BLOB";
 
 const PROGRESS: &str = "CREATE TABLE progress (
     one INTEGER PRIMARY KEY CHECK (one = 1), version BIGINT NOT NULL, position BIGINT NOT NULL);
@@ -115,7 +115,7 @@ pub(super) fn create(database: &mut dyn Database, layout: Layout) -> Result<(), 
 }
 
 /// Adds the columns that `progress` lacks.
-pub(super) fn extend_progress(database: &mut dyn Database) -> Result<(), Failure> {
+pub(crate) fn extend_progress(database: &mut dyn Database) -> Result<(), Failure> {
     let existing = database.columns_of("progress")?;
     for (name, kind) in PROGRESS_COLUMNS {
         if !existing.iter().any(|column| column == name) {
@@ -137,7 +137,7 @@ fn common_tables() -> impl Iterator<Item = &'static Table> {
 }
 
 /// The tables of a layout, except for those of [`create_typed_tables`].
-pub(super) fn untyped_tables(layout: Layout) -> impl Iterator<Item = &'static Table> {
+pub(crate) fn untyped_tables(layout: Layout) -> impl Iterator<Item = &'static Table> {
     let own = match layout {
         Layout::Plain => shown_tables().to_vec(),
         Layout::Compact => vec![layout.executions(), layout.ledger()],
@@ -172,7 +172,7 @@ pub(super) fn create_typed_tables(database: &mut dyn Database) -> Result<(), Fai
     Ok(())
 }
 
-pub(super) fn set_version(database: &mut dyn Database) -> Result<(), Failure> {
+pub(crate) fn set_version(database: &mut dyn Database) -> Result<(), Failure> {
     database.execute(&format!("UPDATE progress SET version = {VERSION}"))
 }
 
@@ -184,7 +184,7 @@ pub(super) fn set_layout(database: &mut dyn Database, layout: Layout) -> Result<
 }
 
 /// Creates a table, or adds the columns that it lacks.
-pub(super) fn add_missing(database: &mut dyn Database, table: &Table) -> Result<(), Failure> {
+pub(crate) fn add_missing(database: &mut dyn Database, table: &Table) -> Result<(), Failure> {
     let name = table.name;
     let dialect = database.dialect();
     let existing = database.columns_of(table.name)?;

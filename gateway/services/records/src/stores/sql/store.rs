@@ -3,7 +3,6 @@
 use super::housekeeping::Schedule;
 use super::partitions::Partitions;
 use super::rows::RowWriter;
-use super::upgrade::{Share, Upgrade};
 use super::{candles, connection, dead_letters, jumps, reconcile, schema};
 use crate::config::{Layout, StoreTable};
 use crate::database::{Arrival, Database};
@@ -11,6 +10,7 @@ use crate::facts::Changes;
 use crate::facts::collected::TypedRows;
 use crate::facts::table::decimal;
 use crate::facts::tables::Bust;
+use crate::migrations::sql::{Share, Upgrade};
 use crate::position::Position;
 use crate::stores::lost::Lost;
 use crate::stores::{Connect, End, Failure, Findings, Jump, Part, Store, transaction};

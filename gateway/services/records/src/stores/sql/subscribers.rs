@@ -15,7 +15,7 @@ const SLOTS: &str =
     "pg_replication_slots WHERE slot_type = 'logical' AND database = current_database()";
 
 /// A part of the upgrade's last transaction.
-pub(super) fn note_upgrade(database: &mut dyn Database, layout: Layout) -> Result<(), Failure> {
+pub(crate) fn note_upgrade(database: &mut dyn Database, layout: Layout) -> Result<(), Failure> {
     if database.dialect() == Dialect::Sqlite || changed_publications(database, layout)?.is_empty() {
         return Ok(());
     }

@@ -18,7 +18,7 @@ UNION ALL SELECT day, ends_ns, changed_seq, 0, NULL, NULL FROM {planned}
 }
 
 /// Brings the plain layout's table up to date. Rows that are right stay untouched.
-pub(super) fn refresh(database: &mut dyn Database) -> Result<(), Failure> {
+pub(crate) fn refresh(database: &mut dyn Database) -> Result<(), Failure> {
     let days = query(Layout::Plain);
     let columns = "day, ends_ns, changed_seq, is_sealed, last_seq, accounts";
     // Without a WHERE, SQLite would take the ON for that of a join.

@@ -5,7 +5,7 @@ use crate::failure::Failure;
 
 /// Runs `work` without the triggers of a table, within a transaction. No other connection sees them
 /// off. After a failure, the rollback restores them.
-pub(super) fn suspended(
+pub(crate) fn suspended(
     database: &mut dyn Database,
     table: &str,
     work: impl FnOnce(&mut dyn Database) -> Result<(), Failure>,

@@ -25,7 +25,7 @@ pub(super) const HAS_ENTRIES: &str = "entry IS NOT NULL";
 pub(super) const HAS_FEE: &str = "entry IS NOT NULL AND fee_e8 <> 0";
 
 /// Name and query of each view that is a table in the plain layout.
-pub(super) fn of_compact_layout(dialect: Dialect) -> [(&'static str, String); 5] {
+pub(crate) fn of_compact_layout(dialect: Dialect) -> [(&'static str, String); 5] {
     [
         ("orders", orders()),
         ("fills", fills()),
@@ -36,7 +36,7 @@ pub(super) fn of_compact_layout(dialect: Dialect) -> [(&'static str, String); 5]
 }
 
 /// Creates or replaces a view. It keeps the options and triggers that a user has given it.
-pub(super) fn replace(database: &mut dyn Database, name: &str, query: &str) -> Result<(), Failure> {
+pub(crate) fn replace(database: &mut dyn Database, name: &str, query: &str) -> Result<(), Failure> {
     if database.dialect() == Dialect::Sqlite {
         let sql = format!("DROP VIEW IF EXISTS {name}; CREATE VIEW {name} AS {query}");
         return triggers::suspended(database, name, |database| database.execute(&sql));
@@ -49,7 +49,7 @@ pub(super) fn replace(database: &mut dyn Database, name: &str, query: &str) -> R
 }
 
 /// As [`replace`], within a transaction. A view to which a user has added a column stays as it is.
-pub(super) fn update(database: &mut dyn Database, name: &str, query: &str) -> Result<(), Failure> {
+pub(crate) fn update(database: &mut dyn Database, name: &str, query: &str) -> Result<(), Failure> {
     let before = database.columns_of(name)?;
     let named = |failure: Failure| match failure.is_lock_timeout() {
         true => failure,
@@ -77,7 +77,7 @@ pub(super) fn derived<'a>() -> impl Iterator<Item = (&'a str, &'a str)> {
 }
 
 /// The views of `views.sql`, in the form that finds the indexes of a layout.
-pub(super) fn derived_for(
+pub(crate) fn derived_for(
     layout: Layout,
     dialect: Dialect,
 ) -> impl Iterator<Item = (&'static str, String)> {

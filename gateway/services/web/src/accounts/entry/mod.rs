@@ -21,7 +21,6 @@ use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::write::Writer;
 use connection::{Connection, HEARTBEAT_S, TIMEOUT, now_ns};
 use engine::Event;
-use engine::log::Rules;
 use search::{LeaderSearch, Loss};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -83,7 +82,7 @@ pub enum NoResponse {
 }
 
 /// What the log shows of the session of this process.
-pub(crate) enum Logged {
+pub enum Logged {
     /// A TestRequest with this id.
     Mark(String),
     /// A rejection or a claim.
@@ -218,7 +217,6 @@ impl Entry {
         self.enqueue(request, Some((notice, about)), Box::new(|| true))
     }
 
-
     /// Makes the connection send a new mark. Called after each connection, and when the state starts
     /// from a snapshot: a mark that was logged before the snapshot would never be seen.
     pub(crate) fn forget_mark(&self) {
@@ -264,7 +262,7 @@ impl Entry {
     }
 
     /// Takes in what the log shows. Called by the thread that follows it.
-    pub(crate) fn on_logged(&self, logged: Vec<Logged>) {
+    pub fn on_logged(&self, logged: Vec<Logged>) {
         let mut state = self.state();
         for one in logged {
             match one {

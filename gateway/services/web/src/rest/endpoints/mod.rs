@@ -51,6 +51,7 @@ pub struct Endpoint {
     pub request: &'static str,
     /// What it does.
     pub summary: &'static str,
+    #[cfg(any(test, feature = "simulation"))]
     pub(crate) parse_request: fn(&mut Parameters) -> Result<(), ApiError>,
     describe_request: fn(&str, &str, &mut Vec<Value>),
     describe_response: fn(&mut SchemaGenerator) -> Schema,
@@ -142,6 +143,7 @@ macro_rules! endpoints {
             path: $path,
             request: $name,
             summary: $summary,
+            #[cfg(any(test, feature = "simulation"))]
             parse_request: |parameters| <$request>::read(parameters, "").map(drop),
             describe_request: <$request>::describe,
             describe_response: SchemaGenerator::subschema_for::<$response>,

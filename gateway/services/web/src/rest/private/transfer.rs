@@ -1,7 +1,7 @@
 //! A client's own move of funds between partitions. Orders need none.
 
-use super::execution::Step;
 use super::PrivateRequest;
+use super::execution::Step;
 use crate::App;
 use crate::json::{responses, unpadded};
 use crate::market::Exchange;

@@ -514,8 +514,7 @@ impl World {
         let forgets = self.plan.planted == Some(Planted::ForgetsOldPrograms);
         let rules = if forgets { RULES_VERSION } else { known };
         let address = admin::address(n);
-        let hello =
-            Hello { id, name, address, rules, ..Hello::default() };
+        let hello = Hello { id, name, address, rules, ..Hello::default() };
         let lives = self.hosts.iter().filter_map(|host| host.life.as_ref());
         lives.for_each(|life| life.shared.hello(hello.clone()));
         self.share_clock(n);

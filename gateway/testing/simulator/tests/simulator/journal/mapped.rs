@@ -7,7 +7,7 @@ use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::SystemTime;
-use storage::internal::PagePreparer;
+use storage::journal::PagePreparer;
 use storage::journal::{Durability, Journal, SegmentAllocator, Settings};
 use sys::RealDisk;
 

@@ -13,7 +13,7 @@ use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::PathBuf;
 use std::sync::Once;
-use storage::internal::PagePreparer;
+use storage::journal::PagePreparer;
 use storage::journal::{
     Begin, Durability, Journal, JournalReader, OpenError, SegmentAllocator, Settings,
 };

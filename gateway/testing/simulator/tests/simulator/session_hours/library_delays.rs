@@ -6,11 +6,11 @@ use super::hosts::{Delay, HOSTS, Hosts};
 use super::members::KEY;
 use engine::log::simulated::{Dice, Faults};
 use sbe_schemas::header::{Message, fill_text};
-use sbe_schemas::internal::{NS_PER_MS, ONE};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     CancelOnDisconnectType, Decimal8, Decimal8Null, MassActionScope, MassActionType, OrdType, Side,
 };
+use sbe_schemas::units::{NS_PER_MS, ONE};
 use simulator::venue::fake::Fake;
 use simulator::venue::world::World;
 use std::collections::BTreeMap;

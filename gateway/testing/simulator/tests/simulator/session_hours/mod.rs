@@ -13,7 +13,7 @@ mod receipts;
 use config::Config;
 use engine::log::simulated::{Dice, Faults};
 use members::{Member, Style};
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_S};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_S};
 use simulator::venue::fake::Fake;
 use simulator::venue::world::World;
 use std::collections::BTreeSet;

@@ -4,8 +4,8 @@ use super::members::{KEY, Member, Style};
 use super::{BUYERS, Run};
 use sbe_client::{ENCODING, Key, Received, Session, Wants, Width};
 use sbe_schemas::header::Message;
-use sbe_schemas::internal::NS_PER_DAY;
 use sbe_schemas::order_entry as oe;
+use sbe_schemas::units::NS_PER_DAY;
 
 const BUYER: usize = 2;
 

@@ -1,7 +1,7 @@
 //! A scheduled reset repeats nothing to a healthy FIX client.
 
 use super::Run;
-use sbe_schemas::internal::{NS_PER_DAY, NS_PER_MS, NS_PER_S};
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_MS, NS_PER_S};
 
 /// Plays an evening for both FIX buyers, with and without a gap between the windows. `expected`
 /// has the fills of the next morning: CumQty, and a question mark for PossResend.

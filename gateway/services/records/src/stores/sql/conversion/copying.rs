@@ -8,7 +8,7 @@ use crate::failure::Failure;
 use crate::progress_bar::progress_bar;
 use crate::stores::sql::chunks::{Cursor, count_rows};
 use crate::stores::sql::partitions::Partitions;
-use sbe_schemas::internal::NS_PER_DAY;
+use sbe_schemas::units::NS_PER_DAY;
 
 pub(super) fn copy_rows(
     database: &mut dyn Database,

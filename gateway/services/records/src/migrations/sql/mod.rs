@@ -4,22 +4,22 @@
 //! deadlocks with it. A step can be repeated. Only the last one sets the version, and until then
 //! the earlier recorder can still be used.
 //!
-//! Next: `clashes.rs`, `early.rs` (versions 1 to 3), `summaries.rs`, and then `../backfill.rs`.
+//! Next: `clashes.rs`, `early.rs` (versions 1 to 3), `summaries.rs`, and then `stores/sql/backfill.rs`.
 
 mod clashes;
 mod early;
 mod summaries;
 
-use super::chunks::{self, Cursor};
-use super::{
-    access, backfill, indexes, layout, partitions, schema, subscribers, trading_days, triggers,
-    views,
-};
 use crate::config::Layout;
 use crate::database::{Database, Dialect};
 use crate::facts::table::Table;
 use crate::facts::tables::REGULATORY_FIELDS;
 use crate::failure::Failure;
+use crate::stores::sql::chunks::{self, Cursor};
+use crate::stores::sql::{
+    access, backfill, indexes, layout, partitions, schema, subscribers, trading_days, triggers,
+    views,
+};
 use std::collections::VecDeque;
 
 /// Tables of versions 5 and 6, each after one whose readers need it.
@@ -48,7 +48,7 @@ enum Step {
 }
 
 /// An upgrade in progress. After a failure, it is planned again.
-pub(super) struct Upgrade {
+pub(crate) struct Upgrade {
     from_version: i64,
     layout: Layout,
     steps: VecDeque<Step>,
@@ -58,7 +58,7 @@ pub(super) struct Upgrade {
 }
 
 impl Upgrade {
-    pub(super) fn plan(database: &mut dyn Database, from_version: i64) -> Result<Self, Failure> {
+    pub(crate) fn plan(database: &mut dyn Database, from_version: i64) -> Result<Self, Failure> {
         let layout = Layout::of(database, from_version)?;
         clashes::check(database)?;
         let mut steps = VecDeque::from(match layout {
@@ -83,7 +83,7 @@ impl Upgrade {
     }
 
     /// Takes the next step within a transaction. `None`: that was the last.
-    pub(super) fn step(&mut self, database: &mut dyn Database) -> Result<Option<Share>, Failure> {
+    pub(crate) fn step(&mut self, database: &mut dyn Database) -> Result<Option<Share>, Failure> {
         let step = self.steps.pop_front().expect("the last step ends the upgrade");
         // An exclusive lock that waits for a backup would block every other reader.
         database.limit_lock_wait("1500ms")?;

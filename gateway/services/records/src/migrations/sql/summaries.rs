@@ -7,7 +7,7 @@ use crate::facts::money::CANDLE_SECONDS;
 use crate::facts::stored::SessionAccount;
 use crate::facts::table::table;
 use crate::failure::Failure;
-use sbe_schemas::internal::NS_PER_S;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::BTreeMap;
 
 table! {

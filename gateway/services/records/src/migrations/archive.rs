@@ -9,7 +9,7 @@ use crate::position::Position;
 const UNCOMMITTED: &str = "uncommitted.json";
 
 /// Removes the files after the position, if that version has left any.
-pub(super) fn remove_unfinished(files: &Files, position: &Position) -> Result<(), Failure> {
+pub(crate) fn remove_unfinished(files: &Files, position: &Position) -> Result<(), Failure> {
     let first_seq = position.seq + 1;
     let log_file = format!("{}/{first_seq:020}.batches", reader::FOLDER);
     if files.get(&log_file)?.is_none() && files.get(UNCOMMITTED)?.is_none() {
