@@ -402,6 +402,7 @@ def trial(
     """`lag_s`: the lag by elapsed time. `snapshot_s`: the snapshot interval; one also precedes the load."""
     result = venue(responder(rate=rate), catch_up_ms=round(1000 * lag_s(seconds))) | {"book": 1000}
     result["venue_cpu_ns_per_request_by_thread"] = {"portcullis": 2000, "shadow engine": 2500, "snapshots": 100}
+    result["venue_wait_ns_per_request_by_thread"] = {}
 
     def sample(at_s: float) -> Sample:
         start = 1000 + WARM_UP_S * rate

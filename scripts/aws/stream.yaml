@@ -13,7 +13,7 @@ Parameters:
     Type: String
     Default: TRIM_HORIZON
     AllowedValues: [TRIM_HORIZON, LATEST]
-    Description: Where the pipes begin. LATEST can miss trades. Cannot be changed, so `deploy` keeps it for earlier stacks
+    Description: Where the pipes begin. LATEST can miss trades. Cannot be changed
 
 Resources:
   # --- Kafka, with a broker in each zone

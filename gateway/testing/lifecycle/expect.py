@@ -17,9 +17,9 @@ class Unsupported(Exception):
     """This machine lacks a tool or a privilege, so the action is reported as skipped."""
 
 
-def report_skip(subject: str, reason: object, kind: str = "missing") -> None:
+def report_skip(subject: str, reason: object) -> None:
     """Also appends to the file that `scripts/test` prints in its summary."""
-    line = f"SKIPPED ({kind}) lifecycle, {subject}: {reason}"
+    line = f"SKIPPED (missing) lifecycle, {subject}: {reason}"
     print(line)
     if path := os.environ.get("PORTCULLIS_SKIPS"):
         with open(path, "a") as file:

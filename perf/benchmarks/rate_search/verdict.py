@@ -101,8 +101,7 @@ class Trial:
     def bottleneck(self, cores: int) -> str:
         """Of a trial that failed. A thread is slow if a core of its own would hardly have sufficed."""
         cpu_ns = self.cpu_ns_by_thread
-        # Older releases report no waiting times.
-        wait_ns = self.result.get("venue_wait_ns_per_request_by_thread", {})
+        wait_ns = self.result["venue_wait_ns_per_request_by_thread"]
         if thread := LAGGING_THREADS.get(self.failure):
             usage = self._usage(thread, cpu_ns[thread], wait_ns.get(thread, 0))
             is_starved = usage.running < UTILISATION_LIMIT and usage.waiting >= WAITING_LIMIT
