@@ -1,5 +1,5 @@
-//! Writes the model as a Markdown page: every message with its fields and offsets, every enum and
-//! set.
+//! Writes the model as a Markdown page: every message with its fields and offsets, and then every
+//! enum, set and composite.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -39,24 +39,10 @@ fn one(out: &mut String, schema: &Schema, message: &Message) {
         line!(out, "{}.\n", doc.trim_end_matches('.'));
     }
     line!(out, "{COLUMNS}");
-    if *head_length > 0
-        && let Some(Shape::Composite { fields: parts }) =
-            schema.defs.get(REPORT_HEAD).map(|def| &def.shape)
-    {
-        parts.iter().for_each(|part| row(out, part, 0, *base, "head."));
+    if *head_length > 0 {
+        line!(out, "| 0 | | head | {} | |", link(&schema.defs[REPORT_HEAD]));
     }
-    for field in fields {
-        match &field.def.shape {
-            Shape::Composite { fields: parts }
-                if parts.iter().filter(|p| !p.is_constant()).count() > 1 =>
-            {
-                let at = usize::from(*head_length) + field.offset;
-                let prefix = format!("{}.", field.name);
-                parts.iter().for_each(|part| row(out, part, at, *base, &prefix));
-            }
-            _ => row(out, field, usize::from(*head_length), *base, ""),
-        }
-    }
+    fields.iter().for_each(|field| row(out, field, usize::from(*head_length), *base));
     line!(out, "");
     message.level.groups.iter().for_each(|group| entries(out, group));
 }
@@ -72,21 +58,23 @@ fn entries(out: &mut String, group: &Group) {
         level.block_length
     );
     line!(out, "{COLUMNS}");
-    level.fields.iter().for_each(|field| row(out, field, 0, level.base, ""));
+    level.fields.iter().for_each(|field| row(out, field, 0, level.base));
     line!(out, "");
 }
 
 /// A table row for a field. `from`: the start of its block, and the version that added the block.
-fn row(out: &mut String, field: &Field, from: usize, base: u16, prefix: &str) {
+fn row(out: &mut String, field: &Field, from: usize, base: u16) {
     let id = field.id.map_or(String::new(), |id| id.to_string());
-    let description = field.description().replace('|', "\\|") + &since(field.since, base);
-    let kind = kind(&field.def);
-    line!(
-        out,
-        "| {} | {id} | {prefix}{} | {kind} | {description} |",
+    // A type with a section of its own is described there.
+    let description = if is_named(&field.def) { &field.doc } else { field.description() };
+    let description = description.replace('|', "\\|") + &since(field.since, base);
+    let cells = format!(
+        "| {} | {id} | {} | {} | {description} |",
         from + field.offset,
-        field.name
+        field.name,
+        kind(&field.def)
     );
+    line!(out, "{}", cells.replace("|  |", "| |"));
 }
 
 /// The note "since version", if `version` is later than `base`.
@@ -100,16 +88,13 @@ fn kind(def: &Def) -> String {
         Shape::Scalar { prim, length: 1 } => primitive(*prim),
         Shape::Scalar { prim, length } => format!("{}[{length}]", primitive(*prim)),
         Shape::Optional { prim, null } => format!("{}, absent: {null}", primitive(*prim)),
-        Shape::Enum { .. } | Shape::Set { .. } => {
-            format!("[{0}](#{1})", def.name, def.name.to_lowercase())
-        }
-        Shape::Composite { fields } => {
-            let inner = fields.iter().find(|field| !field.is_constant());
-            let inner = inner.map_or(String::new(), |field| kind(&field.def));
-            format!("{} ({inner}, × 10⁻⁸)", def.name)
-        }
+        Shape::Enum { .. } | Shape::Set { .. } | Shape::Composite { .. } => link(def),
         Shape::Constant { .. } | Shape::Dimensions { .. } | Shape::Data { .. } => def.name.clone(),
     }
+}
+
+fn link(def: &Def) -> String {
+    format!("[{}](#{})", def.name, def.name.to_lowercase())
 }
 
 fn primitive(prim: Prim) -> String {
@@ -120,37 +105,49 @@ fn primitive(prim: Prim) -> String {
     }
 }
 
-/// Names of the enums and sets that messages of the schema use.
+/// Names of the types that have a section.
 fn used(schema: &Schema) -> BTreeSet<String> {
     let mut used = BTreeSet::new();
-    let mut take = |def: &Def| match &def.shape {
-        Shape::Enum { .. } | Shape::Set { .. } => {
-            used.insert(def.name.clone());
-        }
-        Shape::Composite { fields } => {
-            let named = fields.iter().map(|field| &field.def);
-            used.extend(named.filter(|d| is_named(d)).map(|d| d.name.clone()));
-        }
-        _ => {}
-    };
     for message in &schema.messages {
         let inner = message.level.groups.iter().flat_map(|group| &group.level.fields);
-        message.level.fields.iter().chain(inner).for_each(|field| take(&field.def));
+        message.level.fields.iter().chain(inner).for_each(|field| collect(&field.def, &mut used));
     }
     if let Some(head) = schema.defs.get(REPORT_HEAD) {
-        take(head);
+        collect(head, &mut used);
     }
     used
 }
 
+fn collect(def: &Def, used: &mut BTreeSet<String>) {
+    if is_named(def) {
+        used.insert(def.name.clone());
+    }
+    if let Shape::Composite { fields } = &def.shape {
+        fields.iter().for_each(|field| collect(&field.def, used));
+    }
+}
+
 fn is_named(def: &Def) -> bool {
-    matches!(def.shape, Shape::Enum { .. } | Shape::Set { .. })
+    matches!(def.shape, Shape::Enum { .. } | Shape::Set { .. } | Shape::Composite { .. })
+}
+
+fn composite(out: &mut String, def: &Def, fields: &[Field]) {
+    line!(out, "### {}\n", def.name);
+    let parts = Vec::from_iter(fields.iter().filter(|field| !field.is_constant()));
+    if let [mantissa] = parts[..] {
+        line!(out, "{}, × 10⁻⁸. {}.\n", kind(&mantissa.def), def.doc);
+        return;
+    }
+    line!(out, "{}.\n\n{COLUMNS}", def.doc);
+    parts.into_iter().for_each(|part| row(out, part, 0, 0));
+    line!(out, "");
 }
 
 fn values(out: &mut String, def: &Def) {
     let (prim, choices, subject) = match &def.shape {
         Shape::Enum { prim, values } => (*prim, values, "value"),
         Shape::Set { prim, choices } => (*prim, choices, "bit"),
+        Shape::Composite { fields } => return composite(out, def, fields),
         _ => return,
     };
     line!(out, "### {}\n", def.name);

@@ -14,7 +14,7 @@ use serde_json::Value;
 
 /// What an instance says about the request with a tag.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Notice {
+pub enum Notice {
     /// It is the next message of the instance's session.
     Request,
     /// It has rejected the request, for this reason of `rest/rejections.rs`.

@@ -21,7 +21,7 @@ const GRACE_MS: i64 = 10_000;
 
 /// Identifies one FIX message of a signed request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Tag {
+pub struct Tag {
     pub(crate) id: u128,
     /// End of the `recvWindow`, in milliseconds since 1970.
     pub(crate) expires: i64,
