@@ -259,6 +259,8 @@ def join(group, interface):
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 64 << 20)
     sock.bind((address, int(port)))
+    if sys.platform == "linux":  # It would add the group from other interfaces.
+        sock.setsockopt(socket.IPPROTO_IP, 49, 0)  # IP_MULTICAST_ALL
     member = socket.inet_aton(address) + socket.inet_aton(interface)
     sock.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, member)
     sock.setblocking(False)

@@ -55,6 +55,7 @@ fn join(group: SocketAddrV4, interface: Ipv4Addr) -> io::Result<UdpSocket> {
     let socket = Socket::new(Domain::IPV4, Type::DGRAM, None)?;
     socket.set_reuse_address(true)?; // Other subscribers on this host use the same port.
     socket.bind(&group.into())?;
+    socket.set_multicast_all_v4(false)?; // Linux would add the group from other interfaces.
     socket.join_multicast_v4(group.ip(), &interface)?;
     socket.set_read_timeout(Some(Duration::from_millis(1)))?;
     Ok(socket.into())

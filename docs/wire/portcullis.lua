@@ -1,7 +1,7 @@
 -- Written by `cargo run -p sbe-generator`; do not edit.
 -- Name, kind, bytes, and names of the values, of every field in the order of the wire.
 local schemas = {
-  [1] = { name = "order_entry", version = 9, messages = {
+  [1] = { name = "order_entry", version = 10, messages = {
     [1] = { name = "Negotiate", length = 104, shortest = 104, fields = {
       { "session", 0, 24, "text" },
       { "versionId", 24, 8, "unsigned" },
@@ -88,6 +88,11 @@ local schemas = {
       { "fromPrice", 0, 8, "decimal" },
       { "tickSize", 8, 8, "decimal" },
       } },
+    } },
+    [15] = { name = "InstrumentRenamed", length = 20, shortest = 20, fields = {
+      { "instrument", 0, 4, "unsigned" },
+      { "symbol", 4, 16, "text" },
+    }, groups = {
     } },
     [20] = { name = "NewOrder", length = 126, shortest = 126, fields = {
       { "msgSeqNum", 0, 8, "unsigned" },

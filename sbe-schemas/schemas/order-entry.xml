@@ -7,9 +7,9 @@
      if-touched orders. Version 3: order lists. Version 4: stops by quote, accounts told when they change, lowest
      prices. Version 5: the iceberg slice limit. Version 6: work limits. Version 7: disconnects by the operator.
      Version 8: wide amounts, long asset names, fees in the base asset. Version 9: balances by partition, the
-     whole instrument description.
+     whole instrument description. Version 10: renames.
      Earlier versions are kept in published/. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="9"
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="10"
     semanticVersion="1.0" byteOrder="littleEndian" description="Order entry">
   <types>
     <composite name="messageHeader" description="In front of every message">
@@ -425,6 +425,10 @@
       <field name="fromPrice" id="3" type="Decimal8"/>
       <field name="tickSize" id="4" type="Decimal8" description="The step from this price up to the next band"/>
     </group>
+  </sbe:message>
+  <sbe:message name="InstrumentRenamed" id="15" sinceVersion="10" description="Venue: precedes the first report after a rename, and the first of a connection. It has no sequence number">
+    <field name="instrument" id="1" type="uint32"/>
+    <field name="symbol" id="2" type="Symbol" description="The current one"/>
   </sbe:message>
 
   <!-- 20-39: requests -->

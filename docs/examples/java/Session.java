@@ -109,7 +109,7 @@ final class Session {
         }
     }
 
-    /** Waits for a report, a TickTable or a Terminate, and connects whenever necessary. */
+    /** Waits for a report, a TickTable, an InstrumentRenamed or a Terminate, and connects whenever necessary. */
     Message next() throws IOException, InterruptedException {
         while (true) {
             connect();

@@ -126,6 +126,8 @@ def join(address: str) -> socket.socket:
     receiver.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     receiver.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2 << 20)
     receiver.bind((group, int(port)))
+    if sys.platform == "linux":  # It would add the group from other interfaces.
+        receiver.setsockopt(socket.IPPROTO_IP, 49, 0)  # IP_MULTICAST_ALL
     membership = socket.inet_aton(group) + socket.inet_aton("127.0.0.1")
     receiver.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, membership)
     return receiver

@@ -370,4 +370,6 @@ conditions! {
     checks_cancel_restrictions: 22,
     /// A list of trades is incomplete if its period begins before the trading day.
     admits_earlier_days: 22,
+    /// A mass status request of a drop copy session covers its firm.
+    lists_orders_of_firm: 22,
 }

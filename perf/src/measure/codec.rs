@@ -291,6 +291,7 @@ fn write<'b>(event: &Event, directory: &Directory, buffer: &'b mut [u8]) -> &'b 
         resent_at: None,
         log_ahead_ns: 0,
         venue_tags: true,
+        garbled: None,
     };
     message(event, &envelope, directory, buffer).ok().flatten().unwrap_or_default()
 }

@@ -56,6 +56,7 @@ impl Feed {
             socket.set_reuse_port(true)?;
             // Bound to 0.0.0.0, the socket would also get packets of other groups on this port.
             socket.bind(&group.into())?;
+            socket.set_multicast_all_v4(false)?;
             socket.join_multicast_v4(group.ip(), &interface)?;
             socket.set_nonblocking(true)?;
             Ok(socket)

@@ -25,8 +25,7 @@ use zerocopy::FromBytes;
 /// Most reports of one RetransmitRequest; the venue accepts no more.
 const RETRANSMIT_MAX: u64 = 1000;
 /// What this library declares in Negotiate and Establish.
-const SCHEMA_VERSION: u16 = 9;
-const _: () = assert!(SCHEMA_VERSION >= oe::InstrumentInfo::VERSION);
+const SCHEMA_VERSION: u16 = oe::VERSION;
 
 /// The key that signs Negotiate and Establish.
 pub enum Key {
@@ -138,6 +137,8 @@ pub struct Session {
     /// The number of the venue's next new report, when it last said so.
     venue_next: u64,
     tick_tables: BTreeMap<u32, Vec<oe::TickTableBands>>,
+    /// Not taken yet.
+    renames: BTreeMap<u32, [u8; 16]>,
 }
 
 impl Session {
@@ -160,12 +161,20 @@ impl Session {
             requested_to: 0,
             venue_next: 0,
             tick_tables: BTreeMap::new(),
+            renames: BTreeMap::new(),
         }
     }
 
     /// The state to store.
     pub fn memory(&self) -> Memory {
         self.memory
+    }
+
+    /// The current symbol of an instrument that was renamed or archived. Take all before you look up
+    /// the instrument of a report.
+    pub fn take_rename(&mut self) -> Option<oe::InstrumentRenamed> {
+        let (instrument, symbol) = self.renames.pop_first()?;
+        Some(oe::InstrumentRenamed { instrument: instrument.into(), symbol })
     }
 
     /// The bands that have come with this InstrumentInfo, by ascending price.
@@ -398,6 +407,11 @@ impl Session {
                 let table = oe::TickTable::view(message).map_err(unread)?;
                 let bands = table.bands.iter().map(|band| *band.block).collect();
                 self.tick_tables.insert(table.block.instrument.get(), bands);
+                Ok(None)
+            }
+            oe::InstrumentRenamed::TEMPLATE_ID => {
+                let renamed = get::<oe::InstrumentRenamed>(message)?;
+                self.renames.insert(renamed.instrument.get(), renamed.symbol);
                 Ok(None)
             }
             oe::RetransmitReject::TEMPLATE_ID => {

@@ -131,6 +131,14 @@ sbe_messages! {
         last_seq_no: U64 => lastSeqNo,
     }
 
+    /// Venue: precedes the first report after a rename, and the first of a connection. It has no
+    /// sequence number.
+    pub struct InstrumentRenamed = 15, 20 bytes, version 10 {
+        instrument: U32,
+        /// The current one.
+        symbol: [u8; 16] as text,
+    }
+
     /// NewOrder.
     pub struct NewOrder = 20, 126 bytes {
         /// In front of every request.

@@ -3,7 +3,7 @@ module adapter
 go 1.23.0
 
 require (
-	github.com/quickfixgo/quickfix v0.9.10
+	github.com/quickfixgo/quickfix v0.9.13
 	github.com/quickfixgo/tag v0.1.0
 	github.com/shopspring/decimal v1.4.0
 )

@@ -36,7 +36,9 @@ impl Engine {
         }
 
         let is_about_orders = command.kind.traits().effect != Effect::Nothing;
-        let is_delegated = self.sessions[sender].is_drop_copy && is_about_orders;
+        let is_delegated = self.sessions[sender].is_drop_copy
+            && is_about_orders
+            && !self.is_status_of_firm(sender, &command);
         let owner =
             if is_delegated { self.owner_of_request(sender, &command) } else { Some(sender) };
         let mut requester = Requester::new(owner.unwrap_or(sender), command.head.received.get());
@@ -49,6 +51,14 @@ impl Engine {
         {
             self.execute_message(session, command, sink);
         }
+    }
+
+    /// Whether a drop copy session may send this request itself. One that acts for others has no firm.
+    #[cold]
+    fn is_status_of_firm(&self, sender: SessionIndex, command: &Inbound<'_>) -> bool {
+        command.kind == RequestKind::MassStatus
+            && self.rules.lists_orders_of_firm()
+            && self.firm_of_drop_copy(sender).is_some()
     }
 
     /// Rejects a message as its verdict says.

@@ -180,7 +180,7 @@ impl Partitions {
     }
 }
 
-fn acts_for_others(session: &Session) -> bool {
+pub(crate) fn acts_for_others(session: &Session) -> bool {
     session.is_drop_copy && session.firm & OWN_FIRM != 0
 }
 

@@ -64,7 +64,7 @@ static inline pc_status pc_msg_queue_with_group(
 }
 
 #define PC_MSG_SCHEMA_ID 1
-#define PC_MSG_SCHEMA_VERSION 9
+#define PC_MSG_SCHEMA_VERSION 10
 
 // What is asked about an account
 enum pc_msg_account_part {

@@ -122,3 +122,16 @@ impl pc_instrument {
         self
     }
 }
+
+/// The symbol of an instrument.
+#[repr(C)]
+pub struct pc_symbol {
+    /// Ends with NUL.
+    pub text: [c_char; 17],
+}
+
+impl pc_symbol {
+    pub(crate) fn of(symbol: &str) -> Self {
+        Self { text: terminated(symbol.as_bytes()) }
+    }
+}

@@ -4,7 +4,7 @@
 use crate::catalog::{Catalog, Fixed};
 use crate::link::Timetable;
 use acceptors::auth::Secret;
-use acceptors::reference::{Access, Market};
+use acceptors::reference::{Access, Listings, Market};
 use admin::entity::status_of;
 use admin::reference::Status;
 use admin::{Key, Kind};
@@ -135,6 +135,8 @@ impl Fixed {
                 Specification { base: i.base.clone(), has_zero_price, expires_at },
             )
         });
+        let listed = store.instruments.values().filter(|i| i.archived != Some(true));
+        let homes = listed.map(|i| (i.symbol.clone().into_bytes(), i.partition.unwrap_or(1)));
         let trading_day = settings.trading_day();
         let describe = |error| format!("this host cannot use the settings of the log: {error}");
         ProblemKind::HostCannotServe.set("settings", trading_day.as_ref().err().map(describe));
@@ -142,6 +144,7 @@ impl Fixed {
             self.reference.set_market(Market {
                 currencies: quoted.collect(),
                 specifications: specified.collect(),
+                listings: Listings::new(self.config.venue.partition as u8, homes.collect()),
                 trading_day,
                 heartbeat_s: (settings.venue.heartbeat_min_s, settings.venue.heartbeat_max_s),
             });

@@ -8,7 +8,7 @@ use crate::auth::Secret;
 use crate::message_log::MessageLog;
 use codecs::directory::{CompId, Specifications};
 use codecs::trading_day::TradingDay;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
@@ -30,10 +30,35 @@ pub struct Market {
     pub currencies: HashMap<Vec<u8>, String>,
     /// Further terms by symbol.
     pub specifications: Specifications,
+    /// Where the instruments trade.
+    pub listings: Listings,
     /// When trading days end.
     pub trading_day: TradingDay,
     /// Smallest and largest HeartBtInt (108).
     pub heartbeat_s: (u32, u32),
+}
+
+/// The partitions of the instruments that are not archived.
+#[derive(Clone, Debug, Default)]
+pub struct Listings {
+    pub(crate) own_partition: u8,
+    by_symbol: HashMap<Vec<u8>, u8>,
+    partitions: BTreeSet<u8>,
+}
+
+impl Listings {
+    /// From the number of this process's partition, and that of each symbol.
+    pub fn new(own_partition: u8, by_symbol: HashMap<Vec<u8>, u8>) -> Self {
+        Self { own_partition, partitions: by_symbol.values().copied().collect(), by_symbol }
+    }
+
+    pub(crate) fn partition_of(&self, symbol: &[u8]) -> Option<u8> {
+        self.by_symbol.get(symbol).copied()
+    }
+
+    pub(crate) fn has_any_in(&self, partition: u8) -> bool {
+        self.partitions.contains(&partition)
+    }
 }
 
 /// Shared by the admin service and all gateways of a host.
@@ -81,11 +106,12 @@ impl Reference {
 
     /// Replaces the settings of the market.
     pub fn set_market(&self, market: Market) {
-        let Market { currencies, trading_day, heartbeat_s, specifications } = market;
+        let Market { currencies, trading_day, heartbeat_s, specifications, listings } = market;
         let currencies = Arc::new(currencies);
         let mut update = MarketUpdate {
             currencies,
             specifications: Arc::new(specifications),
+            listings: Arc::new(listings),
             trading_day,
             heartbeat_s,
         };
@@ -177,6 +203,7 @@ impl Grant {
 pub(crate) struct MarketUpdate {
     pub(crate) currencies: Arc<HashMap<Vec<u8>, String>>,
     pub(crate) specifications: Arc<Specifications>,
+    pub(crate) listings: Arc<Listings>,
     pub(crate) trading_day: TradingDay,
     pub(crate) heartbeat_s: (u32, u32),
 }

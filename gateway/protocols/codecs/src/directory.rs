@@ -114,6 +114,12 @@ impl Directory {
         self.rules.unwrap_or(Rules::NEWEST)
     }
 
+    /// The instrument of each rename, oldest first. It only grows.
+    #[inline]
+    pub fn renamed(&self) -> &[u32] {
+        &self.former_symbols.renamed
+    }
+
     /// When trading days end.
     pub fn trading_day(&self) -> &TradingDay {
         &self.trading_day

@@ -12,6 +12,8 @@ pub(crate) struct FormerSymbols {
     instruments: BTreeMap<Symbol, u32>,
     /// Log sequence after the last rename.
     current_from: u64,
+    /// The instrument of each rename, oldest first.
+    pub(crate) renamed: Vec<u32>,
 }
 
 impl FormerSymbols {
@@ -19,7 +21,10 @@ impl FormerSymbols {
     pub(crate) fn learn(&mut self, former: &FormerSymbol) {
         let instrument = former.instrument.get();
         let until = former.until_seq.get();
-        self.symbols.insert((instrument, until), former.symbol);
+        let known = self.symbols.insert((instrument, until), former.symbol);
+        if known.is_none() {
+            self.renamed.push(instrument);
+        }
         self.instruments.insert(former.symbol, instrument);
         self.current_from = self.current_from.max(until.saturating_add(1));
     }

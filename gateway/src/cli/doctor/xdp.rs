@@ -2,6 +2,7 @@
 //! once it leads.
 
 use crate::cli::doctor::Finding;
+use crate::cli::doctor::cards::value;
 use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::system::{limit, process_file};
 use net::stream::xdp::{arp, bond};
@@ -19,7 +20,29 @@ pub(super) fn look(facts: &impl Facts, order_address: Option<Ipv4Addr>) -> Vec<F
     let mut findings = privileges(facts);
     findings.push(arp(facts));
     findings.extend(order_address.map(|address| bond(facts, address)));
+    findings.extend(order_address.and_then(|address| ena_queues(facts, address)));
     findings
+}
+
+/// ENA needs a second send queue for each queue. Source: Linux, `ena_xdp_legal_queue_count`.
+fn ena_queues(facts: &impl Facts, address: Ipv4Addr) -> Option<Finding> {
+    const SUBJECT: &str = "xdp queues";
+    let card = facts.card_with(address).ok()??;
+    let device = facts.file(&format!("/sys/class/net/{card}/device/uevent"))?;
+    device.lines().find(|line| *line == "DRIVER=ena")?;
+    let text = facts.output_of("ethtool", &["-l", &card]).unwrap_or_default();
+    let (limits, settings) = text.split_once("Current hardware settings").unwrap_or_default();
+    let count = |text| value(text, "Combined")?.parse::<u32>().ok();
+    let Some((most, used)) = count(limits).zip(count(settings)) else {
+        return Some(Finding::unknown(SUBJECT, "ethtool reports no value"));
+    };
+    let seen = format!("{card} uses {used} of {most} queues");
+    Some(if 2 * used <= most {
+        Finding::pass(SUBJECT, seen)
+    } else {
+        let seen = format!("{seen}, and ENA rejects XDP with more than half");
+        Finding::warn(SUBJECT, seen, format!("sudo ethtool -L {card} combined 1"))
+    })
 }
 
 fn bond(facts: &impl Facts, address: Ipv4Addr) -> Finding {

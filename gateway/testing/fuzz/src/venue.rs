@@ -474,6 +474,7 @@ impl Venue {
             resent_at: None,
             log_ahead_ns: 0,
             venue_tags: true,
+            garbled: None,
         };
         let mut buffer = [0; codecs::fix::outbound::MESSAGE_BYTES_MAX];
         let written =

@@ -35,6 +35,7 @@ fn unchecked<M: Message>(report: &M) -> String {
         resent_at: None,
         log_ahead_ns: 0,
         venue_tags: true,
+        garbled: None,
     };
     let mut buffer = [0; MESSAGE_BYTES_MAX];
     let bytes = message(&event, &envelope, &directory(), &mut buffer).unwrap().unwrap();

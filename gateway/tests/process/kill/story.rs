@@ -43,6 +43,7 @@ pub fn log(venue: &Venue, comp_ids: &[String]) -> Log {
                     resent_at: None,
                     log_ahead_ns: 0,
                     venue_tags: true,
+                    garbled: None,
                 };
                 let mut buffer = [0; outbound::MESSAGE_BYTES_MAX];
                 let report = (event, event.has_details().then(|| &events[at - 1]));

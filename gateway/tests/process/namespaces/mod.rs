@@ -9,6 +9,7 @@
 
 mod busy_poll;
 mod cluster;
+mod interfaces;
 mod subscribers;
 mod xdp;
 mod xdp_orders;

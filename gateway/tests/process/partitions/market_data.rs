@@ -117,3 +117,26 @@ fn each_of_many_snapshot_requests_gets_the_statistics_of_the_second_partition() 
     });
     assert!((0..30).all(|n| has_volume(&format!("r{n}"))));
 }
+
+#[test]
+fn the_logon_waits_for_slow_snapshots_of_both_partitions() {
+    let (one, _two, _cable) = start(&setup().set("feed.snapshot_ms", 4000));
+    let mut client = subscribe(&one, "267=1|269=0");
+    for _ in SYMBOLS {
+        client.expect("35=W 262=r");
+    }
+}
+
+#[test]
+fn a_symbol_of_a_partition_that_is_down_is_not_called_unknown() {
+    let (one, mut two, _cable) = start(&setup());
+    two.kill_9();
+    await_link(&one, false);
+    let mut client = subscribe(&one, "267=1|269=0");
+    let reject = client.expect("35=Y 58=its partition is not available yet; request it again");
+    assert_eq!(reject.get("281"), None);
+    client.send("e", "324=s|55=ACME|263=0|");
+    client.expect("35=f 58=its partition is not available yet; request it again");
+    client.send("V", "262=n|263=1|264=0|265=0|267=1|269=0|146=1|55=NONE|");
+    client.expect("35=Y 281=0 58=unknown symbol");
+}

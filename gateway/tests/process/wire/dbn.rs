@@ -124,3 +124,27 @@ fn a_dbn_file_has_the_books_and_trades_of_the_feed() {
     assert_eq!(reported["trades"], trades, "it has joined before them");
     [whole, late].iter().for_each(|file| std::fs::remove_file(file).unwrap());
 }
+
+#[test]
+#[ignore = "full tier: Databento's library"]
+fn a_dbn_file_keeps_its_book_when_the_lot_changes() {
+    let Some(python) = python(&["databento-dbn"]) else { return };
+    let venue = Setup::on(MIO).start();
+    let file = venue.directory().join("lot.dbn");
+    let mut listener = venue.listen(&["--print", "--dbn", file.to_str().unwrap()]);
+    listener.wait_until_live("ACME");
+    let mut client = venue.log_on("CLIENT1");
+    let stays = ["gone", "stays"].map(|name| {
+        client.order(name, "1", "50", "10");
+        client.expect("35=8 150=0").number("37")
+    })[1];
+    venue.operate_ok("set instrument ACME lot=10");
+    client.send("F", "41=gone|11=cancel|55=ACME|54=1|60=NOW|");
+    let gone = client.expect_skipping("35=8 150=4");
+    listener.wait_for_order("OrderDelete", gone.get("37").unwrap());
+    listener.finish();
+    assert_eq!(
+        read(&python, &file)["orders"],
+        json!([["ACME", stays, "B", 10_000_000_000_u64, 5]])
+    );
+}

@@ -70,6 +70,7 @@ pub(super) fn run(cases: &mut Cases) -> anyhow::Result<()> {
             resent_at: (extra == Extra::Resend).then(|| orders[0].time_ns + 60_000_000_000),
             log_ahead_ns: 0,
             venue_tags: extra == Extra::Full,
+            garbled: None,
         };
         for (version, version_name) in VERSIONS {
             let name = format!("encode/{case}/{version_name}");

@@ -6,6 +6,7 @@ use crate::boundary::{
     text_of,
 };
 use crate::instrument::pc_instrument;
+use crate::instrument::pc_symbol;
 use marketdata::{Book, Instrument, Line, State};
 use sbe_schemas::types::{Side, SideCode};
 use std::ffi::c_char;
@@ -261,6 +262,20 @@ pub extern "C" fn pc_feed_next_instrument(
         let found = next.or_else(|| later.find_map(|it| described(it.1)));
         let instrument = required(instrument, "instrument")?;
         Ok(found.map(|found| instrument.write(found)).is_some())
+    })
+}
+
+/// The last symbol that the feed has given an instrument, even if that has left it since.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_feed_symbol(
+    feed: Option<&pc_feed>,
+    instrument: u32,
+    symbol: Option<&mut MaybeUninit<pc_symbol>>,
+) -> pc_status {
+    guarded(|| {
+        let found = required(feed, "feed")?.feed.symbol_of(instrument);
+        let symbol = required(symbol, "symbol")?;
+        Ok(found.map(|found| symbol.write(pc_symbol::of(found))).is_some())
     })
 }
 

@@ -5,6 +5,7 @@ use super::reports::pc_report;
 use super::requests::{Terms, pc_order};
 use crate::boundary::{guarded, invalid, millis, padded, pc_status, required, slice_of, text_of};
 use crate::instrument::pc_instrument;
+use crate::instrument::pc_symbol;
 use sbe_client::Memory;
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::order_entry as oe;
@@ -122,6 +123,20 @@ pub extern "C" fn pc_session_next_instrument(
             .find(|it| *it.0 > after)
             .map(|found| instrument.write(pc_instrument::of_listed(found.1)))
             .is_some())
+    })
+}
+
+/// The current symbol of a report's instrument, also after a listing, a rename or an archiving.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_session_symbol(
+    session: Option<&pc_session>,
+    instrument: u32,
+    symbol: Option<&mut MaybeUninit<pc_symbol>>,
+) -> pc_status {
+    guarded(|| {
+        let found = required(session, "session")?.client.symbol_of(instrument);
+        let symbol = required(symbol, "symbol")?;
+        Ok(found.map(|found| symbol.write(pc_symbol::of(found))).is_some())
     })
 }
 
@@ -258,6 +273,8 @@ pub extern "C" fn pc_session_poll(
         let session = required(session, "session")?;
         let report = required(report, "report")?;
         let event = session.client.poll(millis(timeout_ms))?;
-        Ok(event.map(|event| report.write(pc_report::of(&event))).is_some())
+        let symbols_revision = session.client.symbols_revision() as u16;
+        let flat = event.map(|event| pc_report { symbols_revision, ..pc_report::of(&event) });
+        Ok(flat.map(|flat| report.write(flat)).is_some())
     })
 }

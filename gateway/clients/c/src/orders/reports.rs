@@ -101,6 +101,8 @@ pub struct pc_report {
     pub reason: [c_char; 48],
     /// The SBE message with its header, for codecs that are generated from the schema.
     pub message: [u8; 304],
+    /// While it is the same, so are the results of `pc_session_symbol`.
+    pub symbols_revision: u16,
 }
 
 impl pc_report {
@@ -125,6 +127,7 @@ impl pc_report {
             is_fee_in_base: false,
             side: 0,
             message_bytes: 0,
+            symbols_revision: 0,
             cl_ord_id: [0; _],
             orig_cl_ord_id: [0; _],
             reason: [0; _],

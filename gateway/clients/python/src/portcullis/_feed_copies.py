@@ -8,7 +8,17 @@ from typing import Any
 
 from ._convert import from_fixed, from_price, from_text, to_text, to_unsigned
 from ._handle import Handle
-from ._native import library, pc_bands, pc_book, pc_book_order, pc_feed_details, pc_feed_event, pc_instrument, pc_level
+from ._native import (
+    library,
+    pc_bands,
+    pc_book,
+    pc_book_order,
+    pc_feed_details,
+    pc_feed_event,
+    pc_instrument,
+    pc_level,
+    pc_symbol,
+)
 from .instrument import _side_of
 from .market_data import Bands, Book, BookOrder, Event, EventKind, Level
 from .messages import Side
@@ -47,7 +57,7 @@ def copy_event(handle: Handle, raw: pc_feed_event, details: pc_feed_details) -> 
     return Event(
         kind=EventKind(raw.kind),
         instrument=raw.instrument,
-        symbol=find_symbol(handle, raw.instrument),
+        symbol=_last_symbol(handle, raw.instrument),
         time=raw.time,
         trade_id=raw.trade_id,
         price=from_price(raw.price),
@@ -64,6 +74,12 @@ def find_symbol(handle: Handle, number: int) -> str:
     if number:
         handle.call(library.pc_feed_next_instrument, number - 1, instrument)
     return from_text(instrument.symbol) if instrument.number == number else ""
+
+
+def _last_symbol(handle: Handle, number: int) -> str:
+    symbol = pc_symbol()
+    handle.call(library.pc_feed_symbol, number, symbol)
+    return from_text(symbol.text)
 
 
 def _find_book(handle: Handle, symbol: str) -> tuple[int, pc_book]:

@@ -227,7 +227,12 @@ class pc_report(Structure):
         ("orig_cl_ord_id", c_char * 37),
         ("reason", c_char * 48),
         ("message", c_uint8 * 304),
+        ("symbols_revision", c_uint16),
     ]
+
+
+class pc_symbol(Structure):
+    _fields_ = [("text", c_char * 17)]
 
 
 # The arguments of the functions that return a `pc_status`.
@@ -244,6 +249,7 @@ ARGUMENTS: dict[str, list[Any]] = {
     "pc_feed_next_notice": [c_void_p, POINTER(pc_notice)],
     "pc_feed_put_packet": [c_void_p, c_uint8, c_char_p, c_size_t, c_uint64],
     "pc_feed_instrument": [c_void_p, c_char_p, POINTER(pc_instrument)],
+    "pc_feed_symbol": [c_void_p, c_uint32, POINTER(pc_symbol)],
     "pc_feed_next_instrument": [c_void_p, c_uint32, POINTER(pc_instrument)],
     "pc_feed_book": [c_void_p, c_uint32, POINTER(pc_book)],
     "pc_feed_levels": [c_void_p, c_uint32, c_uint8, POINTER(pc_level), POINTER(c_size_t)],
@@ -260,6 +266,7 @@ ARGUMENTS: dict[str, list[Any]] = {
     "pc_session_next_notice": [c_void_p, POINTER(pc_notice)],
     "pc_session_explain_timeout": [c_void_p],
     "pc_session_memory": [c_void_p, POINTER(pc_memory)],
+    "pc_session_symbol": [c_void_p, c_uint32, POINTER(pc_symbol)],
     "pc_session_next_instrument": [c_void_p, c_uint32, POINTER(pc_instrument)],
     "pc_session_new_order": [c_void_p, POINTER(pc_order)],
     "pc_session_replace": [c_void_p, POINTER(pc_order)],

@@ -35,7 +35,7 @@ from ._convert import (
 from ._departure import Departure
 from ._handle import EMPTY, SESSION, Handle
 from ._loop_waiter import LoopWaiter
-from ._native import library, pc_connect_options, pc_memory, pc_order, pc_report, pc_session_options
+from ._native import library, pc_connect_options, pc_memory, pc_order, pc_report, pc_session_options, pc_symbol
 from ._query import Query, QueryKind
 from ._thread_waiter import ThreadWaiter
 from .errors import DisconnectedError, Error, RejectedError
@@ -130,13 +130,14 @@ class BaseSession:
         self._has_tried_logout = False
         self._instruments: dict[str, Instrument] = {}
         self._symbols: dict[int, str] = {}
+        self._symbols_revision = -1
         self._handle = Handle(SESSION, options, connect)
         self._departure = Departure(self, self._handle)
         self._on_started()
 
     @property
     def instruments(self) -> Mapping[str, Instrument]:
-        """By symbol, as of the logon, the last `RESET` or the last `refresh_instruments`."""
+        """By symbol, as of the logon, the last `RESET` or `refresh_instruments`, and with the symbols of reports."""
         return MappingProxyType(self._instruments)
 
     @property
@@ -150,8 +151,13 @@ class BaseSession:
             return self._memory
 
     def symbol_of(self, instrument: int) -> str:
-        """The symbol of the `instrument` in a typed message. Empty: it is not among `instruments`."""
-        return self._symbols.get(instrument, "")
+        """The current symbol of the `instrument` in a typed message. Empty: there is no such instrument."""
+        with self._handle.lock:
+            symbol = self._read_symbol(instrument) if self._handle.is_open else ""
+            if symbol and symbol != self._symbols.get(instrument):
+                self._symbols[instrument] = symbol
+                self._follow_symbols()
+            return self._symbols.get(instrument, "")
 
     def new_order(
         self,
@@ -181,7 +187,8 @@ class BaseSession:
         raw.expire_time = to_unsigned(expire_time, 64, "expire_time")
         raw.conditions = to_unsigned(conditions, 8, "conditions")
         raw.self_trade = to_member(SelfTrade, self_trade)
-        return dataclasses.replace(order, request=self._send(flush, library.pc_session_new_order, raw))
+        number = self._send(flush, library.pc_session_new_order, raw)
+        return dataclasses.replace(order, request=number, _instrument=raw.instrument)
 
     def replace(
         self,
@@ -247,7 +254,7 @@ class BaseSession:
             orders=tuple(entries),
         )
         number = self.send(request, flush=flush)
-        return [dataclasses.replace(order, request=number) for order in sent]
+        return [dataclasses.replace(order, request=number, _instrument=request.instrument) for order in sent]
 
     def mass_quote(
         self,
@@ -378,8 +385,33 @@ class BaseSession:
 
     def _copy_instruments(self) -> None:
         with self._handle.lock:
-            self._instruments = _read_instruments(self._handle, library.pc_session_next_instrument)
-            self._symbols.update((instrument.number, symbol) for symbol, instrument in self._instruments.items())
+            self._instruments = {}
+            self._follow_symbols()
+
+    def _follow_symbols(self) -> None:
+        """Adds the current symbols. A former one keeps its instrument until another takes it."""
+        listed = _read_instruments(self._handle, library.pc_session_next_instrument).values()
+        for number in {*self._symbols, *(instrument.number for instrument in listed)}:
+            self._symbols[number] = self._read_symbol(number)
+        current = (dataclasses.replace(instrument, symbol=self._symbols[instrument.number]) for instrument in listed)
+        self._instruments = {**self._instruments, **{instrument.symbol: instrument for instrument in current}}
+
+    def _read_symbol(self, instrument: int) -> str:
+        symbol = pc_symbol()
+        self._handle.call_locally(library.pc_session_symbol, instrument, symbol)
+        return from_text(symbol.text)
+
+    def _symbol_in(self, raw: pc_report) -> str:
+        if raw.kind == ReportKind.REJECTED:
+            rejected = messages.decode(bytes(raw.message)[: raw.message_bytes])
+            assert isinstance(rejected, messages.ExecutionReportRejected)
+            return rejected.symbol
+        if raw.symbols_revision != self._symbols_revision:
+            self._follow_symbols()
+            self._symbols_revision = raw.symbols_revision
+        if raw.instrument and raw.instrument not in self._symbols:
+            return self.symbol_of(raw.instrument)
+        return self._symbols.get(raw.instrument, "")
 
     def _read_memory(self) -> pc_memory:
         raw = pc_memory()
@@ -425,13 +457,14 @@ class BaseSession:
             stop_price=order.stop_px,
             display_quantity=order.display_qty,
             order_id=order.order_id,
+            _instrument=order.instrument,
         )
 
     def _encode(self, order: Order, cl_ord_id: str) -> pc_order:
         display_quantity = 0 if order.display_quantity is None else order.display_quantity
         return pc_order(
             cl_ord_id=to_text(cl_ord_id, "cl_ord_id"),
-            instrument=self._number(order.symbol),
+            instrument=order._instrument or self._number(order.symbol),
             side=to_member(Side, order.side),
             order_type=to_member(OrderType, order.order_type),
             time_in_force=to_member(TimeInForce, order.time_in_force),
@@ -458,7 +491,7 @@ class BaseSession:
             number=raw.number,
             time=raw.time,
             instrument=raw.instrument,
-            symbol=self.symbol_of(raw.instrument),
+            symbol=self._symbol_in(raw),
             cl_ord_id=from_text(raw.cl_ord_id),
             orig_cl_ord_id=from_text(raw.orig_cl_ord_id),
             order_id=raw.order_id,

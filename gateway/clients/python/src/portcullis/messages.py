@@ -14,7 +14,7 @@ from decimal import Decimal
 from . import _codec
 
 SCHEMA_ID = 1
-SCHEMA_VERSION = 9
+SCHEMA_VERSION = 10
 
 
 # What is asked about an account

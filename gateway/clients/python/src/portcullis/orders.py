@@ -96,6 +96,8 @@ class Order:
     display_quantity: Decimal | None = None
     order_id: int = 0
     request: int = 0
+    # The number that `symbol` had, because a rename can give the symbol to another instrument.
+    _instrument: int = field(default=0, repr=False, compare=False)
 
 
 @dataclass(frozen=True)

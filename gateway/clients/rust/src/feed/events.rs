@@ -10,7 +10,8 @@ use sbe_schemas::market_data as md;
 pub enum MarketEvent {
     /// This instrument's book has changed, or whether it is live.
     Book(u32),
-    /// A trade. Each comes once, also while its book is not live.
+    /// A trade. Each comes once, also while its book is not live. After a late start, it waits
+    /// for the snapshot that has its symbol.
     Trade(PublicTrade),
     /// A trade is taken back.
     Bust(md::TradeBust),

@@ -24,7 +24,7 @@ pub(super) struct Lease {
     socket: UdpSocket,
     names: Names,
     hosts: BTreeMap<SocketAddr, Host>,
-    hosts_seen: u32,
+    last_request_id: u32,
     pub(super) due: Instant,
     /// By source. Until one has said otherwise, they are wanted.
     wants_snapshots: BTreeMap<u16, bool>,
@@ -35,7 +35,7 @@ pub(super) struct Lease {
 }
 
 struct Host {
-    /// Of all requests to it. A host with several addresses may respond from another one.
+    /// Of all requests with its token. A host with several addresses may respond from another one.
     request_id: u32,
     token: u64,
     /// A new token is returned at once, but only once in an interval.
@@ -62,7 +62,7 @@ impl Lease {
             socket,
             names,
             hosts: BTreeMap::new(),
-            hosts_seen: 0,
+            last_request_id: 0,
             due: now,
             wants_snapshots: BTreeMap::new(),
             starts: 0,
@@ -100,8 +100,8 @@ impl Lease {
         self.hosts.retain(|address, _| endpoints.iter().any(|it| it.address == *address));
         for endpoint in endpoints {
             let host = self.hosts.entry(endpoint.address).or_insert_with(|| {
-                self.hosts_seen += 1;
-                Host::new(self.hosts_seen, now)
+                self.last_request_id += 1;
+                Host::new(self.last_request_id, now)
             });
             let silence = host.answer.map_or(Duration::MAX, |answer| now - answer.at);
             let has_changed = std::mem::replace(&mut host.lines_only, lines_only) != lines_only;
@@ -124,6 +124,9 @@ impl Lease {
         let is_granted = lease.seconds.get() > 0;
         let sent_token = std::mem::replace(&mut host.token, lease.token.get());
         if !is_granted && sent_token != host.token {
+            // Further responses to requests without this token would look like a refusal.
+            self.last_request_id += 1;
+            host.request_id = self.last_request_id;
             host.is_starting = true;
             if std::mem::take(&mut host.may_repeat) {
                 host.requested_at = now;
@@ -182,4 +185,24 @@ impl Drop for Lease {
             }
         }
     }
+}
+
+#[test]
+fn late_copies_of_a_new_token_are_no_refusal() {
+    let venue = UdpSocket::bind("127.0.0.1:0").unwrap();
+    let names = Names::resolve(&venue.local_addr().unwrap().to_string(), "lease").unwrap();
+    let now = Instant::now();
+    let mut lease = Lease::new(UdpSocket::bind("127.0.0.1:0").unwrap(), names, now);
+    lease.turn(now);
+    let mut notices = Notices::default();
+    let response = |lease: &Lease| md::Lease {
+        request_id: lease.hosts.values().next().unwrap().request_id.into(),
+        token: 7.into(),
+        ..sbe_schemas::header::Message::ZERO
+    };
+    let challenge = response(&lease);
+    (0..3).for_each(|_| lease.on_response(&challenge, now, &mut notices));
+    assert!(notices.take().is_none());
+    lease.on_response(&response(&lease), now, &mut notices);
+    assert!(notices.take().is_some(), "the request with the token is refused");
 }

@@ -97,7 +97,10 @@ impl Feed {
             subscriber,
             events: Events::new(),
             // The program sets the pace of an offline feed, and may pass a whole capture at once.
-            readers: Readers::new(if is_offline { usize::MAX } else { EVENTS_MAX }),
+            readers: Readers::new(
+                if is_offline { usize::MAX } else { EVENTS_MAX },
+                !is_offline && options.expects_snapshots(),
+            ),
             notices: Notices::default(),
             event_time: 0,
             received_at: 0,
@@ -220,6 +223,11 @@ impl Feed {
     pub fn book(&self, instrument: u32) -> Option<&Book> {
         let instrument = self.subscriber.instrument(instrument)?;
         (instrument.state() == State::Live).then(|| instrument.book())
+    }
+
+    /// The last symbol that the feed has given an instrument, even if that has left it since.
+    pub fn symbol_of(&self, instrument: u32) -> Option<&str> {
+        str::from_utf8(sbe_schemas::header::text(self.readers.symbol(instrument)?)).ok()
     }
 
     /// For instruments, phases, bands and statistics.

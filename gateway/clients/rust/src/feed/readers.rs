@@ -1,14 +1,18 @@
 //! Gives each reader of a feed its own copy of the events that it wants. Next: `queue.rs`.
 
-use super::events::TimedEvent;
+use super::events::{MarketEvent, TimedEvent};
 use super::queue::Queue;
 use crate::Error;
 use marketdata::Subscriber;
 use sbe_schemas::header::fill_text;
+use sbe_schemas::units::NS_PER_S;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The limit of the main reader in a program that seems to read only through others.
 const UNUSED_EVENTS_MAX: usize = 1 << 16;
+
+/// A trade waits at most this long for the snapshot that defines its instrument.
+const HOLD_NS_MAX: u64 = 30 * NS_PER_S;
 
 type Symbol = [u8; 16];
 
@@ -39,12 +43,19 @@ pub(super) struct Readers {
     by_symbol: BTreeMap<Symbol, BTreeSet<ReaderId>>,
     /// By number, because the subscriber forgets an instrument that moves to another partition.
     symbols: BTreeMap<u32, Symbol>,
+    /// Trades and busts without a symbol, by instrument. `None`: no snapshot can define one.
+    held: Option<BTreeMap<u32, Held>>,
     last_id: u64,
     events_max: usize,
 }
 
+struct Held {
+    until_ns: u64,
+    events: Vec<TimedEvent>,
+}
+
 impl Readers {
-    pub(super) fn new(events_max: usize) -> Self {
+    pub(super) fn new(events_max: usize, expects_snapshots: bool) -> Self {
         let mut main = Queue::new(Interest::Events, events_max);
         main.reserve();
         Self {
@@ -52,6 +63,7 @@ impl Readers {
             of_all_symbols: vec![ReaderId::MAIN],
             by_symbol: BTreeMap::new(),
             symbols: BTreeMap::new(),
+            held: expects_snapshots.then(BTreeMap::new),
             last_id: 0,
             events_max,
         }
@@ -102,27 +114,55 @@ impl Readers {
         self.next_with_event(ReaderId(u64::from(!is_main_used))).is_some()
     }
 
+    pub(super) fn symbol(&self, instrument: u32) -> Option<&Symbol> {
+        self.symbols.get(&instrument)
+    }
+
     pub(super) fn distribute(&mut self, timed: TimedEvent, subscriber: &Subscriber, now_ns: u64) {
+        if timed.event == MarketEvent::Reset {
+            self.release_held(now_ns, |_, _| true);
+            self.symbols.clear();
+        }
         let Some(instrument) = timed.event.instrument() else {
             return self.queues.values_mut().for_each(|queue| queue.push(timed, now_ns));
         };
-        let symbol = self.symbol_of(instrument, subscriber);
-        let of_symbol = symbol.and_then(|symbol| self.by_symbol.get(&symbol));
-        for id in self.of_all_symbols.iter().chain(of_symbol.into_iter().flatten()) {
-            self.queues.get_mut(id).expect("a listed reader is open").push(timed, now_ns);
+        match (timed.event, &mut self.held) {
+            (MarketEvent::Instrument(_), _) => {
+                let definition = subscriber.instrument(instrument).and_then(|it| it.definition());
+                self.symbols.extend(definition.map(|it| (instrument, it.symbol)));
+                self.push(timed, instrument, now_ns);
+                if definition.is_some() {
+                    self.release_held(now_ns, |number, _| number == instrument);
+                }
+            }
+            (MarketEvent::Trade(_) | MarketEvent::Bust(_), Some(held))
+                if !self.symbols.contains_key(&instrument) =>
+            {
+                let first = || Held { until_ns: now_ns + HOLD_NS_MAX, events: Vec::new() };
+                held.entry(instrument).or_insert_with(first).events.push(timed);
+            }
+            _ => self.push(timed, instrument, now_ns),
         }
     }
 
-    fn symbol_of(&mut self, number: u32, subscriber: &Subscriber) -> Option<Symbol> {
-        if self.by_symbol.is_empty() {
-            return None;
+    pub(super) fn release_overdue(&mut self, now_ns: u64) {
+        self.release_held(now_ns, |_, held| now_ns >= held.until_ns);
+    }
+
+    fn release_held(&mut self, now_ns: u64, is_due: impl Fn(u32, &Held) -> bool) {
+        let Some(held) = self.held.as_mut().filter(|held| !held.is_empty()) else { return };
+        let due = Vec::from_iter(held.extract_if(.., |number, held| is_due(*number, held)));
+        for (instrument, held) in due {
+            held.events.into_iter().for_each(|timed| self.push(timed, instrument, now_ns));
         }
-        let Some(instrument) = subscriber.instrument(number) else {
-            return self.symbols.get(&number).copied();
-        };
-        let symbol = instrument.definition()?.symbol;
-        self.symbols.insert(number, symbol);
-        Some(symbol)
+    }
+
+    fn push(&mut self, timed: TimedEvent, instrument: u32, now_ns: u64) {
+        let symbol = if self.by_symbol.is_empty() { None } else { self.symbols.get(&instrument) };
+        let of_symbol = symbol.and_then(|symbol| self.by_symbol.get(symbol));
+        for id in self.of_all_symbols.iter().chain(of_symbol.into_iter().flatten()) {
+            self.queues.get_mut(id).expect("a listed reader is open").push(timed, now_ns);
+        }
     }
 }
 

@@ -78,6 +78,7 @@ impl Feed {
         self.publish_events(now_ns);
         self.request_missing();
         self.request_snapshots(now_ns);
+        self.readers.release_overdue(now_ns);
         self.collect_notices(now_ns);
         self.received_at = now_ns;
         Ok(())

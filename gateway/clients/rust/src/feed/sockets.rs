@@ -100,6 +100,8 @@ impl FeedSockets {
         if let SocketAddr::V4(group) = address
             && group.ip().is_multicast()
         {
+            // Otherwise it also gets the group from each interface on which another socket has joined it.
+            socket.set_multicast_all_v4(false)?;
             match source {
                 Some(source) => socket.join_ssm_v4(&source, group.ip(), &interface)?,
                 None => socket.join_multicast_v4(group.ip(), &interface)?,

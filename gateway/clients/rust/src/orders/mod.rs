@@ -23,6 +23,7 @@ pub(crate) mod queries;
 mod recovery;
 mod reports;
 mod search;
+mod symbols;
 mod turn;
 
 use crate::network::Network;
@@ -168,12 +169,13 @@ impl<N: Network> Client<N> {
     /// After the last event: the venue rejects the session, or the session has logged out.
     pub fn try_poll(&mut self) -> Result<Option<Event>, Error> {
         // A program that is behind with its events still needs its keep-alives and repeats.
-        if self.events.is_empty() || self.is_timer_due() {
+        if !self.has_ready_event() || self.is_timer_due() {
             self.turn();
         } else {
             self.flush();
         }
-        match self.events.pop_front() {
+        let next = if self.has_ready_event() { self.events.pop_front() } else { None };
+        match next {
             Some(queued) => {
                 self.cancels.on_event_polled(self.events_polled);
                 self.events_polled += 1;
@@ -188,7 +190,16 @@ impl<N: Network> Client<N> {
 
     /// Whether a poll would return an event or an error at once.
     pub fn has_events(&self) -> bool {
-        !self.events.is_empty() || self.end.is_some()
+        self.has_ready_event() || self.end.is_some()
+    }
+
+    fn has_ready_event(&self) -> bool {
+        match self.events.front().map(|queued| &queued.event) {
+            Some(Event::Report(report)) => {
+                !self.queries.symbols.holds(report) || self.end.is_some()
+            }
+            next => next.is_some(),
+        }
     }
 
     /// Whether the first logon is complete, and the instruments are read.
@@ -235,7 +246,18 @@ impl<N: Network> Client<N> {
         &self.queries.instruments
     }
 
-    /// The instrument with this symbol.
+    /// The current symbol of the instrument in a report, also after a listing, a rename or an
+    /// archiving. `None`: there is no such instrument.
+    pub fn symbol_of(&self, instrument: u32) -> Option<&str> {
+        str::from_utf8(text(self.queries.symbols.get(instrument)?)).ok()
+    }
+
+    /// Changes whenever a result of [`Self::symbol_of`] does.
+    pub fn symbols_revision(&self) -> u64 {
+        self.queries.symbols.revision
+    }
+
+    /// The instrument with this symbol, as of the last list.
     pub fn instrument(&self, symbol: &str) -> Option<&ListedInstrument> {
         self.instruments().values().find(|listed| text(&listed.info.symbol) == symbol.as_bytes())
     }
@@ -303,6 +325,9 @@ impl<N: Network> Client<N> {
     /// # Errors
     /// The venue rejects the query, or the session has ended.
     pub fn take_rows(&mut self, id: QueryId) -> Result<Option<Vec<Report>>, Error> {
+        if self.queries.symbols.is_waiting() && self.end.is_none() {
+            return Ok(None);
+        }
         match self.queries.take(id)? {
             None => self.check_not_ended().map(|()| None),
             rows => Ok(rows),

@@ -1,6 +1,7 @@
 //! Collects the rows that respond to a query. They are kept apart from the client's events.
 
 use super::echo::{self, Echo};
+use super::symbols::Symbols;
 use crate::Error;
 use sbe_client::{Report, Session, TypedReport};
 use sbe_schemas::header::{Message, fill_text};
@@ -56,6 +57,7 @@ pub(super) struct Queries {
     open: BTreeMap<QueryId, Open>,
     last_id: u64,
     pub(super) instruments: BTreeMap<u32, ListedInstrument>,
+    pub(super) symbols: Symbols,
 }
 
 impl Queries {
@@ -179,6 +181,7 @@ impl Queries {
             open.result = Some(Ok(()));
             if info.is_some() {
                 self.instruments = std::mem::take(&mut open.instruments);
+                self.symbols.on_list(&self.instruments);
             }
         }
         true

@@ -136,6 +136,7 @@ impl<N: Network> Client<N> {
         if reads_previous {
             return;
         }
+        self.queries.symbols.on_connected();
         if std::mem::take(&mut self.is_interrupted) {
             self.push_event(Event::Reconnected);
         }
@@ -192,17 +193,27 @@ impl<N: Network> Client<N> {
         if self.options.lists_instruments && self.listing.is_none() {
             // A session that has not logged on yet, or is logging out, takes no query.
             self.listing = self.begin_query(Query::Instruments).ok();
+            self.queries.symbols.on_list_begun();
         }
     }
 
     /// Ends the client's own query once it has its response. A session without any list is of no
-    /// use; after a reset, the earlier list stays if the query fails.
+    /// use; after a reset, the earlier list stays if the query fails. Begins the next one if a report
+    /// needs it.
     pub(super) fn check_listing(&mut self) {
-        let Some(listing) = self.listing else { return };
-        match self.queries.take(listing) {
-            Ok(None) => {}
-            Err(error) if self.instruments().is_empty() => self.finish(Err(error)),
-            Ok(Some(_)) | Err(_) => self.listing = None,
+        if let Some(listing) = self.listing {
+            match self.queries.take(listing) {
+                Ok(None) => return,
+                Err(error) if self.instruments().is_empty() => return self.finish(Err(error)),
+                Ok(Some(_)) | Err(_) => self.listing = None,
+            }
+        }
+        if self.queries.symbols.needs_list() {
+            self.queries.symbols.on_list_ended();
+            self.list_instruments();
+        }
+        if self.listing.is_none() {
+            self.queries.symbols.on_list_ended();
         }
     }
 }

@@ -18,7 +18,13 @@ impl<N: Network> Client<N> {
         if number < self.memory.next_report {
             return;
         }
-        let established = self.established.as_ref().expect("a report has come from it");
+        let established = self.established.as_mut().expect("a report has come from it");
+        while let Some(renamed) = established.connection.session.take_rename() {
+            self.queries.symbols.on_rename(&renamed);
+        }
+        if self.options.lists_instruments {
+            self.queries.symbols.on_report(report);
+        }
         let mut is_event = true;
         match report.typed() {
             TypedReport::NotApplied(gap) if gap.count.get() == 0 => {

@@ -35,5 +35,6 @@ pub mod memory;
 pub mod phases;
 pub mod plan;
 mod rename;
+pub mod reopening;
 pub mod revocation;
 pub mod store;

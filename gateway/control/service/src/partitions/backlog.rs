@@ -4,6 +4,7 @@ use super::actions::{self, PREFIX, SharedAction};
 use super::messages::Delivery;
 use admin::{Key, Kind};
 use config::planning::copy::{Copied, number_of};
+use config::planning::reopening;
 use config::planning::store::Store;
 use engine::Engine;
 use engine::state::admin::catalog::Entry;
@@ -16,7 +17,7 @@ const BUCKETS: usize = 1024;
 const DELIVERY_ENTRIES_MAX: usize = 4096;
 const DELIVERY_BYTES_MAX: usize = 2 << 20;
 
-/// Each kind follows those that it can name. Actions come after all.
+/// Each kind follows those that it can name. Reopenings come before all, and actions after.
 const ORDER: [Kind; 12] = [
     Kind::Venue,
     Kind::Limits,
@@ -62,17 +63,24 @@ fn bucket(entry: &Entry) -> usize {
     hash(entry.key()) as usize % BUCKETS
 }
 
+fn is_reopening(entry: &Entry) -> bool {
+    entry.key().starts_with(reopening::PREFIX.as_bytes())
+}
+
 /// Where an entry is in a queue; `None`: it belongs to this partition alone.
 fn place(entry: &Entry, store: &Store) -> Option<(usize, u64)> {
+    if is_reopening(entry) {
+        return Some((0, entry.version()));
+    }
     if entry.key().starts_with(PREFIX) {
-        return Some((ORDER.len(), entry.version()));
+        return Some((1 + ORDER.len(), entry.version()));
     }
     let key = Key::from_catalog(entry.key())?;
     if entry.value().is_empty() {
         return None;
     }
     let rank = ORDER.iter().position(|kind| *kind == key.kind)?;
-    Some((rank, number_of(&key, store).map_or(entry.created(), u64::from)))
+    Some((1 + rank, number_of(&key, store).map_or(entry.created(), u64::from)))
 }
 
 impl Backlog {
@@ -108,6 +116,10 @@ impl Backlog {
                 Some(key) => {
                     let copied = Copied::of(key, entry.value(), store, engine);
                     delivery.entities.push((entry.version(), copied));
+                }
+                None if is_reopening(&entry) => {
+                    let reopening = serde_json::from_slice(entry.value());
+                    delivery.reopenings.push(reopening.expect("a leader wrote it"));
                 }
                 None => {
                     let action = SharedAction::read(entry.value(), engine);

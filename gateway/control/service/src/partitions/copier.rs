@@ -223,7 +223,8 @@ impl Core {
     }
 
     async fn take(&self, delivery: Delivery, copier: &mut Copier) -> Handled<()> {
-        let Delivery { token, entities, actions, is_last, version, is_set_back, jobs } = delivery;
+        let Delivery { token, reopenings, entities, actions, is_last, version, is_set_back, jobs } =
+            delivery;
         if is_set_back {
             self.halt_once("partition 1 knows a later log of this partition").await?;
         }
@@ -232,6 +233,7 @@ impl Core {
         }
         self.state.borrow_mut().copy.begun.on_delivered(entities.iter().map(|(at, _)| *at));
         self.revoke_delivered(&entities).await?;
+        self.copy_reopenings(reopenings).await?;
         let keys = BTreeSet::from_iter(entities.iter().map(|(_, it)| &it.key));
         copier.entities.retain(|held| !keys.contains(&held.it.key));
         let has_news = !entities.is_empty();

@@ -7,6 +7,7 @@ use admin::command::Command;
 use admin::reference::Role;
 use admin::request::Request;
 use config::planning::copy::{Copied, Trial};
+use config::planning::reopening::Reopening;
 use engine::state::partitions::incarnation::Incarnation;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -151,6 +152,8 @@ pub enum Polled {
 #[derive(Default, Deserialize, Serialize)]
 pub struct Delivery {
     pub(super) token: String,
+    #[serde(default)]
+    pub(super) reopenings: Vec<Reopening>,
     /// Each with the version of its entry.
     pub(super) entities: Vec<(u64, Copied)>,
     pub(super) actions: Vec<(u64, SharedAction)>,

@@ -8,6 +8,7 @@
 //! Partition 1 owns the catalog, which also has the last of each action for the whole venue
 //! (`actions.rs`). The others poll for what differs from theirs, so partition 1 needs no address of
 //! them, and neither side stores a position. `messages.rs` has what they exchange.
+//! `reopenings.rs` makes up for a close that the newest state no longer shows.
 //! Restrictions also take a faster way (`urgent/`), and `confirmation.rs` waits for either.
 //! `reads.rs` and `funds.rs` make them one venue for queries and for the ledger. `restores.rs`
 //! precedes a copy.
@@ -26,6 +27,7 @@ pub(crate) mod reads;
 mod recalls;
 mod references;
 mod relay;
+mod reopenings;
 pub(crate) mod restores;
 mod restrictions;
 mod reversals;

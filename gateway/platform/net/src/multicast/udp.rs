@@ -59,6 +59,10 @@ impl MulticastSender {
         socket.set_multicast_if_v4(&interface)?;
         socket.set_multicast_ttl_v4(u32::from(ttl))?;
         socket.set_multicast_loop_v4(loopback)?;
+        // Linux keeps a packet with TTL 0 on its host only if the group has a member there.
+        if ttl == 0 && !interface.is_loopback() {
+            socket.join_multicast_v4(group.ip(), &interface)?;
+        }
         forbid_fragments(&socket)?;
         enlarge_send_buffer(&socket)?;
         // Otherwise a packet that the interface's queue drops counts as sent.
@@ -102,6 +106,7 @@ impl MulticastSender {
         send_many(&self.socket, packets.map(|(packet, to)| (packet, address(to))), |error| {
             self.find_interface_after(error);
             self.dropped.fetch_add(1, Ordering::Relaxed);
+            Failed::Skip
         });
     }
 
@@ -129,13 +134,20 @@ impl MulticastSender {
     }
 }
 
+/// What to do with a packet whose call has failed.
+#[derive(PartialEq, Eq)]
+enum Failed {
+    Skip,
+    SendAgain,
+}
+
 /// Sends up to [`MESSAGES_MAX`] packets with one call. A packet without an address goes to the
-/// socket's peer. A packet that fails does not hold back the others.
+/// socket's peer. A packet that fails does not hold back the others. Returns the number of calls.
 fn send_many<'a>(
     socket: &impl AsRawFd,
     packets: impl Iterator<Item = (&'a [u8], Option<&'a SockAddr>)>,
-    on_failure: impl Fn(&io::Error),
-) {
+    mut on_failure: impl FnMut(&io::Error) -> Failed,
+) -> usize {
     let mut buffers = [IoSlice::new(&[]); MESSAGES_MAX];
     // WHY: the struct has private padding on some targets.
     // SAFETY: all zeros are a valid header: no address, no buffers, no control data.
@@ -154,18 +166,22 @@ fn send_many<'a>(
         count += 1;
     }
     let mut done = 0;
+    let mut calls = 0;
     while done < count {
+        calls += 1;
         let rest = &mut headers[done..count];
         // WHY: socket2 has no sendmmsg, and a preloaded stack sees only calls of libc.
         // SAFETY: each header points to one `IoSlice`, which has the layout of an `iovec`.
         // They, their bytes and the addresses outlive the call.
         let sent =
             unsafe { libc::sendmmsg(socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32, 0) };
-        if sent <= 0 {
-            on_failure(&io::Error::last_os_error());
+        if sent > 0 {
+            done += sent as usize;
+        } else if on_failure(&io::Error::last_os_error()) == Failed::Skip {
+            done += 1;
         }
-        done += sent.max(1) as usize;
     }
+    calls
 }
 
 fn is_no_room(error: &io::Error) -> bool {
@@ -222,6 +238,8 @@ impl MulticastReceiver {
         // Bound to the group, not to 0.0.0.0. Otherwise the socket would also get packets to the
         // port for this host, and for other groups that any process has joined.
         socket.bind(&group.into())?;
+        // Otherwise it also gets the group from each interface on which another socket has joined it.
+        socket.set_multicast_all_v4(false)?;
         match source {
             None => socket.join_multicast_v4(group.ip(), &interface)?,
             Some(source) => socket.join_ssm_v4(&source, group.ip(), &interface)?,
@@ -292,6 +310,11 @@ impl UnicastSocket {
         socket.set_nonblocking(true)?;
         enlarge_send_buffer(&SockRef::from(&socket))?;
         allow_fragments(&socket)?;
+        // Otherwise a packet that the interface's queue drops counts as sent.
+        socket_option::set(&socket, libc::IPPROTO_IP, libc::IP_RECVERR, 1)?;
+        if address.is_ipv6() {
+            socket_option::set(&socket, libc::IPPROTO_IPV6, libc::IPV6_RECVERR, 1)?;
+        }
         Ok(Self { socket, dropped: AtomicU64::new(0) })
     }
 
@@ -314,7 +337,8 @@ impl UnicastSocket {
         loop {
             match self.socket.recv_from(buffer) {
                 Ok(received) => return Some(received),
-                Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {}
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => return None,
+                Err(_) if self.discard_errors() => {}
                 Err(_) => return None,
             }
         }
@@ -334,17 +358,36 @@ impl UnicastSocket {
         packets: impl Iterator<Item = (&'a [u8], &'a SockAddr)>,
     ) -> u64 {
         let before = self.dropped();
-        send_many(&self.socket, packets.map(|(packet, to)| (packet, Some(to))), |_| {
-            self.dropped.fetch_add(1, Ordering::Relaxed);
-        });
+        let mut repeats = 0;
+        let calls =
+            send_many(&self.socket, packets.map(|(packet, to)| (packet, Some(to))), |error| {
+                // The error may be that of an earlier packet, to another peer.
+                if !is_no_room(error) && self.discard_errors() && repeats < MESSAGES_MAX {
+                    repeats += 1;
+                    return Failed::SendAgain;
+                }
+                self.dropped.fetch_add(1, Ordering::Relaxed);
+                Failed::Skip
+            });
+        // A call that ends early does not return its error.
+        if calls > 1 {
+            self.discard_errors();
+        }
         self.dropped() - before
     }
 
     /// Sends one packet, or drops and counts it.
     pub fn send(&self, packet: &[u8], to: SocketAddr) {
-        if self.socket.send_to(packet, to).is_err() {
-            self.dropped.fetch_add(1, Ordering::Relaxed);
-        }
+        self.send_all([(packet, &to.into())].into_iter());
+    }
+
+    /// Empties the queue of ICMP errors, which would keep the socket ready and fill its receive
+    /// buffer. Returns whether there was any.
+    #[cold]
+    fn discard_errors(&self) -> bool {
+        let socket = SockRef::from(&self.socket);
+        let next = || socket.recv_with_flags(&mut [], libc::MSG_ERRQUEUE).ok();
+        std::iter::from_fn(next).count() > 0
     }
 
     /// Number of packets that were not sent.

@@ -76,4 +76,30 @@ mod tests {
             }
         }
     }
+
+    #[test]
+    fn a_subscriber_that_is_gone_costs_the_others_no_datagram_and_leaves_no_error() {
+        let any_port = SocketAddr::from(([127, 0, 0, 1], 0));
+        let [sender, live] = [(); 2].map(|()| UnicastSocket::bind(any_port).unwrap());
+        let gone = sys::tcp::reserved_port::ReservedPort::find().unwrap();
+        let mut batch = UnicastBatch::default();
+        for number in 0..50 {
+            for to in [gone.address.into(), live.address().unwrap()] {
+                batch.push(&[number], to, &sender);
+            }
+            sender.send(&[number], gone.address.into());
+        }
+        batch.flush(&sender);
+        assert_eq!(sender.dropped(), 0);
+        let mut buffer = [0; 1];
+        for number in 0..50 {
+            live.wait(Duration::from_secs(5)).unwrap();
+            live.receive(&mut buffer).unwrap();
+            assert_eq!(buffer, [number]);
+        }
+        assert_eq!(sender.receive(&mut buffer), None);
+        let begun = std::time::Instant::now();
+        sender.wait(Duration::from_millis(20)).unwrap();
+        assert!(begun.elapsed() >= Duration::from_millis(20), "an error keeps it ready");
+    }
 }

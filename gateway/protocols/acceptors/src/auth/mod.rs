@@ -13,6 +13,7 @@ mod waiting;
 use crate::reference::{Grant, Reference};
 use argon2::password_hash::phc::PasswordHash;
 use argon2::{Argon2, PasswordVerifier};
+use codecs::fix::frame::Garbled;
 use demo::is_demo_secret;
 use feed::replay::rate_limit::Bucket;
 use hmac::{Hmac, KeyInit, Mac};
@@ -50,9 +51,20 @@ pub struct RejectedLogon {
     pub tag: Option<i32>,
 }
 
+/// A client's fault, for the server log.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Complaint {
+    Logon(RejectedLogon),
+    /// The first garbled message of a connection that is logged on.
+    Garbled {
+        comp_id: [u8; 24],
+        why: Garbled,
+    },
+}
+
 enum AuthRequest {
     Check(Check),
-    Log(IpAddr, RejectedLogon),
+    Log(IpAddr, Complaint),
 }
 
 /// A session's secret, as configured.
@@ -135,11 +147,11 @@ impl AuthClient {
         SecretsSender(Arc::clone(&self.reference))
     }
 
-    /// Queues a rejected Logon for the log, unless too many are queued.
-    pub(crate) fn log_rejected(&self, address: IpAddr, rejected: RejectedLogon) {
+    /// Queues it for the log, unless too many are queued.
+    pub(crate) fn log(&self, address: IpAddr, complaint: Complaint) {
         if self.rejected.load(Ordering::Relaxed) < REJECTED_MAX {
             self.rejected.fetch_add(1, Ordering::Relaxed);
-            let _ = self.requests.try_send(AuthRequest::Log(address, rejected));
+            let _ = self.requests.try_send(AuthRequest::Log(address, complaint));
         }
     }
 
@@ -267,9 +279,16 @@ impl Checker {
     fn accept_request(&mut self, request: AuthRequest) {
         match request {
             AuthRequest::Check(check) => self.waiting.push(check),
-            AuthRequest::Log(address, rejected) => {
+            AuthRequest::Log(address, complaint) => {
                 self.rejected.fetch_sub(1, Ordering::Relaxed);
-                self.log.write(address, &rejected);
+                match complaint {
+                    Complaint::Logon(rejected) => self.log.write(address, &rejected),
+                    Complaint::Garbled { comp_id, why } => tracing::warn!(
+                        "{} from {address} has sent a garbled message: {}. It is skipped, like any further one of this connection",
+                        text(&comp_id).escape_ascii(),
+                        why.text()
+                    ),
+                }
             }
         }
     }

@@ -275,7 +275,9 @@ pub(crate) fn market_data_reject(
 ) -> Written {
     let mut w = begin(msg_type::MARKET_DATA_REQUEST_REJECT, envelope, buffer);
     w.text(tag::MD_REQ_ID, req_id);
-    w.char(tag::MD_REQ_REJ_REASON, reason);
+    if reason != super::requests::NO_REASON {
+        w.char(tag::MD_REQ_REJ_REASON, reason);
+    }
     w.text(tag::TEXT, text);
     end(w)
 }

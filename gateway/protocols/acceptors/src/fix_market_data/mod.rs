@@ -32,9 +32,10 @@ pub mod streams;
 
 use crate::admission::{self, Admission};
 use crate::auth::AuthClient;
+use crate::auth::Complaint;
 use crate::limits::ConnectionLimits;
 use crate::message_log::{Port, Tap, is_reject};
-use crate::reference::{MarketWatch, Reference};
+use crate::reference::{Listings, MarketWatch, Reference};
 use audience::Audience;
 use books::{Books, CHANGES_MAX};
 use clients::Client;
@@ -147,6 +148,8 @@ pub struct FixFeed {
     books: Books,
     feed: Feed,
     clients: Vec<Option<Client>>,
+    /// `None`: no market is set.
+    listings: Option<Arc<Listings>>,
     admission: Admission,
     net_events: Vec<NetEvent>,
     scanner: Scanner,
@@ -178,6 +181,7 @@ impl FixFeed {
             auth,
             market: MarketWatch::default(),
             specifications: Arc::default(),
+            listings: None,
             message_log: Tap::default(),
             statistics: Statistics::default(),
             packets,
@@ -259,6 +263,9 @@ impl FixFeed {
         let wanted =
             Wanted { packets: self.feed != Feed::Closed, snapshots: false, figures: is_wanted };
         done += self.remotes.turn(now, wanted, &mut self.books);
+        if let Some(listings) = &self.listings {
+            self.books.skip_empty_partitions(listings);
+        }
         self.audience.announce_changes(now, &mut self.books, &mut self.clients);
         done += self.serve_clients(now, is_tick);
         if is_tick || self.audience.is_outdated {
@@ -329,6 +336,7 @@ impl FixFeed {
         let Some(market) = self.market.update() else { return };
         self.settings.currencies = Arc::unwrap_or_clone(market.currencies);
         self.specifications = market.specifications;
+        self.listings = Some(market.listings);
         self.settings.heartbeat_s = market.heartbeat_s;
         self.statistics.trading_day = market.trading_day;
     }
@@ -607,7 +615,10 @@ impl FixFeed {
                     return (action_at_end, done);
                 }
                 Frame::Lost { .. } => return (SessionAction::Drop, done),
-                Frame::Garbled { skip, .. } => {
+                Frame::Garbled { skip, why } => {
+                    if let Some(complaint) = client.session.on_garbled(why) {
+                        self.auth.log(client.address, complaint);
+                    }
                     client.garbage_bytes += skip;
                     let too_much = client.garbage_bytes > limits.message_bytes_max;
                     let end = client.session.awaits_logon() || too_much;
@@ -623,7 +634,7 @@ impl FixFeed {
                     let out = &mut self.replies;
                     let mut action = client.session.on_message(now, &fields, msg_type, &rules, out);
                     if let Some(rejected) = client.session.take_rejected() {
-                        self.auth.log_rejected(client.address, rejected);
+                        self.auth.log(client.address, Complaint::Logon(rejected));
                     }
                     match action {
                         SessionAction::Application => {
@@ -632,6 +643,7 @@ impl FixFeed {
                                 fields: &fields,
                                 kind: msg_type,
                                 books: &self.books,
+                                listings: self.listings.as_deref(),
                                 elsewhere: &self.settings.elsewhere,
                                 subscriptions_max: self.settings.subscriptions_max,
                                 rules: &rules,

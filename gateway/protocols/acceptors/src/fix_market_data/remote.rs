@@ -149,7 +149,7 @@ impl Remotes {
         }
         for (partition, shared) in &self.connected {
             if wanted.packets {
-                books.join_partition(*partition, now);
+                books.join_partition(*partition);
             }
             let snapshots = wanted.packets && books.needs_snapshots_of(*partition);
             // A connection sends all figures once, and then only changes. So they stay wanted.

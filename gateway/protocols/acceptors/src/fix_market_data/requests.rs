@@ -8,6 +8,7 @@ use crate::fix_market_data::books::Books;
 use crate::fix_market_data::messages::{self, ListHead, Replies};
 use crate::fix_market_data::session::{Rules, Session, SessionAction};
 use crate::fix_market_data::streams::{DEPTH_MAX, Kinds, Stream, Wants};
+use crate::reference::Listings;
 use codecs::fix::decimal::{parse_int, parse_uint};
 use codecs::fix::fields::{Fields, Level};
 use codecs::fix::inbound::DAY_SESSION;
@@ -112,6 +113,8 @@ pub struct Request<'a, 'f> {
     pub kind: &'a [u8],
     /// Instruments.
     pub books: &'a Books,
+    /// All instruments of the venue, also those whose books are not here.
+    pub listings: Option<&'a Listings>,
     /// Instruments of other partitions, with the address for their orders.
     pub elsewhere: &'a [(String, String)],
     /// Limit of streams and watches for one client.
@@ -122,6 +125,10 @@ pub struct Request<'a, 'f> {
 
 /// Reject of a market data request: MDReqRejReason (281) and Text (58).
 type Rejection = (u8, &'static [u8]);
+
+const UNKNOWN_SYMBOL: &[u8] = b"unknown symbol";
+/// FIX has no MDReqRejReason for data that is only absent, so the tag is left out.
+pub(super) const NO_REASON: u8 = 0;
 
 /// Applies a request, or writes its reject.
 pub fn take(
@@ -194,7 +201,9 @@ impl Request<'_, '_> {
         let mut streams: Vec<Stream> = Vec::new();
         for entry in self.fields.group(tag::NO_RELATED_SYM) {
             let symbol = symbol_of(&entry);
-            let number = self.books.number(symbol).ok_or((b'0', &b"unknown symbol"[..]))?;
+            let number = self.books.number(symbol).ok_or_else(|| {
+                self.why_absent(symbol).map_or((b'0', UNKNOWN_SYMBOL), |text| (NO_REASON, text))
+            })?;
             if streams.iter().any(|stream| stream.instrument == number) {
                 continue; // A duplicate in the request.
             }
@@ -260,7 +269,10 @@ impl Request<'_, '_> {
         // unavailable.
         let only = match self.fields.get(tag::SECURITY_LIST_REQUEST_TYPE) {
             Some(b"4") => Ok(None),
-            Some(b"0") => self.number_in_lists(symbol).map(Some).ok_or(2),
+            Some(b"0") => match self.number_in_lists(symbol) {
+                None if self.why_absent(symbol).is_some() => Err(4),
+                number => number.map(Some).ok_or(2),
+            },
             _ => Err(1),
         };
         let only = match self.fields.get(tag::SUBSCRIPTION_REQUEST_TYPE) {
@@ -289,6 +301,17 @@ impl Request<'_, '_> {
         }
     }
 
+    /// Why a listed symbol has no book here. `None`: it is not listed.
+    fn why_absent(&self, symbol: &[u8]) -> Option<&'static [u8]> {
+        let listings = self.listings?;
+        let partition = listings.partition_of(symbol)?;
+        Some(if [1, partition].contains(&listings.own_partition) {
+            b"its partition is not available yet; request it again"
+        } else {
+            b"another partition has it; use the port of partition 1"
+        })
+    }
+
     /// Number of an instrument in lists.
     fn number_in_lists(&self, symbol: &[u8]) -> Option<u32> {
         self.books.number(symbol).or_else(|| {
@@ -305,7 +328,10 @@ impl Request<'_, '_> {
         out: &mut Replies,
     ) {
         let symbol = symbol_of(self.fields);
-        let number = self.books.number(symbol).ok_or(&b"unknown symbol"[..]);
+        let number = self
+            .books
+            .number(symbol)
+            .ok_or_else(|| self.why_absent(symbol).unwrap_or(UNKNOWN_SYMBOL));
         let watched = number.and_then(|number| {
             self.update_watches(id, UpdateKind::Security, &[number], subscriptions)
         });
@@ -328,7 +354,10 @@ impl Request<'_, '_> {
             None => Ok(self.books.iter().map(|(number, _)| number).collect()),
             Some(symbol) => match self.books.number(symbol) {
                 Some(number) => Ok(vec![number]),
-                None => Err((1, &b"unknown TradingSessionID: each is a symbol"[..])),
+                None => Err(match self.why_absent(symbol) {
+                    Some(text) => (99, text),
+                    None => (1, &b"unknown TradingSessionID: each is a symbol"[..]),
+                }),
             },
         };
         let watched = numbers.and_then(|numbers| {

@@ -10,12 +10,14 @@
 //! order entry (`codecs/src/fix/inbound/mod.rs` and the engine's `fix/sequence.rs`). Rules:
 //! docs/fix/market-data.md.
 
+use crate::auth::Complaint;
 use crate::auth::logon::proof_of;
 use crate::auth::{Credentials, RejectedLogon};
 use crate::fix_market_data::messages::{self, Envelope, Replies};
 use crate::limits::{ConnectionLimits, silence_ns};
 use codecs::fix::decimal::parse_uint;
 use codecs::fix::fields::{Fields, Reason};
+use codecs::fix::frame::Garbled;
 use codecs::fix::inbound::{Expected, TAG_VENUE_TAGS, Violation, check_session};
 use codecs::fix::outbound::session;
 use codecs::fix::outbound::texts::{logout_text, reject_text};
@@ -119,6 +121,8 @@ pub struct Session {
     /// Messages have the venue's own tags.
     venue_tags: bool,
     rejected: Option<RejectedLogon>,
+    /// The fault of the first garbled message.
+    garbled: Option<Garbled>,
     next_in: u64,
     next_out: u64,
     /// A ResendRequest was sent. It is not repeated until the gap is closed.
@@ -144,6 +148,7 @@ impl Session {
             credentials: None,
             venue_tags: false,
             rejected: None,
+            garbled: None,
             next_in: 1,
             next_out: 1,
             has_requested_resend: false,
@@ -154,6 +159,15 @@ impl Session {
             test_requests: 0,
             rate: Bucket::of_one_second(now, limits.rate_soft),
         }
+    }
+
+    /// Returns what to log, once for a connection that is logged on.
+    pub(super) fn on_garbled(&mut self, why: Garbled) -> Option<Complaint> {
+        if self.awaits_logon() || self.garbled.is_some() {
+            return None;
+        }
+        self.garbled = Some(why);
+        Some(Complaint::Garbled { comp_id: self.comp_id, why })
     }
 
     /// Records a sign of life: any received bytes count.
@@ -356,7 +370,13 @@ impl Session {
                 });
                 SessionAction::Nothing
             }
-            msg_type::LOGOUT => self.logout_and_disconnect(now, b"", rules, out),
+            msg_type::LOGOUT => {
+                let garbled = self.garbled;
+                self.send_session(now, rules, out, msg_type::LOGOUT, |w| {
+                    session::logout_response(w, garbled)
+                });
+                SessionAction::Close
+            }
             msg_type::RESEND_REQUEST => self.on_resend(now, fields, msg_seq_num, rules, out),
             msg_type::SEQUENCE_RESET => {
                 self.on_sequence_reset(now, fields, msg_seq_num, rules, out)

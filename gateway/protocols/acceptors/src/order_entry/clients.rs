@@ -45,6 +45,7 @@ impl Gateway {
             held: None,
             held_since: None,
             retransmit: 0.into(),
+            renames_sent: 0,
         });
     }
 

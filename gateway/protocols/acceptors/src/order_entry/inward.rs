@@ -202,8 +202,8 @@ impl Gateway {
         // Statistics and logs. The message log also gets the incomplete end of a connection.
         let [hits, misses] = client.connection.take_shape_counts();
         self.shape_counts = [self.shape_counts[0] + hits, self.shape_counts[1] + misses];
-        if let Some(rejected) = client.connection.take_rejected() {
-            self.auth.log_rejected(client.address, rejected);
+        if let Some(complaint) = client.connection.take_complaint() {
+            self.auth.log(client.address, complaint);
         }
         let has_rejected = client.connection.take_has_rejected();
         if (has_rejected || self.message_log.is_active())

@@ -125,6 +125,8 @@ struct Client {
     /// Since when that message has found no room, although the client has everything before it.
     held_since: Option<u64>,
     retransmit: U64,
+    /// SBE: how many of the directory's renames it was sent.
+    renames_sent: usize,
 }
 
 impl Client {

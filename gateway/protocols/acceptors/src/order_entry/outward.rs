@@ -351,6 +351,16 @@ impl Gateway {
         let entry = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
         let Some(client) = entry.filter(|client| client.id == conn) else { return true };
         if let WireProtocol::Sbe(width) = client.connection.protocol() {
+            while let Some(instrument) = self.directory.renamed().get(client.renames_sent) {
+                let Some(room) = self.transport.reserve(conn, sbe::outbound::FRAME_BYTES_MAX)
+                else {
+                    return false;
+                };
+                let length =
+                    client.connection.peer(width).renamed(*instrument, &self.directory, room);
+                self.transport.commit(conn, length.expect("FRAME_BYTES_MAX fits every event"));
+                client.renames_sent += 1;
+            }
             let Some(room) = self.transport.reserve(conn, Peer::bytes_max(event)) else {
                 return false;
             };
@@ -366,6 +376,7 @@ impl Gateway {
             resent_at,
             log_ahead_ns: self.log_ahead_ns,
             venue_tags: client.connection.venue_tags(),
+            garbled: client.connection.garbled(),
         };
         let is_instrument = event.template().1 == oe::InstrumentInfo::TEMPLATE_ID;
         let bytes_max = MESSAGE_BYTES_MAX + if is_instrument { ENTRY_BYTES_MAX } else { 0 };
@@ -405,6 +416,7 @@ impl Gateway {
             resent_at: Some(now),
             log_ahead_ns: self.log_ahead_ns,
             venue_tags: client.connection.venue_tags(),
+            garbled: client.connection.garbled(),
         };
         let Some(room) = self.transport.reserve(conn, MESSAGE_BYTES_MAX) else { return false };
         let message =

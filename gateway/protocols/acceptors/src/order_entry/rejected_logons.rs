@@ -1,7 +1,7 @@
 //! Lines of the venue's log about Logons that the engine rejects. Those with a wrong secret or
 //! invalid fields are logged before: `connection/logon.rs` and `auth/mod.rs`.
 
-use crate::auth::RejectedLogon;
+use crate::auth::{Complaint, RejectedLogon};
 use crate::order_entry::Gateway;
 use codecs::fix::outbound::texts::logout_text;
 use engine::Event;
@@ -20,7 +20,7 @@ impl Gateway {
         let Some(client) = self.client(conn) else { return };
         let comp_id = fill_text(client.connection.comp_id()).unwrap_or_default();
         let address = client.address;
-        self.auth.log_rejected(address, RejectedLogon { comp_id, reason, tag: None });
+        self.auth.log(address, Complaint::Logon(RejectedLogon { comp_id, reason, tag: None }));
     }
 }
 

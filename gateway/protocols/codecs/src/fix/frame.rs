@@ -63,7 +63,7 @@ pub enum Frame<'a> {
     Garbled {
         /// Number of bytes to the next possible beginning of a message.
         skip: usize,
-        /// For logs and counters.
+        /// For the Logout and the server log.
         why: Garbled,
     },
     /// The message exceeds the limit. The next one cannot be found: close the connection.
@@ -86,6 +86,18 @@ pub enum Garbled {
     MsgType,
     /// CheckSum (10) is not the sum of the bytes before it.
     CheckSum,
+}
+
+impl Garbled {
+    /// The fault in words.
+    pub const fn text(self) -> &'static str {
+        match self {
+            Self::Start => "no BeginString (8)",
+            Self::BodyLength | Self::Trailer => "wrong BodyLength (9)",
+            Self::MsgType => "35 is not third",
+            Self::CheckSum => "wrong CheckSum (10)",
+        }
+    }
 }
 
 /// Reads the first frame of `bytes`. `message_bytes_max` is the longest allowed message.

@@ -46,6 +46,18 @@ impl Peer {
         outbound::control(earlier.as_ref().unwrap_or(event), self.width, out)
     }
 
+    /// Writes the symbol of a renamed instrument, if the client knows that message.
+    pub fn renamed(self, instrument: u32, directory: &Directory, out: &mut [u8]) -> Option<usize> {
+        if self.version < oe::InstrumentRenamed::VERSION {
+            return Some(0);
+        }
+        let symbol = directory.padded_symbol(instrument);
+        self.control(
+            &Event::of(&oe::InstrumentRenamed { instrument: instrument.into(), symbol }),
+            out,
+        )
+    }
+
     #[cold]
     fn tick_table(self, event: &Event, directory: &Directory, out: &mut [u8]) -> Option<usize> {
         let info = event.read::<oe::InstrumentInfo>()?;

@@ -71,7 +71,7 @@ impl ApiError {
     }
 
     /// Seconds until the rate limit that has rejected the request begins again.
-    pub(super) fn retry_after_s(&self) -> Option<i64> {
+    pub(crate) fn retry_after_s(&self) -> Option<i64> {
         if *self == Self::over_shared_rate() {
             return Some(1);
         }

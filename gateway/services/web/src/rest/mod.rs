@@ -106,9 +106,7 @@ pub async fn serve(
         method: &method,
         path: &path,
         credentials: Credentials::Signed { key, message: message.into_bytes() },
-        parameters: unit
-            .ok_or_else(wrong_unit)
-            .and_then(|_| Parameters::parse(&format!("{query}&{body}"))),
+        parameters: unit.ok_or_else(wrong_unit).and_then(|_| Parameters::of_request(&query, &body)),
     };
     let address = app.proxies.client(peer.ip(), &headers);
     let connection = dispatch::origin().connection;

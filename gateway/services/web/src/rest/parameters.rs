@@ -30,6 +30,18 @@ impl Parameters {
         Ok(Self(all))
     }
 
+    /// As at Binance, the query string wins if the body has the same parameter.
+    pub(crate) fn of_request(query: &str, body: &str) -> Result<Self, ApiError> {
+        let Self(mut all) = Self::parse(query)?;
+        let Self(mut of_body) = Self::parse(body)?;
+        of_body.retain(|(name, ..)| all.iter().all(|(known, ..)| known != name));
+        all.append(&mut of_body);
+        if all.len() > PARAMETERS_MAX {
+            return Err(ApiError::too_many_parameters());
+        }
+        Ok(Self(all))
+    }
+
     /// Parameters that came as JSON: an object of texts, numbers, and lists of them.
     pub(crate) fn of_json(object: &serde_json::Map<String, Value>) -> Self {
         let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
@@ -100,5 +112,14 @@ impl Parameters {
     pub fn finish(&self) -> Result<(), ApiError> {
         let read = self.0.iter().filter(|(.., is_read)| *is_read).count();
         if read < self.0.len() { Err(ApiError::unread(read, self.0.len())) } else { Ok(()) }
+    }
+}
+
+#[test]
+fn the_query_string_wins_over_the_body_and_each_may_have_a_parameter_once() {
+    let parameters = Parameters::of_request("symbol=A&side=BUY", "symbol=B&price=1").unwrap();
+    assert_eq!(parameters.signed_message(), b"price=1&side=BUY&symbol=A");
+    for (query, body) in [("a=1&a=2", ""), ("", "a=1&a=2")] {
+        assert_eq!(Parameters::of_request(query, body).err(), Some(ApiError::duplicate()));
     }
 }

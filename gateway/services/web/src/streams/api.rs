@@ -256,11 +256,7 @@ impl Connection {
             "session.status" => {}
             "session.logout" => {
                 self.logon = None;
-                for id in self.unsubscribe(|_, subscription| subscription.needs_logon) {
-                    let event = json!({"e": "eventStreamTerminated", "E": self.time(Time::now())});
-                    let message = json!({"subscriptionId": id, "event": event});
-                    self.client.send(message.to_string().into(), Instant::now());
-                }
+                self.unsubscribe(|_, subscription| subscription.needs_logon);
             }
             "userDataStream.subscribe" | "userDataStream.subscribe.signature" => {
                 return self.subscribe(parameters).map(|id| json!({"subscriptionId": id}));
@@ -320,8 +316,13 @@ impl Connection {
         Ok(id)
     }
 
-    /// Ends subscriptions, and returns their ids.
-    fn unsubscribe(&mut self, is_it: impl Fn(i64, &Subscription) -> bool) -> Vec<i64> {
-        self.subscriptions.extract_if(.., |id, it| is_it(*id, it)).map(|(id, _)| id).collect()
+    /// Ends subscriptions, each with a last event.
+    fn unsubscribe(&mut self, is_it: impl Fn(i64, &Subscription) -> bool) {
+        let event = json!({"e": "eventStreamTerminated", "E": self.time(Time::now())});
+        for (id, subscription) in self.subscriptions.extract_if(.., |id, it| is_it(*id, it)) {
+            drop(subscription);
+            let message = json!({"subscriptionId": id, "event": event});
+            self.client.send(message.to_string().into(), Instant::now());
+        }
     }
 }

@@ -2,10 +2,14 @@
 
 use super::client::Client;
 use crate::App;
+use crate::json::Time;
 use crate::monitoring::{Api, Finished, Handled};
 use crate::rest::Reply;
+use crate::rest::error::ApiError;
 use crate::rest::general::RateLimit;
 use axum::http::StatusCode;
+use sbe_schemas::units::NS_PER_S;
+use serde_json::Value;
 use std::net::IpAddr;
 use std::sync::Arc;
 use tokio::time::Instant;
@@ -36,7 +40,7 @@ impl Responder {
         let code = reply.result.as_ref().err().map(|error| error.code);
         let (status, name, body) = match reply.result {
             Ok(body) => (StatusCode::OK, "result", body),
-            Err(error) => (error.status, "error", error.body().to_string()),
+            Err(error) => (error.status, "error", error_body(&error, client).to_string()),
         };
         let limits = self.weight_max.map_or(String::new(), |limit| {
             let orders = reply.orders.map(|count| RateLimit::orders(Some(count)));
@@ -62,4 +66,16 @@ impl Responder {
         });
         client.send(text.into(), Instant::now());
     }
+}
+
+/// A rate limit says when it begins again, as `Retry-After` does over HTTP.
+fn error_body(error: &ApiError, client: &Client) -> Value {
+    let mut body = error.body();
+    if let Some(seconds) = error.retry_after_s() {
+        let now = Time::now();
+        let retry_after = Time(now.0 + seconds * NS_PER_S as i64);
+        body["data"]["serverTime"] = now.in_unit(client.unit).into();
+        body["data"]["retryAfter"] = retry_after.in_unit(client.unit).into();
+    }
+    body
 }

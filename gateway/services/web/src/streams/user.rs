@@ -40,7 +40,7 @@ messages! {
         "N" fee_asset: Option<String>,
         "T" time: Time,
         "t" trade_id: i64,
-        "I" seq: u64,
+        "I" execution_id: u64,
         "w" is_in_book: bool,
         "m" is_maker: bool,
         "M" unused: bool,
@@ -173,6 +173,22 @@ fn execution(report: &Event, status: Status) -> &'static str {
     }
 }
 
+fn exec_id(report: &Event) -> u64 {
+    macro_rules! first_of {
+        ($($message:ident),*) => { None$(.or(report.get::<oe::$message>().map(|it| it.exec_id.get())))* };
+    }
+    let id = first_of!(
+        ExecutionReportNew,
+        ExecutionReportTrade,
+        ExecutionReportCanceled,
+        ExecutionReportExpired,
+        ExecutionReportReplaced,
+        ExecutionReportRestated,
+        ExecutionReportTradeBust
+    );
+    id.unwrap_or(0)
+}
+
 impl ExecutionReport {
     pub(crate) fn of(exchange: &Exchange, report: &Event, order: &Order) -> Self {
         let OrderStatus { ids, state, is_working, .. } = OrderStatus::of(exchange, order);
@@ -212,7 +228,7 @@ impl ExecutionReport {
             fee_asset: fill.map(|fill| fee_asset(exchange, &fill)),
             time: Time(order.changed),
             trade_id: fill.map_or(-1, |fill| fill.trade as i64),
-            seq: report.head.seq.get(),
+            execution_id: exec_id(report),
             is_in_book: order.is_open() && is_working,
             is_maker: fill.is_some_and(|fill| fill.is_maker),
             unused: false,

@@ -245,6 +245,37 @@ fn requests_on_one_websocket_reach_the_venue_in_order() {
 }
 
 #[test]
+fn each_report_has_its_own_execution_id_and_an_unsubscribe_ends_the_stream() {
+    let venue = venue(URING);
+    let web = Web::start(&venue);
+    let mut socket = authenticated(&web, "CLIENT1", "userDataStream.subscribe.signature");
+    let mut seller = venue.log_on("CLIENT2");
+    ["100", "101"].iter().for_each(|price| crate::web::order(&mut seller, price, 2, "1", price));
+    let order = "symbol=BTCUSD&side=BUY&type=LIMIT&timeInForce=GTC&quantity=2&price=101";
+    assert_eq!(web.request("POST", "CLIENT1", "order", order).0, 200);
+    let messages = until(&mut socket, |message| message["event"]["X"] == "FILLED");
+    let ids = Vec::from_iter(messages.iter().filter_map(|message| message["event"]["I"].as_u64()));
+    assert!(matches!(ids[..], [new, first, second] if new < first && first < second), "{ids:?}");
+
+    crate::socket::send(&mut socket, &json!({"id": "end", "method": "userDataStream.unsubscribe"}));
+    let messages = until(&mut socket, |message| message["id"] == "end");
+    assert_eq!(messages[messages.len() - 2]["event"]["e"], "eventStreamTerminated");
+}
+
+#[test]
+fn a_rate_limit_of_the_websocket_api_says_when_to_retry() {
+    let venue = venue(URING);
+    let web = Web::start_with(&venue, "WEB1", &["--weight-limit", "100"]);
+    let mut socket = connect(&web, "/ws-api/v3");
+    let depth = json!({"symbol": "BTCUSD", "limit": 5000});
+    let mut responses = (0..10).map(|_| crate::socket::call(&mut socket, "depth", &depth));
+    let rejected = responses.find(|response| response["status"] == 429).unwrap();
+    let [now, retry_after] =
+        ["serverTime", "retryAfter"].map(|it| rejected["error"]["data"][it].as_i64().unwrap());
+    assert!((1..=60_000).contains(&(retry_after - now)), "{rejected}");
+}
+
+#[test]
 fn a_logout_ends_the_user_stream_and_a_close_frame_gets_its_response() {
     let venue = venue(URING);
     let web = Web::start(&venue);

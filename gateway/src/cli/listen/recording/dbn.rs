@@ -9,7 +9,7 @@
 //! OrderExecute                       T (aggressor's side), F (resting order), C of what has traded
 //! Trade, or any without a book       T
 //! BookClear                          R
-//! a book that was recovered          R, and then A with F_SNAPSHOT for each of its orders
+//! a recovered book, or a new lot     R, and then A with F_SNAPSHOT for each of its orders
 //! ```
 //! Prices count 10⁻⁹ and sizes count lots, because DBN has only integers. `ts_event` is the
 //! engine's time, `ts_recv` the time of receipt, `sequence` that of the feed. The last record of an
@@ -187,7 +187,14 @@ impl Dbn {
         let before = self.instruments.insert(number, known);
         let is_new = before.as_ref().is_none_or(|before| before.symbol != symbol);
         if let (Some(known), Some(before)) = (self.instruments.get_mut(&number), before) {
-            known.rebuild = before.rebuild;
+            let has_new_lot = before.lot != known.lot;
+            known.rebuild = before.rebuild || has_new_lot;
+            if has_new_lot {
+                let (symbol, lot) = (sbe_schemas::show::Text(&symbol), known.lot);
+                eprintln!(
+                    "portcullis: DBN sizes of {symbol} count lots of {lot} from here on, and its book is written again"
+                );
+            }
         }
         if !is_new {
             return;

@@ -156,6 +156,7 @@ fn as_told(event: &Event, details: Option<&Event>, client: usize, directory: &Di
             resent_at: None,
             log_ahead_ns: 0,
             venue_tags: true,
+            garbled: None,
         };
         let bytes = outbound::message_in(
             FixVersion::Fix44,

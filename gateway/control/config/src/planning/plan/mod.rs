@@ -31,6 +31,7 @@ use super::former_names::FileSymbols;
 use super::import::Place;
 use super::memory::Growth;
 use super::phases::Scheduled;
+use super::reopening::Reopening;
 use super::store::{
     BASELINE, Document, FILE_DIGEST, FILE_SYMBOLS, Store, document, firm_of, is_drop_copy,
     set_setting, stored, typed,
@@ -356,6 +357,10 @@ impl<'a> Planner<'a> {
             let deposit =
                 (self.origin == Origin::Import && key.kind == Kind::Account).then_some(kept);
             self.step.put(key.in_catalog().as_bytes(), &stored(key, after, deposit));
+            let is_copied = self.origin != Origin::Copy && self.store.names.partitions.is_some();
+            if is_copied && let Some(reopening) = Reopening::of(edit, self.store, self.now) {
+                self.step.put(&reopening.catalog_key(), &document(&reopening));
+            }
         }
         self.plan.changes.push(change);
         let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());

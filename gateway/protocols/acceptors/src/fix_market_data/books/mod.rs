@@ -18,6 +18,7 @@ pub use changes::{AuctionOutcome, BookChange, Change, ChangeKind, Level, Publish
 
 use super::day_parts::{DayParts, Figures};
 use super::gaps::Follower;
+use crate::reference::Listings;
 use changed::ChangedInstruments;
 use feed_events::Updater;
 use marketdata::internal::InstrumentMap;
@@ -26,9 +27,7 @@ use sbe_schemas::description::Description;
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Phase, PhaseReason};
-use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
-use sys::timeouts::with_slack_ns;
 
 /// Changes kept per instrument. A client that is further behind gets a snapshot instead, unless it
 /// has subscribed to trades: then the ring grows while it catches up.
@@ -39,8 +38,6 @@ const READER_LAG_MAX: u64 = 65_536;
 const CYCLES_ENOUGH: u32 = 3;
 /// In place of a partition's number: the channels of this process.
 pub(super) const OWN: u8 = 0;
-/// A partition without instruments has no snapshots, so it is waited for only this long.
-const JOIN_TIMEOUT_NS: u64 = 3_000_000_000;
 /// The packets arrive over one line only, so a missing packet is lost, not late.
 const LATE_NS: u64 = 1;
 
@@ -133,15 +130,13 @@ struct Source {
     is_complete: bool,
     /// Snapshot cycles completed so far.
     cycles: u32,
-    /// After this time, a partition that has sent no snapshot counts as complete.
-    deadline: u64,
 }
 
 impl Source {
-    fn new(limits: SubscriberLimits, deadline: u64) -> Self {
+    fn new(limits: SubscriberLimits) -> Self {
         let subscriber = Subscriber::new(limits);
         let auctions = AuctionReader::default();
-        Self { subscriber, auctions, is_complete: false, cycles: 0, deadline }
+        Self { subscriber, auctions, is_complete: false, cycles: 0 }
     }
 }
 
@@ -154,7 +149,7 @@ impl Books {
             late_ns: LATE_NS,
             ..SubscriberLimits::default()
         };
-        let sources = BTreeMap::from([(OWN, Source::new(limits, u64::MAX))]);
+        let sources = BTreeMap::from([(OWN, Source::new(limits))]);
         Self {
             limits,
             sources,
@@ -202,16 +197,15 @@ impl Books {
     }
 
     /// Expects the packets of another partition, unless it does already.
-    pub(super) fn join_partition(&mut self, partition: u8, now: u64) {
-        let deadline = now + with_slack_ns(JOIN_TIMEOUT_NS);
-        if let Entry::Vacant(entry) = self.sources.entry(partition) {
-            entry.insert(Source::new(self.limits, deadline));
-            // Partition 1 may have no instrument either.
-            self.sources.entry(OWN).and_modify(|own| own.deadline = own.deadline.min(deadline));
-        }
-        for source in self.sources.values_mut() {
-            source.is_complete |=
-                now > source.deadline && source.subscriber.statistics().packets_snapshot == 0;
+    pub(super) fn join_partition(&mut self, partition: u8) {
+        self.sources.entry(partition).or_insert_with(|| Source::new(self.limits));
+    }
+
+    /// A partition without instruments sends no snapshots, so nothing waits for them.
+    pub(super) fn skip_empty_partitions(&mut self, listings: &Listings) {
+        for (partition, source) in &mut self.sources {
+            let partition = if *partition == OWN { listings.own_partition } else { *partition };
+            source.is_complete |= !listings.has_any_in(partition);
         }
     }
 

@@ -3,9 +3,10 @@
 //! The first message goes to `logon.rs`. Next: `command_ring.rs`.
 
 use super::{Connection, Outcome, Rate, Shared, State, WireProtocol};
+use crate::auth::Complaint;
 use crate::command_ring::Ring;
 use crate::message_log::is_reject;
-use codecs::fix::frame::{self, Frame};
+use codecs::fix::frame::{self, Frame, Garbled};
 use codecs::fix::inbound::shapes::can_have_shape;
 use codecs::fix::inbound::{self, msg_type_of};
 use codecs::fix::tables::msg_type;
@@ -59,7 +60,7 @@ impl Connection {
                 Frame::Lost { .. } => {
                     return (consumed, Outcome::Close(DisconnectReason::FramingLost));
                 }
-                Frame::Garbled { skip, .. } => {
+                Frame::Garbled { skip, why } => {
                     consumed += skip;
                     self.garbage_bytes += skip;
                     let awaits_logon = matches!(self.state, State::AwaitLogon { .. });
@@ -69,6 +70,7 @@ impl Connection {
                             self.reject_first_message([0; 24], "no FIX message", None),
                         );
                     }
+                    self.on_garbled(why);
                     if self.garbage_bytes > shared.limits.message_bytes_max {
                         return (consumed, Outcome::Close(DisconnectReason::FramingLost));
                     }
@@ -122,6 +124,14 @@ impl Connection {
             *messages_left -= 1;
         }
         (consumed, Outcome::Waits)
+    }
+
+    #[cold]
+    fn on_garbled(&mut self, why: Garbled) {
+        if self.garbled.is_none() {
+            self.garbled = Some(why);
+            self.complaint = Some(Complaint::Garbled { comp_id: self.comp_id, why });
+        }
     }
 
     /// The messages at the start of `bytes` that can only take orders or quotes out of the market.

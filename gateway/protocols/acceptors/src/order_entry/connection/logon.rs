@@ -4,6 +4,7 @@
 
 use super::{Connection, Outcome, Rate, Rejection, Shared, State};
 use crate::admission::Shown;
+use crate::auth::Complaint;
 use crate::auth::logon::proof_of;
 use crate::auth::{Credentials, Proof, RejectedLogon, SIGNED_BYTES_MAX};
 use crate::command_ring::Ring;
@@ -93,7 +94,7 @@ impl Connection {
             // If the secret is right, the engine responds with a Logout.
             let reason = std::str::from_utf8(reject_text(rejected.head.reason)).unwrap_or_default();
             let tag = rejected.ref_tag.get();
-            self.rejected = Some(RejectedLogon { comp_id: padded, reason, tag });
+            self.complaint = Some(Complaint::Logon(RejectedLogon { comp_id: padded, reason, tag }));
         }
         self.logon = Some(shared.slot.clone());
         self.state = State::Checking { deadline };
@@ -106,13 +107,8 @@ impl Connection {
         reason: &'static str,
         tag: Option<i32>,
     ) -> Outcome {
-        self.rejected = Some(RejectedLogon { comp_id, reason, tag });
+        self.complaint = Some(Complaint::Logon(RejectedLogon { comp_id, reason, tag }));
         Outcome::Close(DisconnectReason::BadFirstMessage)
-    }
-
-    /// Why the first message was rejected. Can be taken once.
-    pub(crate) fn take_rejected(&mut self) -> Option<RejectedLogon> {
-        self.rejected.take()
     }
 
     /// The secret to check. Can be taken once.

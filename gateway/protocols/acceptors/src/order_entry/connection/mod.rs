@@ -20,6 +20,7 @@ mod decode;
 mod logon;
 mod timers;
 
+use crate::auth::Complaint;
 pub use crate::auth::{Credentials, Proof, RejectedLogon, SIGNED_BYTES_MAX};
 pub use crate::command_ring::Ring;
 pub use crate::limits::ConnectionLimits;
@@ -27,6 +28,7 @@ use crate::order_entry::spare_shapes::SpareShapes;
 use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
+use codecs::fix::frame::Garbled;
 use codecs::fix::inbound::{self, shapes::Shapes};
 use codecs::fix::versions::FixVersion;
 use codecs::sbe::frame::Width;
@@ -179,8 +181,10 @@ pub struct Connection {
     venue_tags: bool,
     /// Whether the session sends requests for others; looked up once, at logon.
     acts_for_others: bool,
-    /// Why the first message was rejected, for the log.
-    rejected: Option<RejectedLogon>,
+    /// Not logged yet.
+    complaint: Option<Complaint>,
+    /// The fault of the first garbled message.
+    garbled: Option<Garbled>,
     /// Garbled bytes in a row.
     garbage_bytes: usize,
     /// Soft rate: a message without a token is rejected.
@@ -217,7 +221,8 @@ impl Connection {
             rejection: None,
             venue_tags: false,
             acts_for_others: false,
-            rejected: None,
+            complaint: None,
+            garbled: None,
             garbage_bytes: 0,
             soft_rate: Bucket::of_one_second(now, limits.rate_soft),
             hard_rate: Bucket::of_one_second(now, limits.rate_hard),
@@ -239,6 +244,14 @@ impl Connection {
     /// FIX: the version of its first message.
     pub fn version(&self) -> FixVersion {
         self.version
+    }
+
+    pub(super) fn take_complaint(&mut self) -> Option<Complaint> {
+        self.complaint.take()
+    }
+
+    pub(super) fn garbled(&self) -> Option<Garbled> {
+        self.garbled
     }
 
     pub(super) fn take_has_rejected(&mut self) -> bool {
@@ -271,7 +284,7 @@ impl Connection {
     pub(super) fn prefetch(&self) {
         prefetch(&self.state);
         prefetch(&self.shapes);
-        prefetch(&self.rejected);
+        prefetch(&self.complaint);
         prefetch(&self.soft_rate);
     }
 

@@ -199,6 +199,7 @@ pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, c: &
         w.bool(tag::LAST_RPT_REQUESTED, m.is_last == Boolean::True.into());
     }
     w.uint(tag::EXEC_ID, m.exec_id.get());
+    w.uint(tag::SECONDARY_EXEC_ID, m.trade_id.get());
     w.text(tag::SYMBOL, c.symbol(m.instrument.get()));
     w.decimal(tag::LAST_QTY, m.last_qty.get());
     w.decimal(tag::LAST_PX, m.last_px.get());

@@ -25,6 +25,7 @@ pub mod texts;
 
 use crate::directory::Directory;
 use crate::fix::decimal::Printed;
+use crate::fix::frame::Garbled;
 use crate::fix::inbound::{
     TAG_DEAD_MAN_MS, TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE, TAG_POST_ONLY_SLIDE,
     TAG_TRIGGER_PRICE_TYPE, TAG_VENUE_TAGS,
@@ -62,6 +63,8 @@ pub struct Envelope<'a> {
     pub log_ahead_ns: i64,
     /// Include the venue's own tags, as the client has requested it.
     pub venue_tags: bool,
+    /// The fault of the connection's first garbled message, which a Logout names.
+    pub garbled: Option<Garbled>,
 }
 
 impl<'a> Envelope<'a> {
@@ -206,7 +209,7 @@ fn write<'b>(
     } else if let Some(status) = event.get() {
         lists::status(&mut w, status, context);
     } else {
-        write_session_message(&mut w, event);
+        write_session_message(&mut w, event, envelope.garbled);
     }
     if envelope.venue_tags {
         write_venue_tags(&mut w, event, context);
@@ -289,7 +292,7 @@ fn begin<'b>(
     w
 }
 
-fn write_session_message(w: &mut Writer<'_>, event: &Event) {
+fn write_session_message(w: &mut Writer<'_>, event: &Event, garbled: Option<Garbled>) {
     if let Some(m) = event.get::<j::HeartbeatSent>() {
         session::heartbeat(w, text(&m.test_req_id));
     } else if let Some(m) = event.get::<j::LogonAccepted>() {
@@ -302,7 +305,7 @@ fn write_session_message(w: &mut Writer<'_>, event: &Event) {
     } else if let Some(m) = event.get::<j::ResendRequestSent>() {
         session::resend_request(w, m.begin_seq_no.get(), m.end_seq_no.get());
     } else if let Some(m) = event.get::<j::LogoutSent>() {
-        logout(w, m);
+        logout(w, m, garbled);
     } else if let Some(m) = event.get::<j::SessionRejectSent>() {
         let ref_tag = m.ref_tag.get().map(i64::from);
         session::reject(w, m.ref_seq_num.get(), text(&m.ref_msg_type), m.reason, ref_tag);
@@ -341,7 +344,7 @@ fn write_venue_tags(w: &mut Writer<'_>, event: &Event, context: &Context<'_>) {
     }
 }
 
-fn logout(w: &mut Writer<'_>, m: &j::LogoutSent) {
+fn logout(w: &mut Writer<'_>, m: &j::LogoutSent, garbled: Option<Garbled>) {
     match m.reason.known() {
         Some(reason @ (LogoutReason::MsgSeqNumTooLow | LogoutReason::NextExpectedTooHigh)) => {
             let expected = m.expected.get();
@@ -350,9 +353,16 @@ fn logout(w: &mut Writer<'_>, m: &j::LogoutSent) {
         }
         Some(reason @ LogoutReason::MessagesMissing) => {
             let [first, last] = [m.expected, m.received].map(|number| Printed::uint(number.get()));
-            let parts = [logout_text(reason), first.as_bytes(), b" to ", last.as_bytes()];
-            session::logout_joined(w, &parts);
+            let [first, last] = [first.as_bytes(), last.as_bytes()];
+            match garbled.map(|why| why.text().as_bytes()) {
+                Some(why) => session::logout_joined(
+                    w,
+                    &[texts::GARBLED, why, b": messages ", first, b" to ", last],
+                ),
+                None => session::logout_joined(w, &[logout_text(reason), first, b" to ", last]),
+            }
         }
+        Some(LogoutReason::Answer) => session::logout_response(w, garbled),
         Some(reason @ LogoutReason::InvalidLogon) => {
             let tag = Printed::uint(m.expected.get());
             let why = reject_text(m.received.get().try_into().unwrap_or(u8::MAX));

@@ -3,6 +3,7 @@
 //! `acceptors/src/fix_market_data/session.rs` decide which message is sent when.
 
 use crate::fix::decimal::Printed;
+use crate::fix::frame::Garbled;
 use crate::fix::outbound::texts::reject_text;
 use crate::fix::tables::tag;
 use crate::fix::time::Precision;
@@ -120,6 +121,16 @@ pub fn gap_fill(w: &mut Writer<'_>, next: u64) {
 /// Logout (5).
 pub fn logout(w: &mut Writer<'_>, text: &[u8]) {
     w.text(tag::TEXT, text);
+}
+
+/// Logout (5) in response to the client's. It has a text only after a garbled message.
+pub fn logout_response(w: &mut Writer<'_>, garbled: Option<Garbled>) {
+    if let Some(why) = garbled {
+        logout_joined(
+            w,
+            &[super::texts::GARBLED, why.text().as_bytes(), b": messages were skipped"],
+        );
+    }
 }
 
 /// Logout (5) for a wrong sequence number: `text`, the expected number, ` but received `, the

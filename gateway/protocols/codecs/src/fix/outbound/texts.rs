@@ -35,7 +35,10 @@ pub fn logout_text(reason: LogoutReason) -> &'static [u8] {
     }
 }
 
-/// The same for a routed session at another partition.
+/// Begins the Logout of a connection that has sent garbled messages. The fault follows.
+pub(super) const GARBLED: &[u8] = b"garbled, ";
+
+/// The Logout of a routed session at another partition.
 pub(super) const LOG_ON_AT_FIRST: &[u8] = b"log on at partition 1";
 
 /// Text (58) of a Reject, by SessionRejectReason (373).

@@ -108,7 +108,10 @@ pub(super) fn whole<M: Message>(message: &[u8]) -> Option<Cow<'_, M>> {
         Ok((m, header, rest)) => {
             (rest.is_empty() || header.version.get() > M::VERSION).then_some(Cow::Borrowed(m))
         }
-        Err(_) if has_grown => M::decode_owned(message).ok().map(|(m, ..)| Cow::Owned(m)),
+        Err(_) if has_grown => {
+            let (m, _, rest) = M::decode_owned(message).ok()?;
+            rest.is_empty().then_some(Cow::Owned(m))
+        }
         Err(_) => None,
     }
 }

@@ -6,6 +6,7 @@ mod debits;
 mod in_force;
 mod ledger;
 mod placement;
+mod reopenings;
 mod restores;
 mod restrictions;
 

@@ -198,7 +198,14 @@ impl Case {
 
     fn envelope(&self) -> Envelope<'_> {
         let Self { resent_at, log_ahead_ns, venue_tags, .. } = *self;
-        Envelope { venue: &self.venue, client: &self.client, resent_at, log_ahead_ns, venue_tags }
+        Envelope {
+            venue: &self.venue,
+            client: &self.client,
+            resent_at,
+            log_ahead_ns,
+            venue_tags,
+            garbled: None,
+        }
     }
 
     /// A report that must have a template.
