@@ -35,8 +35,8 @@ macro_rules! shortenings {
 
 /// The first row that fits applies.
 const SHORTENINGS: &[Shortening] = shortenings! {
-    ExecutionReportStatus.stop_px: reports_terms_in_status, 9;
-    InstrumentInfo.price_min: reports_price_min, 9;
+    ExecutionReportStatus.stop_px: reports_terms_in_status, oe::VERSION;
+    InstrumentInfo.price_min: reports_price_min, oe::VERSION;
     InstrumentInfo.base_name: has_wide_amounts, 4;
     InstrumentInfo.expires_at: completes_lifecycle, 8;
     PositionReport.wide_position: has_wide_amounts, 2;

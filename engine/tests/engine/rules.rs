@@ -325,7 +325,8 @@ fn the_slice_limit_takes_effect_when_the_last_host_is_upgraded() {
     };
     run(6, vec![slot_of(&logon(from(1), 30))]);
     assert_eq!(run(6, vec![iceberg(2, "a")]), ["ok a"]);
-    assert_eq!(run(7, vec![iceberg(3, "b")]), ["cancelled a slices", "rejected b TooManySlices"]);
+    assert_eq!(run(7, Vec::new()), ["cancelled a slices"]);
+    assert_eq!(run(7, vec![iceberg(3, "b")]), ["rejected b TooManySlices"]);
 }
 
 #[test]

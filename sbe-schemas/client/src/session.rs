@@ -25,7 +25,7 @@ use zerocopy::FromBytes;
 /// Most reports of one RetransmitRequest; the venue accepts no more.
 const RETRANSMIT_MAX: u64 = 1000;
 /// What this library declares in Negotiate and Establish.
-const SCHEMA_VERSION: u16 = oe::VERSION;
+const SCHEMA_VERSION: u16 = oe::InstrumentRenamed::VERSION;
 
 /// The key that signs Negotiate and Establish.
 pub enum Key {

@@ -107,7 +107,7 @@ fn every_block() -> Vec<Known> {
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject
-            BusinessReject NotApplied InstrumentInfo
+            BusinessReject NotApplied InstrumentInfo InstrumentRenamed
             Negotiate NegotiateResponse NegotiateReject Establish EstablishAck EstablishReject Sequence
             RetransmitRequest Retransmission RetransmitReject Terminate FinishedSending FinishedReceiving
             NewOrder NewOrderShort CancelReplace Cancel MassAction OrderStatusRequest MassStatusRequest

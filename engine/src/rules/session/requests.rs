@@ -53,10 +53,12 @@ impl Engine {
         }
     }
 
-    /// Whether a drop copy session may send this request itself. One that acts for others has no firm.
+    /// Whether a drop copy session may send this request itself. It cannot send it for another.
     #[cold]
     fn is_status_of_firm(&self, sender: SessionIndex, command: &Inbound<'_>) -> bool {
         command.kind == RequestKind::MassStatus
+            && customer_of(command.head).is_none()
+            && sent_for(command.head) == 0
             && self.rules.lists_orders_of_firm()
             && self.firm_of_drop_copy(sender).is_some()
     }

@@ -137,6 +137,7 @@ fn a_partition_with_another_key_is_not_linked() {
 fn a_drop_copy_lists_the_open_orders_quotes_and_trades_of_its_firm_in_both_partitions() {
     let (one, _two, _cable) =
         start(&linked(Setup::on(URING)).set("session[CLIENT1].direct", false));
+    let mut copy = one.log_on("CLIENT8");
     let (mut member, mut other) = (one.log_on("CLIENT1"), one.log_on("CLIENT2"));
     for symbol in ["BTC-USD", "ACME"] {
         member.send("D", &super::bid(symbol, symbol).replace("38=1", "38=2"));
@@ -148,7 +149,6 @@ fn a_drop_copy_lists_the_open_orders_quotes_and_trades_of_its_firm_in_both_parti
     other.order("foreign", "1", "1", "1");
     other.expect_skipping("35=8 150=0 11=foreign");
 
-    let mut copy = log_on(one.address(), "CLIENT8");
     copy.send("AF", "584=open|585=7|");
     let reports = copy.collect_until("584=open 912=Y");
     let row =
@@ -157,7 +157,7 @@ fn a_drop_copy_lists_the_open_orders_quotes_and_trades_of_its_firm_in_both_parti
     rows.sort();
     assert_eq!(rows, ["ACME 10 1", "ACME 20 1", "ACME 5 1", "BTC-USD 10 2"]);
     copy.send("AD", "568=trades|569=0|");
-    copy.expect_skipping(&format!("35=AE 568=trades 527={trade_id} 912=Y"));
+    copy.collect_until(&format!("35=AE 568=trades 527={trade_id} 912=Y"));
     copy.send("q", "11=cancel|60=NOW|530=7|");
-    copy.expect_skipping("35=j 380=6 372=q");
+    copy.collect_until("35=j 380=6 372=q");
 }

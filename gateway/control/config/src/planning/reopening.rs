@@ -48,6 +48,7 @@ impl Reopening {
     /// In a further partition: the cancel of the close, unless it has the close.
     pub fn missed_cancel(&self, store: &Store, engine: &Engine) -> Option<Command> {
         let id = match self.instrument {
+            Some(number) if store.names.foreign.contains_key(&number) => return None,
             Some(number) => name_of(&engine.instruments().get(number as usize - 1)?.symbol),
             None => self.key.id.clone(),
         };

@@ -49,8 +49,8 @@ fn any_sequence_keeps_the_rules_of_administration() {
 #[test]
 fn planted_faults_are_found() {
     for (fault, symptom, likely_seed) in [
-        (Fault::CopiedState, "is blocked", 2),
-        (Fault::CopiedState, "has the phase", 5),
+        (Fault::IgnoredRestriction, "is blocked", 2),
+        (Fault::IgnoredRestriction, "has the phase", 5),
         (Fault::UngatedDeposit, "has a balance", 133),
         (Fault::RevalidatedFields, "cannot be suspended", 6),
         (Fault::ExportedDefaults, "in the rebuilt venue", 1),
@@ -73,9 +73,6 @@ fn run(seed: u64, fault: Option<Fault>, mut trace: impl FnMut(&str)) -> Result<(
     }
     for _ in 0..STEPS {
         let step = generator.step();
-        if !venue.supports(&step) {
-            continue;
-        }
         let result = match step {
             Step::Listing(event) => listing.execute(event, model.hours, &mut venue),
             _ => venue.execute(&step),

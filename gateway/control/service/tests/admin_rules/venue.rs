@@ -33,8 +33,8 @@ pub(crate) const START_NS: u64 = (20_000 * 24 + 12) * HOUR_NS + HOUR_NS / 2;
 /// Faults that administration has had.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fault {
-    /// Blocks and halts are copied to the entities that exist, as under rules 14.
-    CopiedState,
+    /// A block or a halt of all has no effect.
+    IgnoredRestriction,
     /// An import pays a first deposit whatever the status is.
     UngatedDeposit,
     /// A suspension validates all fields again.
@@ -71,9 +71,7 @@ impl Venue {
             now: START_NS,
             fault,
         };
-        let is_earlier = matches!(fault, Some(Fault::CopiedState | Fault::UngatedDeposit));
-        let rules = if is_earlier { 14 } else { RULES_VERSION };
-        venue.send(&j::RulesBegin { rules: u32::from(rules).into(), ..Message::ZERO });
+        venue.send(&j::RulesBegin { rules: u32::from(RULES_VERSION).into(), ..Message::ZERO });
         assert_eq!(venue.merge(venue.file.clone()), Ok(AdminResult::Done));
         venue
     }
@@ -218,15 +216,6 @@ impl Venue {
         self.change(file.merge(&self.store, &self.engine))
     }
 
-    /// Whether the rules of its log know this step.
-    pub(crate) fn supports(&self, step: &Step) -> bool {
-        self.engine.active_rules().controls_money()
-            || match step {
-                Step::Words(line) => !is_control(&parse(line)),
-                step => !matches!(step, Step::RenameAsset | Step::Listing(_)),
-            }
-    }
-
     pub(crate) fn apply(&mut self, tables: &Fields) -> Result<AdminResult, String> {
         let mut draft = Draft::default();
         draft.apply(&self.store, tables, |_, _, _| false);
@@ -272,6 +261,10 @@ impl Venue {
 
     fn command_line(&mut self, line: &str, author: &str) -> AdminResult {
         let line = &self.with_current_name(&line.to_owned());
+        let is_for_all = ["block everyone", "phase * halted"].contains(&line.as_str());
+        if self.fault == Some(Fault::IgnoredRestriction) && is_for_all {
+            return AdminResult::Done;
+        }
         let command = parse(line);
         let step = if is_control(&command) {
             let Self { store, engine, host, .. } = &*self;

@@ -127,7 +127,7 @@ mod tests {
     use super::*;
     use sbe_schemas::types::Decimal8;
 
-    const NEWEST: u16 = sbe_schemas::order_entry::VERSION;
+    const NEWEST: u16 = 10;
 
     /// The values of an enum in a published schema; none if it lacks the enum.
     fn values(version: u16, name: &str) -> Vec<u8> {

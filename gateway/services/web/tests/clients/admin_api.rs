@@ -101,7 +101,7 @@ fn commands_and_their_errors_have_the_documented_statuses() {
         POST apply {"asset":[{"name":"EUR"}]}
         POST phase {"instrument":"A/B","phase":"halted"}
         POST resume {"instrument":"A/B"}
-        POST resume {"instrument":"A B"} -> 400 Malformed
+        POST resume {"instrument":"A B"} -> 422 UnknownInstrument
         POST reference-price {"instrument":"ACME","price":"10"}
         POST mass-action {"action":"kill","scope":"firm","target":"9"}
         POST cancel-order {"order_id":7} -> 404 NotFound

@@ -266,7 +266,7 @@ fn each_report_has_its_own_execution_id_and_an_unsubscribe_ends_the_stream() {
 fn a_rate_limit_of_the_websocket_api_says_when_to_retry() {
     let venue = venue(URING);
     let web = Web::start_with(&venue, "WEB1", &["--weight-limit", "100"]);
-    let mut socket = connect(&web, "/ws-api/v3");
+    let mut socket = connect(&web, "ws-api/v3");
     let depth = json!({"symbol": "BTCUSD", "limit": 5000});
     let mut responses = (0..10).map(|_| crate::socket::call(&mut socket, "depth", &depth));
     let rejected = responses.find(|response| response["status"] == 429).unwrap();

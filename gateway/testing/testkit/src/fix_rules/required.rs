@@ -9,7 +9,9 @@ pub fn is_remarkable(received: &ReceivedFields, tag: &str) -> bool {
         "116", "144", "128", "129", "145", "453",
     ];
     // The text of a Reject only repeats its reason.
-    let text = tag == "58" && matches!(received.kind(), "8" | "5");
+    // Any Logout after garbled bytes names them.
+    let names_garbled = received.get("58").is_some_and(|text| text.ends_with("were skipped"));
+    let text = tag == "58" && matches!(received.kind(), "8" | "5") && !names_garbled;
     let trade = received.get("150") == Some("F") && (tag == "31" || tag == "32");
     let rejected = received.kind() == "9" && (tag == "41" || tag == "102");
     // Later reports repeat these: see `attributes`.

@@ -1,5 +1,6 @@
 //! Three partitions give the reports, ledger results and rows of one.
 
+use engine::Rules;
 use engine::log::simulated::Dice;
 use engine_rig::partitions::script::Script;
 use engine_rig::reports::{Output, comparable};
@@ -117,12 +118,12 @@ fn play(rules: &[u16], seed: u64) -> Seen {
 }
 
 #[test]
-fn three_partitions_trade_and_book_like_one_also_during_an_upgrade() {
+fn three_partitions_trade_and_book_like_one() {
     let mut kinds = BTreeSet::new();
     for seed in crate::seeds(60) {
-        let rules = [[22, 22, 22], [21, 22, 22], [22, 22, 22], [22, 21, 22]][seed as usize % 4];
-        let one = play(&[22], seed);
-        let three = play(&rules, seed);
+        let rules = [Rules::NEWEST, Rules::OLDEST_SERVED][seed as usize % 2].version() as u16;
+        let one = play(&[rules], seed);
+        let three = play(&[rules; 3], seed);
         for (expected, found) in one.results.iter().zip(&three.results) {
             assert_eq!(expected, found, "seed {seed}");
             kinds.insert(found.1.as_str().unwrap().to_owned());

@@ -174,7 +174,8 @@ fn no_order_enters_after_done_while_a_shadow_engine_is_held() {
                 assert!(venue.rig.now - sent_at < 500 * MS, "{case}");
             } else if response["ok"] == false {
                 venue.rig.hosts[held].admin.is_shadow_held = false;
-                venue.operate_ok(&line);
+                let retry = venue.operate(&line);
+                assert_eq!(retry["ok"], true, "{case}: {response}, then {retry}");
             }
             path.send_order(&mut venue, "after");
             assert_eq!(accepted(&mut venue, "after"), 0, "{case}: {response}");

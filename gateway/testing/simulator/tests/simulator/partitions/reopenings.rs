@@ -14,6 +14,9 @@ fn with_orders(seed: u64) -> Venue {
 
 fn close_and_activate(venue: &mut Venue, entity: &str) {
     run_all(venue, &[&format!("close {entity}"), &format!("activate {entity}")]);
+    if entity.starts_with("session") {
+        venue.rig.hosts[0].heads[1] = None;
+    }
 }
 
 fn orders_once_current(venue: &mut Venue) -> usize {
