@@ -630,6 +630,7 @@
    <field name='TradeReportTransType' required='N'/>
    <field name='ExecType' required='N'/>
    <field name='ExecID' required='N'/>
+   <field name='SecondaryExecID' required='N'/>
    <field name='Symbol' required='N'/>
    <group name='NoSides' required='Y'>
     <field name='Side' required='Y'/>

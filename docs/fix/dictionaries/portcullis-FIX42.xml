@@ -609,6 +609,7 @@
    <field name='TradeReportTransType' required='N'/>
    <field name='ExecType' required='N'/>
    <field name='ExecID' required='N'/>
+   <field name='SecondaryExecID' required='N'/>
    <field name='Symbol' required='N'/>
    <group name='NoSides' required='Y'>
     <field name='Side' required='Y'/>
@@ -1459,6 +1460,7 @@
   <field number='479' name='CommCurrency' type='CURRENCY'/>
   <field number='487' name='TradeReportTransType' type='INT'/>
   <field number='526' name='SecondaryClOrdID' type='STRING'/>
+  <field number='527' name='SecondaryExecID' type='STRING'/>
   <field number='528' name='OrderCapacity' type='CHAR'>
    <value enum='A' description='AGENCY'/>
    <value enum='G' description='PROPRIETARY'/>

@@ -7,7 +7,7 @@ use super::action_copy::BegunActions;
 use super::actions::SharedAction;
 use super::backlog::{Backlog, digests};
 use super::messages::{Delivery, Held, Job, Poll, Polled, Sender, Standing};
-use super::source::{IS_RIVAL, POLL_TIME};
+use super::source::{COMPARISON_TIMEOUT, IS_RIVAL};
 use super::urgent::fetcher::UrgentProgress;
 use crate::authors::author;
 use crate::commands::Header;
@@ -31,9 +31,6 @@ use std::time::Duration;
 /// Catalog key that says that this partition has had the whole catalog.
 const COPIED: &[u8] = b"copied";
 
-/// For the response to a poll, after its wait. The first one compares whole catalogs.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
-const COMPARISON_TIMEOUT: Duration = Duration::from_secs(30);
 /// Pause after a failed poll.
 const PAUSE: Duration = Duration::from_millis(25);
 /// A start or a failover of partition 1 may take this long without a warning.
@@ -134,18 +131,16 @@ impl Core {
         if !self.leads() {
             return Err("this host no longer leads".into());
         }
-        let mut timeout = POLL_TIME + RESPONSE_TIMEOUT;
         if copier.poll.token.is_none() {
             copier.entities = Vec::new();
             copier.actions = Vec::new();
             // Partition 1 may have been restored, and then uses its versions again.
             self.state.borrow_mut().copy.begun = BegunActions::default();
-            timeout = COMPARISON_TIMEOUT;
             copier.poll =
                 self.first_poll(std::mem::take(&mut copier.poll)).await.map_err(own_error)?;
         }
         let message = Message::Poll(copier.poll.clone());
-        match self.io.call_peer(host, message, timeout).await {
+        match self.io.call_peer(host, message, copier.poll.timeout()).await {
             Ok(Polled::Delivery(delivery)) => {
                 host.clone_into(&mut self.state.borrow_mut().copy.host);
                 let is_new = copier.poll.is_new;

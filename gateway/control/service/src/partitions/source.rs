@@ -17,6 +17,10 @@ use std::time::Duration;
 
 /// A poll waits this long for news.
 pub(super) const POLL_TIME: Duration = Duration::from_secs(1);
+/// For the response to a poll, after its wait.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The same for the first poll, which compares whole catalogs.
+pub(super) const COMPARISON_TIMEOUT: Duration = Duration::from_secs(30);
 /// A status must not wait long for a partition that hangs.
 const PROBLEMS_TIMEOUT: Duration = Duration::from_millis(700);
 
@@ -68,6 +72,13 @@ impl Absence {
     }
 }
 
+impl Poll {
+    /// How long its sender waits for the response.
+    pub(super) fn timeout(&self) -> Duration {
+        if self.token.is_none() { COMPARISON_TIMEOUT } else { POLL_TIME + RESPONSE_TIMEOUT }
+    }
+}
+
 impl Core {
     pub(super) fn peer(&self, number: u8) -> RefMut<'_, Peer> {
         RefMut::map(self.state.borrow_mut(), |state| state.partitions.entry(number).or_default())
@@ -81,6 +92,7 @@ impl Core {
     async fn serve_poll(&self, mut poll: Poll) -> Handled<Polled> {
         let Poll { partition, sender, .. } = poll;
         let begins = poll.token.is_none();
+        let abandoned_at = self.io.deadline(poll.timeout());
         if !self.leads() {
             return Ok(Polled::Rejected("it does not lead".into()));
         } else if begins {
@@ -145,10 +157,10 @@ impl Core {
                 ..Delivery::default()
             }));
         }
-        self.deliver(partition, next).await
+        self.deliver(partition, next, abandoned_at).await
     }
 
-    async fn deliver(&self, partition: u8, token: String) -> Handled<Polled> {
+    async fn deliver(&self, partition: u8, token: String, abandoned_at: u64) -> Handled<Polled> {
         // Entries that an overtaken poll took would be lost.
         if self.peer(partition).token != token {
             return Ok(Polled::BeginAgain);
@@ -159,7 +171,9 @@ impl Core {
         };
         let taken = self.io.on_engine(crate::ENGINE_TIMEOUT, take).await.flatten();
         let mut peer = self.peer(partition);
-        let Some((delivery, version)) = taken.filter(|_| peer.token == token) else {
+        // Jobs that went to a poll whose sender no longer waits would be lost too.
+        let is_awaited = peer.token == token && self.io.now() < abandoned_at;
+        let Some((delivery, version)) = taken.filter(|_| is_awaited) else {
             return Ok(Polled::BeginAgain);
         };
         peer.delivered = delivery.is_last.then_some(version);

@@ -51,7 +51,7 @@ fn planted_faults_are_found() {
     for (fault, symptom, likely_seed) in [
         (Fault::IgnoredRestriction, "is blocked", 2),
         (Fault::IgnoredRestriction, "has the phase", 5),
-        (Fault::UngatedDeposit, "has a balance", 133),
+        (Fault::RepeatedDeposit, "has a balance", 1),
         (Fault::RevalidatedFields, "cannot be suspended", 6),
         (Fault::ExportedDefaults, "in the rebuilt venue", 1),
     ] {

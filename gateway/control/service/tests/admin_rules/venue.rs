@@ -18,7 +18,7 @@ use engine::log::admin_request::{Change, encode};
 use engine::{Commands, Engine, Event, Limits};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AdminResult, Boolean, CommandHead};
+use sbe_schemas::types::{AdminResult, CommandHead};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -35,8 +35,8 @@ pub(crate) const START_NS: u64 = (20_000 * 24 + 12) * HOUR_NS + HOUR_NS / 2;
 pub(crate) enum Fault {
     /// A block or a halt of all has no effect.
     IgnoredRestriction,
-    /// An import pays a first deposit whatever the status is.
-    UngatedDeposit,
+    /// An import pays a first deposit again.
+    RepeatedDeposit,
     /// A suspension validates all fields again.
     RevalidatedFields,
     /// The export leaves `shared` to the defaults.
@@ -164,13 +164,13 @@ impl Venue {
             before.for_each(|before| drop(before.remove("fee_plan")));
         }
         let result = self.change(draft);
-        if self.fault == Some(Fault::UngatedDeposit) && self.problems.contains("deposits no USD") {
+        let has_paid = result == Ok(AdminResult::Done) && fields.contains_key("deposit");
+        if self.fault == Some(Fault::RepeatedDeposit) && has_paid {
             self.send(&j::Transfer {
                 account: fill_text(&key.id.as_bytes()[2..]).unwrap(),
                 firm: key.id[..1].parse::<u32>().unwrap().into(),
                 asset: fill_text(b"USD").unwrap(),
                 wide_amount: sbe_schemas::Amount::ONE.wide(),
-                initial: Boolean::True.into(),
                 ..Message::ZERO
             });
         }

@@ -120,7 +120,8 @@ impl<A: Administration> Venue<A> {
                 return CommandHead { msg_seq_num: 0.into(), ..first };
             }
             let (reset_seq_num, dead_man_ms) = (Boolean::True.into(), self.dead_man_ms.into());
-            let logon = j::Logon { reset_seq_num, dead_man_ms, ..logon(first, 3600) };
+            let received = CommandHead { received: self.now.into(), ..first };
+            let logon = j::Logon { reset_seq_num, dead_man_ms, ..logon(received, 3600) };
             host.inputs.0.push_back(slot_of(&logon));
             first
         });

@@ -56,8 +56,11 @@ fn enter(venue: &mut Venue, session: u32, terms: &str) -> Output {
     };
     venue.rig.send(0, &j::NewOrder { instrument, ..new });
     venue.rig.run(100);
-    let mut reports = Output::all(&venue.rig.events(0)).into_iter();
-    reports.rfind(|report| [report.get("clOrdId"), report.get("refId")].contains(&&*id)).unwrap()
+    let mut reports = Output::all(&venue.rig.events(0));
+    let is_own = |report: &Output| [report.get("clOrdId"), report.get("refId")].contains(&&*id);
+    let last = reports.iter().rposition(is_own);
+    let kinds = Vec::from_iter(reports.iter().map(|it| it.kind().to_owned()));
+    reports.swap_remove(last.unwrap_or_else(|| panic!("no report of {terms} among {kinds:?}")))
 }
 
 fn is_accepted(venue: &mut Venue, session: u32, symbol: &str) -> bool {

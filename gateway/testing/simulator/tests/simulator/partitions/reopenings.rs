@@ -1,6 +1,7 @@
 //! A close cancels its orders in a partition that sees only the state after it.
 
 use super::{cut, is_accepted, run_all};
+use engine_rig::commands::disconnected;
 use simulator::partitions::Venue;
 
 const ENTITIES: [&str; 4] = ["session CLIENT1", "account 1/CLIENT1", "firm 1", "instrument TWO"];
@@ -15,7 +16,8 @@ fn with_orders(seed: u64) -> Venue {
 fn close_and_activate(venue: &mut Venue, entity: &str) {
     run_all(venue, &[&format!("close {entity}"), &format!("activate {entity}")]);
     if entity.starts_with("session") {
-        venue.rig.hosts[0].heads[1] = None;
+        let head = venue.rig.hosts[0].heads[1].take().unwrap();
+        venue.rig.send(0, &disconnected(head));
     }
 }
 
