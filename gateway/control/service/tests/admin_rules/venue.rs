@@ -33,7 +33,7 @@ pub(crate) const START_NS: u64 = (20_000 * 24 + 12) * HOUR_NS + HOUR_NS / 2;
 /// Faults that administration has had.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fault {
-    /// A block or a halt of all has no effect.
+    /// A kill or a halt of all has no effect.
     IgnoredRestriction,
     /// An import pays a first deposit again.
     RepeatedDeposit,
@@ -261,7 +261,7 @@ impl Venue {
 
     fn command_line(&mut self, line: &str, author: &str) -> AdminResult {
         let line = &self.with_current_name(&line.to_owned());
-        let is_for_all = ["block everyone", "phase * halted"].contains(&line.as_str());
+        let is_for_all = ["kill everyone", "phase * halted"].contains(&line.as_str());
         if self.fault == Some(Fault::IgnoredRestriction) && is_for_all {
             return AdminResult::Done;
         }
