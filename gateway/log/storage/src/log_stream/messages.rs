@@ -315,7 +315,7 @@ pub enum Message<'a> {
     /// The request is rejected.
     Refused(Rejection),
     /// The cluster's status; `None` from a single host.
-    Status(Option<Status>),
+    Status(Box<Option<Status>>),
 }
 
 impl<'a> Message<'a> {

@@ -169,7 +169,7 @@ pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
     let rest = timeouts.total.saturating_sub(began.elapsed()).max(timeouts.tcp);
     let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
     match Message::parse(message) {
-        Some(Message::Status(status)) => Ok(status),
+        Some(Message::Status(status)) => Ok(*status),
         _ => Err(io::ErrorKind::TimedOut.into()),
     }
 }

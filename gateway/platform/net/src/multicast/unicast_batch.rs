@@ -84,10 +84,10 @@ mod tests {
         let gone = sys::tcp::reserved_port::ReservedPort::find().unwrap();
         let mut batch = UnicastBatch::default();
         for number in 0..50 {
-            for to in [gone.address.into(), live.address().unwrap()] {
+            for to in [gone.address, live.address().unwrap()] {
                 batch.push(&[number], to, &sender);
             }
-            sender.send(&[number], gone.address.into());
+            sender.send(&[number], gone.address);
         }
         batch.flush(&sender);
         assert_eq!(sender.dropped(), 0);

@@ -607,12 +607,7 @@ impl FixFeed {
             let (used, action) = match frame {
                 Frame::Incomplete { .. } => {
                     client.readable = false;
-                    let action_at_end = if client.has_peer_closed {
-                        SessionAction::Drop
-                    } else {
-                        SessionAction::Nothing
-                    };
-                    return (action_at_end, done);
+                    return (drop_if(client.has_peer_closed), done);
                 }
                 Frame::Lost { .. } => return (SessionAction::Drop, done),
                 Frame::Garbled { skip, why } => {
@@ -621,8 +616,7 @@ impl FixFeed {
                     }
                     client.garbage_bytes += skip;
                     let too_much = client.garbage_bytes > limits.message_bytes_max;
-                    let end = client.session.awaits_logon() || too_much;
-                    (skip, if end { SessionAction::Drop } else { SessionAction::Nothing })
+                    (skip, drop_if(client.session.awaits_logon() || too_much))
                 }
                 Frame::OtherVersion { len } => {
                     (len, client.session.on_other_version(now, &rules, &mut self.replies))
@@ -663,13 +657,9 @@ impl FixFeed {
                         }
                         SessionAction::Check => {
                             let credentials = client.session.take_credentials();
-                            let requested = credentials
+                            let is_requested = credentials
                                 .is_some_and(|c| self.auth.request(id, client.address, c));
-                            action = if requested {
-                                SessionAction::Nothing
-                            } else {
-                                SessionAction::Drop
-                            };
+                            action = drop_if(!is_requested);
                         }
                         _ => {}
                     }
@@ -686,6 +676,10 @@ impl FixFeed {
         }
         (SessionAction::Nothing, TURN_MESSAGES_MAX)
     }
+}
+
+const fn drop_if(must_end: bool) -> SessionAction {
+    if must_end { SessionAction::Drop } else { SessionAction::Nothing }
 }
 
 /// How many of the `received` bytes go to the message log, and whether they are a reject.
