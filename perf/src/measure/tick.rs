@@ -53,7 +53,6 @@ impl Feed {
         let joined = || -> std::io::Result<Socket> {
             let socket = Socket::new(Domain::IPV4, Type::DGRAM, Some(Protocol::UDP))?;
             socket.set_reuse_address(true)?;
-            socket.set_reuse_port(true)?;
             // Bound to 0.0.0.0, the socket would also get packets of other groups on this port.
             socket.bind(&group.into())?;
             socket.set_multicast_all_v4(false)?;

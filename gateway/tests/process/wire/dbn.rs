@@ -148,3 +148,23 @@ fn a_dbn_file_keeps_its_book_when_the_lot_changes() {
         json!([["ACME", stays, "B", 10_000_000_000_u64, 5]])
     );
 }
+
+#[test]
+fn a_dbn_file_replays_across_a_rename() {
+    let venue = Setup::on(MIO).start();
+    let file = venue.directory().join("rename.dbn");
+    let mut listener = venue.listen(&["--print", "--dbn", file.to_str().unwrap()]);
+    listener.wait_until_live("ACME");
+    let (mut buyer, mut seller) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
+    buyer.order("bid", "1", "50", "10");
+    let bid = buyer.expect("35=8 150=0");
+    venue.operate_ok("set instrument ACME symbol=NEW");
+    seller.send("D", "11=ask|55=NEW|54=2|60=NOW|38=10|40=2|44=10|");
+    listener.wait_for_order("OrderExecute", bid.get("37").unwrap());
+    listener.finish();
+
+    let mut replay = Command::new(testkit::program());
+    let output = replay.args(["sandbox", "--verify", "--replay"]).arg(&file).output().unwrap();
+    let report = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success() && report.contains("1 of 1 fills"), "{output:?}");
+}

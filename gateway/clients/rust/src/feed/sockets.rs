@@ -90,8 +90,8 @@ impl FeedSockets {
     ) -> io::Result<()> {
         let socket = Socket::new(Domain::for_address(address), Type::DGRAM.nonblocking(), None)?;
         // Other subscribers on this host use the same group. They would steal unicast packets.
+        // With SO_REUSEPORT, Linux can pass a packet to a socket that has joined on another interface.
         socket.set_reuse_address(address.ip().is_multicast())?;
-        socket.set_reuse_port(address.ip().is_multicast())?;
         if rustix::net::sockopt::set_socket_recv_buffer_size_force(&socket, RECEIVE_BYTES).is_err()
         {
             socket.set_recv_buffer_size(RECEIVE_BYTES)?;

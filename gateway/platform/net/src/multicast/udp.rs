@@ -234,7 +234,6 @@ impl MulticastReceiver {
         must_be_multicast(group)?;
         let socket = Socket::new(Domain::IPV4, Type::DGRAM, Some(Protocol::UDP))?;
         socket.set_reuse_address(true)?;
-        socket.set_reuse_port(true)?;
         // Bound to the group, not to 0.0.0.0. Otherwise the socket would also get packets to the
         // port for this host, and for other groups that any process has joined.
         socket.bind(&group.into())?;

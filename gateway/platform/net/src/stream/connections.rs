@@ -273,6 +273,7 @@ impl<S: Default> Connections<S> {
         self.touched.drain(..count);
     }
 
+    #[cfg(any(test, feature = "simulation"))]
     pub(super) fn forget_touched(&mut self) {
         while let Some(slot) = self.touched.pop() {
             self.at(slot).is_touched = false;

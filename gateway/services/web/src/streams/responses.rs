@@ -8,7 +8,6 @@ use crate::rest::Reply;
 use crate::rest::error::ApiError;
 use crate::rest::general::RateLimit;
 use axum::http::StatusCode;
-use sbe_schemas::units::NS_PER_S;
 use serde_json::Value;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -73,7 +72,7 @@ fn error_body(error: &ApiError, client: &Client) -> Value {
     let mut body = error.body();
     if let Some(seconds) = error.retry_after_s() {
         let now = Time::now();
-        let retry_after = Time(now.0 + seconds * NS_PER_S as i64);
+        let retry_after = Time(now.0 + seconds * 1000);
         body["data"]["serverTime"] = now.in_unit(client.unit).into();
         body["data"]["retryAfter"] = retry_after.in_unit(client.unit).into();
     }

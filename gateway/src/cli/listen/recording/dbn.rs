@@ -10,6 +10,7 @@
 //! Trade, or any without a book       T
 //! BookClear                          R
 //! a recovered book, or a new lot     R, and then A with F_SNAPSHOT for each of its orders
+//! a new symbol                       R, the mapping, and then the same
 //! ```
 //! Prices count 10⁻⁹ and sizes count lots, because DBN has only integers. `ts_event` is the
 //! engine's time, `ts_recv` the time of receipt, `sequence` that of the feed. The last record of an
@@ -78,6 +79,13 @@ struct Mbo {
     price: Option<Decimal8>,
     qty: Decimal8,
     flags: u8,
+}
+
+impl Mbo {
+    const fn clear(instrument: u32, flags: u8) -> Self {
+        let qty = Decimal8::new(0);
+        Self { instrument, action: b'R', side: b'N', order_id: 0, price: None, qty, flags }
+    }
 }
 
 impl Dbn {
@@ -186,9 +194,13 @@ impl Dbn {
         let known = Instrument { symbol, lot: definition.lot_size, rebuild: true };
         let before = self.instruments.insert(number, known);
         let is_new = before.as_ref().is_none_or(|before| before.symbol != symbol);
+        if is_new && before.is_some() {
+            // A reader that keeps its books by symbol must not keep the orders under the former one.
+            self.put(&Mbo::clear(number, 0));
+        }
         if let (Some(known), Some(before)) = (self.instruments.get_mut(&number), before) {
             let has_new_lot = before.lot != known.lot;
-            known.rebuild = before.rebuild || has_new_lot;
+            known.rebuild = before.rebuild || has_new_lot || is_new;
             if has_new_lot {
                 let (symbol, lot) = (sbe_schemas::show::Text(&symbol), known.lot);
                 eprintln!(
@@ -244,15 +256,7 @@ impl Dbn {
                 let Some(side) = m.side.known() else { return };
                 record(b'A', side, m.order_id.get(), m.price, m.qty)
             }
-            (BookMessage::Clear(_), _) => {
-                let action = b'R';
-                let side = b'N';
-                let order_id = 0;
-                let price = None;
-                let qty = Decimal8::new(0);
-                let flags = 0;
-                Mbo { instrument, action, side, order_id, price, qty, flags }
-            }
+            (BookMessage::Clear(_), _) => Mbo::clear(instrument, 0),
             (BookMessage::Reduce(m), Some(o)) => record(b'M', o.side, o.order_id, o.price, m.qty),
             (BookMessage::Delete(_), Some(o)) => record(b'C', o.side, o.order_id, o.price, o.qty),
             (BookMessage::Execute(m), Some(o)) => {
@@ -279,16 +283,7 @@ impl Dbn {
     fn publish_book_change(&mut self, instrument: u32, subscriber: &VenueSubscriber) {
         self.close_event();
         self.received = utc_now_ns();
-        let nothing = Decimal8::new(0);
-        let clear = Mbo {
-            instrument,
-            action: b'R',
-            side: b'N',
-            order_id: 0,
-            price: None,
-            qty: nothing,
-            flags: SNAPSHOT,
-        };
+        let clear = Mbo::clear(instrument, SNAPSHOT);
         self.put(&clear);
         let report =
             subscriber.instrument(instrument).filter(|report| report.state() != State::Recovering);
