@@ -77,7 +77,8 @@ pub(super) fn end_request(data: &Path) -> anyhow::Result<()> {
 fn public_address(config: &Config) -> Option<(&'static str, SocketAddr)> {
     let log_stream = config.log_stream.as_ref().map(|table| ("log_stream.listen", table.listen));
     let mut all = config.client_addresses().into_iter().chain(log_stream);
-    all.find(|(_, address)| !address.ip().to_canonical().is_loopback())
+    // The replay service only repeats the public feed.
+    all.find(|(key, address)| *key != "feed.replay" && !address.ip().to_canonical().is_loopback())
 }
 
 /// `false` also if a later stage of the start completes the log, or has a better error for it.

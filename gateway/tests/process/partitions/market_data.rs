@@ -120,7 +120,8 @@ fn each_of_many_snapshot_requests_gets_the_statistics_of_the_second_partition() 
 
 #[test]
 fn the_logon_waits_for_slow_snapshots_of_both_partitions() {
-    let (one, _two, _cable) = start(&setup().set("feed.snapshot_ms", 4000));
+    let (one, _two, _cable) =
+        start(&setup().set("feed.snapshot_ms", 4000).set("fix.logon_ms", 2000));
     let mut client = subscribe(&one, "267=1|269=0");
     for _ in SYMBOLS {
         client.expect("35=W 262=r");

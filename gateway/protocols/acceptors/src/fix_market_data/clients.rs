@@ -128,6 +128,11 @@ impl Client {
         self.grant = Some(grant);
     }
 
+    /// Whether only the venue delays its logon, which then has no deadline.
+    pub(super) fn waits_for_books(&self) -> bool {
+        self.may_enter && self.session.is_checking() && !self.has_peer_closed
+    }
+
     /// Whether the operator has disconnected the session, or changed or removed its access.
     pub(super) fn is_ended_by_operator(&self) -> bool {
         self.grant.as_ref().is_some_and(|grant| grant.is_revoked() || grant.is_disconnected())

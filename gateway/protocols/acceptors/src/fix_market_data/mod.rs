@@ -559,7 +559,7 @@ impl FixFeed {
         if client.is_slow(now, self.settings.slow_ns) {
             action = SessionAction::Drop;
         }
-        if action == SessionAction::Nothing && is_tick {
+        if action == SessionAction::Nothing && is_tick && !client.waits_for_books() {
             self.replies.clear();
             if self.transport.reserve(id, REPLY_BYTES_MAX).is_none() {
                 client.mark_blocked(now);
