@@ -48,12 +48,12 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
         with rig.select(number):
             _upgrade_hosts(world, upgrade)
     if release == (0, 7, 0):
-        for number in list(rig.partitions)[1:]:
+        for number in rig.partitions:
             _await_defaults(world, number)
 
 
 def _await_defaults(world: World, number: int) -> None:
-    """A further partition logs the default of `halt_without_first_partition`, once."""
+    """Each partition logs the new defaults, such as that of `auction_rebates`, once."""
     with world.rig.select(number):
         wait_for("the new defaults", lambda: "apply-defaults" in str(world.rig.operate(world.rig.leader(), "audit")))
     world.model.own_commands[number] = ["apply-defaults"]
