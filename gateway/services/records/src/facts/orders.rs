@@ -153,6 +153,7 @@ pub(super) fn report(at: Moment, engine: &Engine, event: &Event) -> Option<Repor
             instrument: engine.find_instrument(&m.symbol).map(|at| at.number()),
             status: OrdStatus::Rejected.schema_name(),
             reason: Some(word!(m.reason)),
+            account: requested_account(engine, event, m),
             ..of_report!(m, "rejected")
         }
     } else {
@@ -165,6 +166,18 @@ pub(super) fn report(at: Moment, engine: &Engine, event: &Event) -> Option<Repor
         }
         Report { trade_id: Some(m.trade_id.get()), ..of_change!(m, "bust") }
     })
+}
+
+/// A rejection has only the firm and the account that its order named. The others are the session's.
+fn requested_account(
+    engine: &Engine,
+    event: &Event,
+    rejection: &oe::ExecutionReportRejected,
+) -> Option<i64> {
+    let session = engine.sessions().get((event.head.session.get() as usize).checked_sub(1)?)?;
+    let firm = if rejection.firm.get() == 0 { session.firm } else { rejection.firm.get() };
+    let name = if rejection.account[0] == 0 { &session.account } else { &rejection.account };
+    number_of(engine, firm, name)
 }
 
 /// The orders that are open when the records begin.
