@@ -6,6 +6,7 @@
 use crate::state::admin::controls::AssetControls;
 use crate::state::engine::Engine;
 use sbe_schemas::types::EntityStatus::{self, Closed, Suspended};
+use sbe_schemas::types::LedgerKind;
 
 /// A movement of money, by what decides about it. The status of an account includes its firm's.
 #[derive(Clone, Copy, Debug)]
@@ -35,19 +36,60 @@ pub enum Flow {
     Reversal,
 }
 
+impl Flow {
+    /// That of a ledger entry that credits the account `to`.
+    pub const fn of_entry(kind: LedgerKind, to: Option<u32>) -> Self {
+        match (kind, to) {
+            (LedgerKind::Deposit, _) => Self::In,
+            (_, None) => Self::Out,
+            _ => Self::Internal,
+        }
+    }
+}
+
+/// Why a movement is not permitted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// The credited account, or its firm.
+    ClosedAccount,
+    /// The asset can only leave.
+    ClosedAsset,
+    /// The asset cannot move.
+    SuspendedAsset,
+    /// The debited account, or its firm.
+    SuspendedAccount,
+    /// A control of the asset.
+    StoppedDeposits,
+    /// A control of the asset.
+    StoppedWithdrawals,
+}
+
+impl Obstacle {
+    /// In a sentence that has named the account and the asset.
+    pub const fn text(self) -> &'static str {
+        match self {
+            Self::ClosedAccount => "the account or its firm is closed",
+            Self::ClosedAsset => "the asset is closed",
+            Self::SuspendedAsset => "the asset is suspended",
+            Self::SuspendedAccount => "the account or its firm is suspended",
+            Self::StoppedDeposits => "its deposits are stopped",
+            Self::StoppedWithdrawals => "its withdrawals are stopped",
+        }
+    }
+}
+
 impl Gate {
-    /// The reason why the movement is not permitted. A suspension freezes funds, and a closed
-    /// account or asset can only be emptied.
-    pub fn obstacle(self) -> Option<&'static str> {
+    /// A suspension freezes funds, and a closed account or asset can only be emptied.
+    pub const fn obstacle(self) -> Option<Obstacle> {
         match (self.flow, self.asset, self.from, self.to) {
-            (.., Some(Closed)) => Some("the account or its firm is closed"),
-            (_, Closed, None, Some(_)) => Some("the asset is closed"),
+            (.., Some(Closed)) => Some(Obstacle::ClosedAccount),
+            (_, Closed, None, Some(_)) => Some(Obstacle::ClosedAsset),
             (Flow::Reversal, ..) => None,
-            (_, Suspended, ..) => Some("the asset is suspended"),
-            (_, _, Some(Suspended), _) => Some("the account or its firm is suspended"),
-            (Flow::In, ..) if self.controls.stops_deposits => Some("its deposits are stopped"),
+            (_, Suspended, ..) => Some(Obstacle::SuspendedAsset),
+            (_, _, Some(Suspended), _) => Some(Obstacle::SuspendedAccount),
+            (Flow::In, ..) if self.controls.stops_deposits => Some(Obstacle::StoppedDeposits),
             (Flow::Out, ..) if self.controls.stops_withdrawals => {
-                Some("its withdrawals are stopped")
+                Some(Obstacle::StoppedWithdrawals)
             }
             _ => None,
         }
@@ -55,13 +97,8 @@ impl Gate {
 }
 
 impl Engine {
-    pub(super) fn money_gate(
-        &self,
-        flow: Flow,
-        asset: u32,
-        from: Option<u32>,
-        to: Option<u32>,
-    ) -> Gate {
+    /// The gate for a movement of an asset between accounts, all by their indices.
+    pub fn money_gate(&self, flow: Flow, asset: u32, from: Option<u32>, to: Option<u32>) -> Gate {
         let [from, to] = [from, to].map(|account| account.map(|at| self.risk.status(at)));
         let controls = self.admin.controls.of_asset(asset);
         Gate { flow, asset: self.admin.assets.get(asset), controls, from, to }

@@ -60,12 +60,7 @@ impl Engine {
         }
         let Posting { kind, asset, amount, from, to, ref hold } = posting;
         if !settles_hold(&posting) {
-            let flow = match (kind, to) {
-                (LedgerKind::Deposit, _) => Flow::In,
-                (_, None) => Flow::Out,
-                _ => Flow::Internal,
-            };
-            self.check_movement(flow, asset, from, to)?;
+            self.check_movement(Flow::of_entry(kind, to), asset, from, to)?;
         }
         if kind == LedgerKind::Deposit && !self.risk.money().can_take(asset, amount) {
             return Err(AdminResult::OutOfRange);

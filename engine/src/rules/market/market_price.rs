@@ -22,16 +22,11 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let instrument = InstrumentIndex(command.instrument.get().wrapping_sub(1));
-        if self.is_in_other_partition(instrument) {
-            return self.send_admin_result(AdminResult::NotActive, 0, sink);
-        }
-        let Some(definition) = self.instruments.get_mut(instrument.place()) else {
-            return self.send_admin_result(AdminResult::UnknownInstrument, 0, sink);
+        let ticks = match self.check_reference_price(command) {
+            Ok(ticks) => ticks,
+            Err(result) => return self.send_admin_result(result, 0, sink),
         };
-        let ticks = definition.ticks(command.price.get());
-        let Some(ticks) = ticks.filter(|ticks| *ticks <= definition.ticks_max) else {
-            return self.send_admin_result(AdminResult::OutOfRange, 0, sink);
-        };
+        let definition = &mut self.instruments[instrument];
         let before =
             if definition.reference == 0 { 0 } else { definition.price(definition.reference) };
         definition.reference = ticks;
@@ -44,6 +39,21 @@ impl Engine {
         self.move_bands(instrument, sink);
         self.renew_auction_limits(instrument);
         self.send_admin_result(AdminResult::Done, 0, sink);
+    }
+
+    /// Checks a new reference price, and returns it in ticks.
+    ///
+    /// # Errors
+    /// The result with which the engine would reject it now.
+    pub fn check_reference_price(&self, set: &j::ReferencePriceSet) -> Result<Ticks, AdminResult> {
+        let instrument = InstrumentIndex(set.instrument.get().wrapping_sub(1));
+        if self.is_in_other_partition(instrument) {
+            return Err(AdminResult::NotActive);
+        }
+        let definition =
+            self.instruments.get(instrument.place()).ok_or(AdminResult::UnknownInstrument)?;
+        let ticks = definition.ticks(set.price.get());
+        ticks.filter(|ticks| *ticks <= definition.ticks_max).ok_or(AdminResult::OutOfRange)
     }
 
     /// Gives an instrument the prices that it would have without a trade at `ticks`.

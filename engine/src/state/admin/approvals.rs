@@ -49,7 +49,7 @@ impl Approvable {
     }
 
     /// Without its head, so that a repeat has the same bytes.
-    pub(crate) fn slot(&self) -> Vec<u8> {
+    pub fn slot(&self) -> Vec<u8> {
         let head = CommandHead::ZERO;
         let mut slot = Vec::new();
         match *self {

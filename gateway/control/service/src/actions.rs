@@ -29,12 +29,19 @@ pub(super) const LEDGER_KINDS: [(LedgerKind, types::LedgerKind); 6] = [
 
 /// No asset has exactly this name.
 #[derive(Debug)]
-struct UnknownAsset(String);
+struct UnknownAsset {
+    name: String,
+    /// The asset whose name differs only in case.
+    meant: Option<String>,
+}
 
 impl fmt::Display for UnknownAsset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let fix = "`list assets` shows the names; `create asset` adds one";
-        write!(f, "there is no such asset: {} ({fix})", self.0)
+        write!(f, "there is no such asset: {}; ", self.name)?;
+        match &self.meant {
+            Some(meant) => write!(f, "write {meant}"),
+            None => write!(f, "`list assets` shows the names, and `create asset` adds one"),
+        }
     }
 }
 
@@ -241,7 +248,9 @@ impl Resolve for Names {
 
     fn asset(&self, name: &str) -> anyhow::Result<[u8; 8]> {
         padded::<NAME_BYTES_MAX>(name, "an asset")?;
-        Ok(*self.assets.get(name).ok_or_else(|| UnknownAsset(name.into()))?)
+        let meant = || self.assets.keys().find(|known| known.eq_ignore_ascii_case(name)).cloned();
+        let unknown = || UnknownAsset { name: name.into(), meant: meant() };
+        Ok(*self.assets.get(name).ok_or_else(unknown)?)
     }
 
     fn session(&self, name: &str) -> anyhow::Result<U32> {

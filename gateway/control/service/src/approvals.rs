@@ -36,7 +36,8 @@ const COLUMNS: [&str; 17] = [
 /// Ids in a response. The audit entry has all.
 const IDS_MAX: usize = 1000;
 
-/// `show approvals [decided]`: at most `limit` commands after this id.
+/// `show approvals [decided]`: at most `limit` commands after this id, or 0 for the first. Decided
+/// ones come newest first.
 pub fn table(engine: &Engine, is_decided: bool, after: u64, limit: usize) -> Table {
     let row = |id: u64, pending: &Pending, decision: Option<&Decision>| {
         let mut row = describe(engine, id, pending);
@@ -52,8 +53,8 @@ pub fn table(engine: &Engine, is_decided: bool, after: u64, limit: usize) -> Tab
     let admin = engine.admin();
     let ids = (Excluded(after), Unbounded);
     if is_decided {
-        let rows =
-            admin.decided_approvals().range(ids).map(|(id, (it, end))| row(*id, it, Some(end)));
+        let older = admin.decided_approvals().range(..if after == 0 { u64::MAX } else { after });
+        let rows = older.rev().map(|(id, (it, end))| row(*id, it, Some(end)));
         return page(engine, &COLUMNS, rows, limit);
     }
     page(

@@ -3,7 +3,7 @@
 use crate::catalog::{Catalog, Fixed};
 use crate::commands::{Header, LOGGED_BUT_BEHIND};
 use crate::queries::CHANGES_MAX;
-use crate::{Core, Handled, bounds};
+use crate::{Core, Handled, bounds, last_administrator};
 use admin::command::Command;
 use admin::secrets::fingerprint;
 use admin::{Key, Problem, Response};
@@ -60,6 +60,7 @@ impl Core {
         self.forget_revocations_in_plan();
         self.barrier().await?;
         let id = header.request.request_id;
+        let author = header.author();
         let has_partitions = !self.further_partitions().is_empty();
         let plan = self.on_engine(move |catalog, engine| {
             let first = engine.admin().requests.find(text(&id));
@@ -76,9 +77,11 @@ impl Core {
                     "the leader's file is not in the log yet; `drift` shows why",
                 )));
             }
+            let warning = last_administrator::check(&mut draft, &author, &catalog.store);
             let trial = has_partitions.then(|| draft.trial()).flatten();
             let needs_all = has_partitions && draft.needs_every_partition();
             let mut plan = catalog.plan(draft, engine);
+            plan.warnings.extend(warning);
             // What a turn would take long to free is freed here.
             plan.problems = bounds::bound_problems(plan.problems);
             if !dry_run {

@@ -151,10 +151,10 @@ impl Core {
             | Command::Disconnect(_)
             | Command::Sequence(_) => self.act(request, header, command).await,
         }?;
-        if !request.dry_run {
-            return Ok(response);
-        }
-        self.with_effects(response, parsed.command().expect("it is a command")).await
+        let command = parsed.command().expect("it is a command");
+        let response = self.with_cause(response, command).await;
+        let response = self.with_caveats(response, command, request.dry_run).await;
+        if request.dry_run { self.with_effects(response, command).await } else { Ok(response) }
     }
 
     /// Rejects a command that the caller's role does not permit.
@@ -308,9 +308,7 @@ impl Core {
                 return Response { affected, ..Response::of(AdminResult::Done) };
             }
             preview(engine, Some(&author), slot).unwrap_or_else(|| {
-                let error =
-                    "only reference data, money, positions, busts and mass actions have a dry run";
-                Response::rejected(AdminResult::Invalid, error)
+                Response::rejected(AdminResult::Invalid, "this command has no dry run")
             })
         })
         .await

@@ -1,5 +1,6 @@
 //! Executes the commands whose steps depend on the state. [`plan`] decides what one does.
 
+use crate::caveats::describe_halted;
 use crate::commands::Header;
 use crate::planned::{Planned, Rejection};
 use crate::{Core, Handled, approvals, ledger};
@@ -8,7 +9,7 @@ use admin::reference::Role;
 use admin::{Problem, Response};
 use config::Config;
 use config::planning::phases::{Scheduled, phase_after};
-use config::planning::store::{Store, name_of};
+use config::planning::store::Store;
 use engine::Engine;
 use engine::rules::admin::cancel::order_to_cancel;
 use engine::state::book::slot::OrderId;
@@ -16,9 +17,6 @@ use engine::state::inspection::has_expired;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, EntityStatus, Phase};
-
-/// Symbols in one warning.
-const SYMBOLS_MAX: usize = 10;
 
 /// # Errors
 /// It is not permitted or not valid.
@@ -135,15 +133,7 @@ fn plan_resume(
     let halted: Vec<usize> = chosen.filter(stays_halted).collect();
     let mut planned = Planned::default();
     planned.step.push(&update);
-    if !halted.is_empty() {
-        let symbols: Vec<_> =
-            halted.iter().take(SYMBOLS_MAX).map(|at| name_of(&all[*at].symbol)).collect();
-        let more = if halted.len() > SYMBOLS_MAX { " and more" } else { "" };
-        planned.warnings.push(format!(
-            "another halt, a suspension or the schedule keeps {}{more} halted",
-            symbols.join(", ")
-        ));
-    }
+    planned.warnings.extend(describe_halted(engine, &halted));
     Ok(planned)
 }
 

@@ -4,25 +4,29 @@
 
 use crate::actions::{encode, ledger_post};
 use crate::ledger::account_id;
+use crate::refusals::asset_name;
 use crate::{Core, Handled};
 use admin::Response;
 use admin::audit::{decimal, timestamp};
 use admin::command::Command;
+use admin::reference::Phase;
+use admin::request::SetPhase;
 use config::planning::store::{Names, name_of};
 use engine::Engine;
-use engine::rules::market::extension::extended_price;
+use engine::rules::market::phases::expected_uncross;
 use engine::state::admin::approvals::Approvable;
 use engine::state::admin::references::reversal;
 use engine::state::book::slot::OrderId;
 use engine::state::inspection::{open_order, standing_trade};
+use engine::state::market::instrument::is_auction;
 use engine::state::partitions::funds::{BalanceKey, sharing_peers};
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::types::{LedgerKind, OrdType, Side};
 use sbe_schemas::{Amount, journal as j};
 use serde_json::json;
 
-/// Positions that one dry run lists.
-const POSITIONS_MAX: usize = 20;
+/// Positions or auctions that one dry run lists.
+const LINES_MAX: usize = 20;
 
 /// An amount of an asset in an account.
 #[derive(Clone, Copy)]
@@ -50,7 +54,7 @@ impl Core {
     /// Adds the effects of a command to the response to its dry run, if that has succeeded.
     pub(crate) async fn with_effects(
         &self,
-        response: Response,
+        mut response: Response,
         command: &Command,
     ) -> Handled<Response> {
         if !response.ok || response.repeated {
@@ -72,12 +76,8 @@ impl Core {
             lines
                 .push(format!("cancels {uncovered} open orders that the balance no longer covers"));
         }
-        if lines.is_empty() {
-            return Ok(response);
-        }
-        let mut data = response.data.clone().unwrap_or_default();
-        data["effects"] = json!(lines);
-        Ok(Response { data: Some(data), affected: response.affected + uncovered, ..response })
+        add_effects(&mut response, lines);
+        Ok(Response { affected: response.affected + uncovered, ..response })
     }
 
     async fn describe_balance_after(&self, change: &BalanceChange) -> Handled<String> {
@@ -97,6 +97,18 @@ impl Core {
     }
 }
 
+pub(crate) fn effects_in(response: &Response) -> Vec<String> {
+    let lines = response.data.as_ref().and_then(|data| data["effects"].as_array());
+    lines.into_iter().flatten().filter_map(|line| Some(line.as_str()?.to_owned())).collect()
+}
+
+pub(crate) fn add_effects(response: &mut Response, lines: Vec<String>) {
+    if !lines.is_empty() {
+        let all = [effects_in(response), lines].concat();
+        response.data.get_or_insert_default()["effects"] = json!(all);
+    }
+}
+
 fn effects(command: &Command, names: &Names, engine: &Engine) -> Vec<Effect> {
     let waiting = |id: u64| Some(engine.admin().pending_approvals().get(&id)?.command);
     let effect = match command {
@@ -104,6 +116,7 @@ fn effects(command: &Command, names: &Names, engine: &Engine) -> Vec<Effect> {
             let step = crate::positions::plan(set, names, engine).unwrap_or_default();
             return of_positions(engine, step.commands());
         }
+        Command::Phase(set) => return of_phase(engine, set),
         Command::Ledger(_)
         | Command::Transfer(_)
         | Command::Deposit(_)
@@ -150,10 +163,6 @@ impl BalanceChange {
             difference,
         }
     }
-}
-
-fn asset_name(engine: &Engine, asset: u32) -> String {
-    name_of(&engine.risk().money().full_name(asset))
 }
 
 fn of_money(engine: &Engine, command: &Approvable) -> Option<Effect> {
@@ -314,13 +323,37 @@ fn of_cancel(engine: &Engine, id: OrderId) -> Option<Effect> {
 
 fn of_uncross(engine: &Engine, names: &Names, symbol: &str) -> Option<Effect> {
     let at = *names.instruments.get(symbol)? as usize - 1;
-    let outcome = match extended_price(engine, at) {
-        Some(ticks) => {
-            format!("trade at {}", decimal(engine.instruments()[at].price(ticks).into()))
-        }
-        None => "end without a trade".into(),
+    let without_trade = || format!("the auction of {symbol} would end without a trade");
+    Some(Effect::without_balances(describe_uncross(engine, at).unwrap_or_else(without_trade)))
+}
+
+/// `None`: nothing would trade.
+fn describe_uncross(engine: &Engine, at: usize) -> Option<String> {
+    let outcome = expected_uncross(engine, at)?;
+    let instrument = &engine.instruments()[at];
+    Some(format!(
+        "the auction of {} would trade at {}, with a volume of {}",
+        name_of(&instrument.symbol),
+        decimal(instrument.price(outcome.ticks).into()),
+        instrument.amount(outcome.lots)
+    ))
+}
+
+/// The calls that it would end with trades.
+fn of_phase(engine: &Engine, set: &SetPhase) -> Vec<Effect> {
+    let ends = |at: &usize| {
+        let instrument = &engine.instruments()[*at];
+        let is_chosen =
+            set.instrument == "*" || set.instrument.as_bytes() == text(&instrument.symbol);
+        let uncrosses = set.phase == Phase::Continuous
+            || set.phase == Phase::Closed && is_auction(instrument.phase);
+        is_chosen && uncrosses
     };
-    Some(Effect::without_balances(format!("the auction of {symbol} would {outcome}")))
+    let ending = (0..engine.instruments().len()).filter(ends);
+    let mut all = ending.filter_map(|at| describe_uncross(engine, at));
+    let mut lines = Vec::from_iter(all.by_ref().take(LINES_MAX));
+    lines.extend(all.next().map(|_| "further auctions would trade too".into()));
+    lines.into_iter().map(Effect::without_balances).collect()
 }
 
 fn of_positions<'a>(engine: &Engine, commands: impl Iterator<Item = &'a [u8]>) -> Vec<Effect> {
@@ -338,7 +371,7 @@ fn of_positions<'a>(engine: &Engine, commands: impl Iterator<Item = &'a [u8]>) -
         ))
     };
     let mut commands = commands;
-    let mut lines = Vec::from_iter(commands.by_ref().take(POSITIONS_MAX).filter_map(describe));
+    let mut lines = Vec::from_iter(commands.by_ref().take(LINES_MAX).filter_map(describe));
     let others = commands.count();
     if others > 0 {
         lines.push(format!("and {others} more positions"));

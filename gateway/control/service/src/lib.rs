@@ -68,6 +68,7 @@ mod auctions;
 mod authors;
 mod bounds;
 mod catalog;
+mod caveats;
 mod changes;
 mod commands;
 pub mod controls;
@@ -78,10 +79,12 @@ mod effects;
 mod exports;
 mod host;
 mod io;
+mod last_administrator;
 pub mod ledger;
 mod link;
 mod losses;
 mod markets;
+mod needle;
 pub mod operator;
 mod partitions;
 mod peers;
@@ -92,6 +95,7 @@ mod publish;
 mod queries;
 mod reconcile;
 mod recovery;
+mod refusals;
 mod reply;
 mod request;
 mod revocations;
@@ -124,6 +128,8 @@ use std::time::Duration;
 
 /// Time for the shadow engine to catch up, and again for planning or reading.
 const ENGINE_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a response waits for the shadow engine if it only needs an explanation from it.
+const EXPLANATION_TIME: Duration = Duration::from_secs(2);
 
 /// Interval at which a read checks whether the shadow engine has caught up.
 const CATCH_UP_INTERVAL: Duration = Duration::from_micros(200);

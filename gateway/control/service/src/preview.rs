@@ -1,4 +1,5 @@
-//! The dry run of a command that moves money. It makes the checks that the engine will make.
+//! The dry run of a command that moves money, or sets a phase or a price. It makes the checks that
+//! the engine will make.
 
 use crate::ledger::account_id;
 use admin::Response;
@@ -20,6 +21,12 @@ pub(crate) const NEEDS_APPROVAL: &str = "it needs the approval of a second key";
 
 /// `author` is `None` for an approval. Returns `None` for any other command.
 pub(super) fn preview(engine: &Engine, author: Option<&str>, command: &[u8]) -> Option<Response> {
+    let result = |error: Option<AdminResult>| Response::of(error.unwrap_or(AdminResult::Done));
+    if let Ok(set) = j::PhaseSet::read(command) {
+        return Some(result(engine.check_phase_set(&set).err()));
+    } else if let Ok(set) = j::ReferencePriceSet::read(command) {
+        return Some(result(engine.check_reference_price(&set).err()));
+    }
     let mut warnings = Vec::new();
     let need = if let Ok(post) = j::LedgerPost::read(command) {
         engine.check_ledger_post(&post).map(|posting| {
@@ -46,7 +53,7 @@ pub(super) fn preview(engine: &Engine, author: Option<&str>, command: &[u8]) -> 
     if author.zip(need.ok()).is_some_and(|(it, need)| needs_approval(engine, it.as_bytes(), need)) {
         warnings.push(NEEDS_APPROVAL.into());
     }
-    Some(Response { warnings, ..Response::of(need.err().unwrap_or(AdminResult::Done)) })
+    Some(Response { warnings, ..result(need.err()) })
 }
 
 /// A warning if the available balance of an account is negative after this debit.

@@ -153,8 +153,17 @@ impl Audited {
 
     /// With the result of its time. The entry of the approval has the effects.
     pub(crate) fn entry(&self) -> AuditEntry {
-        let approval_state = self.approval.as_ref().and_then(State::name).map(Into::into);
-        AuditEntry { approval_state, ..audit_entry(&self.request) }
+        AuditEntry { approval_state: self.approval_state(), ..audit_entry(&self.request) }
+    }
+
+    /// With all of its changes, for a search.
+    pub(crate) fn whole_entry(&self) -> AuditEntry {
+        let entry = AuditEntry::of(&self.request).expect("a leader wrote the notes");
+        AuditEntry { approval_state: self.approval_state(), ..entry }
+    }
+
+    fn approval_state(&self) -> Option<String> {
+        self.approval.as_ref().and_then(State::name).map(Into::into)
     }
 
     /// With the result that a retry would get now.

@@ -4,6 +4,7 @@
 //! their plan. One of those that would undo it is refused (`changes.rs`).
 
 use crate::commands::Header;
+use crate::last_administrator::own_key;
 use crate::{CATCH_UP_INTERVAL, Core, Handled};
 use admin::command::Command;
 use admin::{Key, Kind, Response};
@@ -51,11 +52,13 @@ impl Core {
 
     /// Whether a revocation would have to wait, and can be logged without the shadow engine.
     pub(crate) async fn is_shadow_behind(&self) -> bool {
-        if self.view().applied_digest.is_none() {
-            return false;
-        }
+        self.view().applied_digest.is_some() && self.is_shadow_behind_after(CATCH_UP_TIME).await
+    }
+
+    /// Waits at most this long for the shadow engine to have all that is committed.
+    pub(crate) async fn is_shadow_behind_after(&self, time: Duration) -> bool {
         let needed = self.fixed.host.committed_seq();
-        let deadline = self.io.after(CATCH_UP_TIME);
+        let deadline = self.io.after(time);
         while let Some(seq) = self.io.on_engine_until(deadline, |_, engine| engine.seq()).await {
             if seq >= needed {
                 return false;
@@ -73,6 +76,11 @@ impl Core {
         command: &Command,
     ) -> Handled<Option<Response>> {
         let Some(key) = revoked_by(command) else { return Ok(None) };
+        // Only the catalog shows whether another administrator remains.
+        let closes = matches!(command, Command::Set(_, fields) if fields["status"] == "closed");
+        if closes && own_key(author).is_some_and(|own| own == key) {
+            return Ok(None);
+        }
         let (name, arguments) = command.description();
         let header = Header::new(id, author, name, arguments, &command.content())?;
         let _logging = self.io.turn_to_log_change().await;

@@ -5,21 +5,18 @@
 
 use super::queries::{Audited, PageSize, cursor, limit, position, shown, state_table};
 use super::{Core, Handled, Host};
+use crate::needle::Needle;
 use crate::operator::show;
 use admin::audit::AuditEntry;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
 use admin::response::{Page, Table};
-use admin::result_code::ResultCode;
-use admin::stored_names::result_name;
 use admin::{Fields, Key, Kind, Response};
 use codecs::fix::versions::tag_name;
 use config::planning::draft::not_found;
-use config::planning::store::{Store, entity, fields, firm_of};
+use config::planning::store::{Store, entity};
 use engine::Engine;
 use engine::state::admin::requests::Request;
-use engine::state::admin::subject::approval_in;
 use sbe_schemas::types::AdminResult;
-use serde_json::Value;
 use std::collections::VecDeque;
 
 /// Entities that one request examines.
@@ -28,44 +25,6 @@ const ENTITIES_MAX: usize = 50_000;
 pub(crate) const ROWS_MAX: usize = 5_000;
 /// Changes in one audit entry. An import has thousands, and `Query::Request` returns them.
 const ENTRY_CHANGES_MAX: usize = 100;
-
-/// The text of a search, in lower case.
-pub(crate) struct Needle(Vec<u8>);
-
-impl Needle {
-    pub(crate) fn new(text: &str) -> Self {
-        Self(text.to_ascii_lowercase().into())
-    }
-
-    pub(crate) fn is_in_row(&self, row: &Fields) -> bool {
-        row.values().any(|cell| match cell {
-            Value::String(text) => self.is_in(text),
-            Value::Number(number) => self.is_in(number.to_string()),
-            _ => false,
-        })
-    }
-
-    /// The number of rows up to the last match of a full page. The next page begins there.
-    pub(crate) fn end_of_page(&self, table: &Table, limit: usize) -> Option<usize> {
-        let mut matches = (1..).zip(&table.rows).filter(|(_, row)| self.is_in_row(row));
-        matches.nth(limit - 1).map(|(rows, _)| rows)
-    }
-
-    fn is_in(&self, text: impl AsRef<[u8]>) -> bool {
-        self.0.is_empty()
-            || text.as_ref().windows(self.0.len()).any(|part| part.eq_ignore_ascii_case(&self.0))
-    }
-
-    /// The same for the display name of a stored entity, in any case of any script.
-    fn is_in_display_name(&self, stored: &[u8]) -> bool {
-        const FIELD: &[u8] = b"\"display_name\"";
-        // Accounts can be millions, so only those with a name are parsed.
-        stored.windows(FIELD.len()).any(|part| part == FIELD)
-            && fields(stored).get("display_name").and_then(Value::as_str).is_some_and(|name| {
-                name.to_lowercase().contains(&String::from_utf8_lossy(&self.0).to_lowercase())
-            })
-    }
-}
 
 impl Core {
     pub(crate) async fn search(&self, search: Search) -> Handled<Response> {
@@ -91,13 +50,12 @@ impl Core {
             }
             Subject::Audit => {
                 let before = if paging.after.is_some() { position(&paging)? } else { u64::MAX };
-                let Page { items, next } = self
-                    .read(move |engine| {
-                        Audited::page(engine, requests(engine, before, &needle, limit))
-                    })
-                    .await?;
-                let page = move || Page { items: items.iter().map(short_entry).collect(), next };
-                self.io.work(|| Response::data(page())).await
+                let examined = if text.trim().is_empty() { limit } else { ROWS_MAX };
+                let read = move |engine: &Engine| {
+                    Audited::page(engine, requests(engine, before, examined))
+                };
+                let page = self.read(read).await?;
+                self.io.work(move || Response::data(matching_entries(page, &needle, limit))).await
             }
             Subject::Messages(session) => self.messages(session, needle, limit).await?,
         })
@@ -176,32 +134,12 @@ fn entities(
         if items.len() == limit || examined == ENTITIES_MAX {
             return Page { items, next: Some(last.into()) };
         }
-        if needle.is_in(id) || has_owner(kind, stored, needle) {
+        if needle.is_in_entity(kind, id, stored) {
             items.push(shown(kind, entity(kind, id, stored)));
         }
         last = id;
     }
     Page { items, next: None }
-}
-
-/// No other field may decide a match: that would reveal credentials.
-fn has_owner(kind: Kind, stored: &[u8], needle: &Needle) -> bool {
-    let text = |fields: &Fields, name: &str| {
-        fields.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
-    };
-    match kind {
-        Kind::Firm | Kind::Account => needle.is_in_display_name(stored),
-        Kind::Session => {
-            let fields = fields(stored);
-            needle.is_in(format!("{}/{}", firm_of(&fields), text(&fields, "account")))
-        }
-        // Keys can be millions, so only candidates are parsed.
-        Kind::ApiKey if needle.is_in(stored) || stored.contains(&b'\\') => {
-            let fields = fields(stored);
-            ["account", "session"].iter().any(|name| needle.is_in(text(&fields, name)))
-        }
-        _ => false,
-    }
 }
 
 /// `page` reads so many rows.
@@ -218,29 +156,24 @@ fn matching_rows(
     Ok(table)
 }
 
-/// The requests before a sequence, newest first. A page ends early if it is large.
-fn requests(engine: &Engine, before: u64, needle: &Needle, limit: usize) -> Page<Request> {
+/// At most `limit` requests before a sequence, newest first. A page ends early if it is large.
+fn requests(engine: &Engine, before: u64, limit: usize) -> Page<Request> {
     let older = engine.admin().requests.after(0).rev().skip_while(|it| it.seq >= before);
-    let mut items = Vec::new();
+    let mut items = Vec::<Request>::new();
     let mut size = PageSize::default();
-    let mut last = before;
-    for (examined, request) in older.enumerate() {
-        // The first note has the command and its arguments.
-        let is_match = [&request.author[..], &request.id].into_iter().any(|it| needle.is_in(it))
-            || request.notes.first().is_some_and(|note| needle.is_in(note))
-            || needle.is_in(result_name(request.result))
-            || request.result == AdminResult::Forbidden
-                && needle.is_in(ResultCode::ApprovalPending.name())
-                && request.notes.iter().any(|note| approval_in(note).is_some());
-        if is_match {
-            size.add(request);
+    for request in older {
+        size.add(request);
+        if let Some(last) = items.last().filter(|_| items.len() == limit || size.is_too_large()) {
+            return Page { next: Some(last.seq.to_string()), items };
         }
-        if items.len() == limit || examined == ROWS_MAX || size.is_too_large() && !items.is_empty()
-        {
-            return Page { items, next: Some(last.to_string()) };
-        }
-        items.extend(is_match.then(|| request.clone()));
-        last = request.seq;
+        items.push(request.clone());
     }
     Page { items, next: None }
+}
+
+fn matching_entries(examined: Page<Audited>, needle: &Needle, limit: usize) -> Page<AuditEntry> {
+    let mut matches = examined.items.iter().filter(|it| needle.is_in_entry(&it.whole_entry()));
+    let items = Vec::from_iter(matches.by_ref().take(limit).map(short_entry));
+    let end = matches.next().and(items.last()).map(|last| last.sequence.to_string());
+    Page { items, next: end.or(examined.next) }
 }

@@ -24,7 +24,7 @@ fn a_dry_run_and_a_retry_say_what_is_true_now() {
     rejected(&venue, &format!("approve {second}"), "user:checker@local rejected it");
     assert_eq!(funds(&venue), ["400", "0"]);
     let rows = done(&venue, "show approvals decided")["rows"].take();
-    assert_eq!([&rows[0]["state"], &rows[1]["state"]], ["approved", "rejected"]);
+    assert_eq!([&rows[0]["state"], &rows[1]["state"]], ["rejected", "approved"]);
     assert!(
         done(&venue, "audit")
             .to_string()

@@ -64,6 +64,12 @@ fn a_retry_gets_the_first_response_after_a_restart() {
     let mut client = log_on(venue.address(), "NEW", "three").unwrap();
     for (n, mut first) in first.into_iter().enumerate() {
         first["repeated"] = true.into();
+        if first["result"] == "InsufficientBalance" {
+            // The log has the result, and not the balance of its time.
+            let general =
+                "the available balance, the hold or the collected fees do not cover the amount";
+            first["error"] = general.into();
+        }
         assert_eq!(send(&venue, n), first);
         assert_eq!(get(&venue, &format!("request r{n}"))["result"], first["result"]);
     }

@@ -20,6 +20,7 @@ mod markets;
 mod money;
 mod outdated_fields;
 mod outlook;
+mod refusals;
 mod renames;
 mod restrictions;
 mod schedule;

@@ -7,6 +7,7 @@ use admin::order_numbers::OrderNumbers;
 use admin::state_table::{StateTable, TableName as Name};
 use engine::Engine;
 use engine::rules::market::extension::extended_price;
+use engine::rules::market::phases::expected_uncross;
 use engine::state::book::Kind;
 use engine::state::book::slot::OrderId;
 use engine::state::indices::SessionIndex;
@@ -213,6 +214,7 @@ fn instruments(engine: &Engine, page: &Page) -> Table {
     let row = |at: u32| {
         let i = &engine.instruments()[at as usize];
         let price = |ticks: i64| (ticks != 0).then(|| decimal(i.price(ticks).into()));
+        let uncross = expected_uncross(engine, at as usize);
         let best = |side| engine.books().best(at, Kind::Shown, side).and_then(price);
         vec![
             name(&i.symbol),
@@ -225,6 +227,8 @@ fn instruments(engine: &Engine, page: &Page) -> Table {
             json!(engine.admin().expiry_time(at as usize).map(admin::audit::timestamp)),
             json!(price(i.market_price())),
             json!(extended_price(engine, at as usize).and_then(price)),
+            json!(uncross.and_then(|it| price(it.ticks))),
+            json!(uncross.map(|it| i.amount(it.lots).to_string())),
         ]
     };
     let columns = &[
@@ -238,6 +242,8 @@ fn instruments(engine: &Engine, page: &Page) -> Table {
         "expiresAt",
         "marketPrice",
         "extendedPrice",
+        "auctionPrice",
+        "auctionVolume",
     ];
     let own = (0..engine.instruments().len() as u32)
         .filter(|at| engine::state::partitions::foreign_home(engine, *at as usize).is_none())

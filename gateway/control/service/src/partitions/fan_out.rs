@@ -9,6 +9,7 @@ use super::messages::{Forwarded, Job};
 use super::recalls::Turn;
 use super::restrictions::record_restriction;
 use crate::commands::{Lift, Sharing};
+use crate::effects::{add_effects, effects_in};
 use crate::reply::{Body, Relayed};
 use crate::request::Parsed;
 use crate::{Core, Handled};
@@ -124,7 +125,10 @@ impl Core {
             match self.prepare_funds(&call.forwarded(), own).await? {
                 Prepared::Here(lock) => funds_lock = lock,
                 Prepared::Elsewhere(holder) => reach = Reach::Only(holder.into()),
-                Prepared::Decided(response) => return Ok(Route::Answered(response.into())),
+                Prepared::Decided(response) => {
+                    let response = self.with_cause(*response, call.command).await;
+                    return Ok(Route::Answered(Body::Response(response)));
+                }
             }
         }
         match reach {
@@ -261,7 +265,7 @@ impl Core {
     ) -> Body {
         let is_for_all = matches!(command, Command::Position(SetPosition { instrument, .. }) if instrument == "*");
         if response.ok && (reach == Reach::Venue || is_for_all) {
-            response.warnings.push(format!("it applies to partition {own} only"));
+            response.warnings.push(scope_warning(own));
         }
         // Fees and holds belong to a partition.
         let is_misplaced = matches!(command, Command::Ledger(entry) if entry.kind != LedgerKind::FeePayout && entry.hold.is_none());
@@ -299,7 +303,13 @@ impl Core {
             let theirs = self.run_job(partition, job).await.ok();
             match theirs.and_then(|json| Response::deserialize(json).ok()) {
                 Some(theirs) if theirs.outcome == Outcome::Done => {
-                    response.affected += theirs.affected
+                    response.affected += theirs.affected;
+                    if matches!(action.command, Command::Phase(_)) {
+                        add_effects(response, effects_in(&theirs));
+                        let own_scope = scope_warning(partition);
+                        let warnings = theirs.warnings.into_iter();
+                        response.warnings.extend(warnings.filter(|it| *it != own_scope));
+                    }
                 }
                 _ => response.warnings.push(format!(
                     "partition {partition} is down or busy, and did not get the request"
@@ -307,4 +317,8 @@ impl Core {
             }
         }
     }
+}
+
+fn scope_warning(partition: u8) -> String {
+    format!("it applies to partition {partition} only")
 }

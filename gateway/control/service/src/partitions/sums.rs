@@ -2,10 +2,11 @@
 
 use super::reads::{Read, invalid};
 use super::survey::{AccountName, Findings, Inquiry, sum_holdings};
+use crate::needle::Needle;
 use crate::operator::show::{self, Cursor};
 use crate::queries::cursor;
 use crate::reply::Gaps;
-use crate::search::{Needle, ROWS_MAX};
+use crate::search::ROWS_MAX;
 use crate::{Core, Handled};
 use admin::audit::decimal;
 use admin::balance::Balance;

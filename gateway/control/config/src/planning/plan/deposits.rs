@@ -51,7 +51,7 @@ impl Planner<'_> {
         gate: Gate,
     ) -> Checked {
         if let Some(obstacle) = gate.obstacle() {
-            return self.reject_deposit(key, asset, obstacle);
+            return self.reject_deposit(key, asset, obstacle.text());
         }
         let amount = deposit.exact_amount();
         if gate.controls.is_above_limit(amount.mantissa()) {
