@@ -44,6 +44,8 @@ pub(super) struct Movement {
     reference: Option<String>,
     /// The reference of the hold that it has used or released.
     hold: Option<String>,
+    /// The other account of a transfer, `FIRM/NAME`.
+    counterparty: Option<String>,
 }
 
 /// `GET account-trades/{id}`. A page has `limit` trades, so a self-trade adds an item.
@@ -98,7 +100,7 @@ pub(super) async fn movements(app: &App, input: &Input) -> Result<Reply, Reply> 
     let (seq, entry) =
         before.ok_or_else(|| Reply::malformed("after must be the `next` of a page"))?;
     let rows = read(app, move |records| records.movements(account, seq, entry, limit + 1)).await?;
-    respond(app, |_| {
+    respond(app, |names| {
         let item = |row: &Cells| {
             anyhow::Ok(Movement {
                 time: timestamp(row.get("time_ns")?),
@@ -108,6 +110,7 @@ pub(super) async fn movements(app: &App, input: &Input) -> Result<Reply, Reply> 
                 amount: amount(row, "amount_e8"),
                 reference: word(row, "reference"),
                 hold: word(row, "hold"),
+                counterparty: names.account_in(row, "other"),
             })
         };
         let items = rows.iter().take(limit).map(item).collect::<Result<_, _>>()?;

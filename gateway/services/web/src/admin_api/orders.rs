@@ -53,6 +53,29 @@ pub(super) struct FoundOrders {
     more: bool,
 }
 
+/// Rejected orders that have a ClOrdID, newest first.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct RejectedOrders {
+    items: Vec<RejectedOrder>,
+    /// Further ones are left out. Name an account in `filter`, or raise `limit`.
+    more: bool,
+}
+
+/// An order that the engine has rejected. It has no OrderID.
+#[derive(Serialize, JsonSchema)]
+struct RejectedOrder {
+    time: String,
+    cl_ord_id: String,
+    /// `FIRM/NAME`
+    account: Option<String>,
+    session: Option<String>,
+    symbol: Option<String>,
+    side: Option<String>,
+    price: Option<String>,
+    quantity: Option<String>,
+    reason: Option<String>,
+}
+
 /// An order with its reports, oldest first.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Timeline {
@@ -85,12 +108,50 @@ struct OrderEvent {
     fee_asset: Option<String>,
 }
 
+/// The parameters of a search.
+struct Wanted {
+    id: String,
+    account: Option<u64>,
+    limit: usize,
+}
+
+impl Wanted {
+    fn of(app: &App, input: &Input) -> Result<Self, Reply> {
+        let missing = || Reply::malformed("add search=ID; open orders are in state/orders");
+        Ok(Self {
+            id: input.search.as_deref().ok_or_else(missing)?.trim().to_owned(),
+            account: input.filter.as_deref().map(|name| account_number(app, name)).transpose()?,
+            limit: input.paging.limit.unwrap_or(LIMIT_DEFAULT),
+        })
+    }
+}
+
+/// `GET rejected-orders`
+pub(super) async fn rejected(app: &App, input: &Input) -> Result<Reply, Reply> {
+    let Wanted { id, account, limit } = Wanted::of(app, input)?;
+    let rows = read(app, move |records| records.rejections(&id, account, limit + 1)).await?;
+    respond(app, |names| {
+        let item = |row: &Cells| {
+            anyhow::Ok(RejectedOrder {
+                time: timestamp(row.get("time_ns")?),
+                cl_ord_id: row.text("cl_ord_id").into(),
+                account: names.account(row),
+                session: names.session(row),
+                symbol: names.symbol(row),
+                side: word(row, "side"),
+                price: amount(row, "price_e8"),
+                quantity: amount(row, "quantity_e8"),
+                reason: word(row, "reason"),
+            })
+        };
+        let items = rows.iter().take(limit).map(item).collect::<Result<_, _>>()?;
+        Ok(RejectedOrders { items, more: rows.len() > limit })
+    })
+}
+
 /// `GET orders`
 pub(super) async fn search(app: &App, input: &Input) -> Result<Reply, Reply> {
-    let missing = || Reply::malformed("add search=ID; open orders are in state/orders");
-    let id = input.search.as_deref().ok_or_else(missing)?.trim().to_owned();
-    let account = input.filter.as_deref().map(|name| account_number(app, name)).transpose()?;
-    let limit = input.paging.limit.unwrap_or(LIMIT_DEFAULT);
+    let Wanted { id, account, limit } = Wanted::of(app, input)?;
     let numbers = app.exchange().numbers();
     let found =
         read(app, move |records| records.search_orders(&id, account, numbers, limit + 1)).await?;

@@ -93,7 +93,11 @@ impl Names<'_> {
     }
 
     pub(super) fn account(&self, row: &Cells) -> Option<String> {
-        let at = Self::index(row, "account")? as u32;
+        self.account_in(row, "account")
+    }
+
+    pub(super) fn account_in(&self, row: &Cells, column: &str) -> Option<String> {
+        let at = Self::index(row, column)? as u32;
         (at < self.0.risk().accounts().count()).then(|| account_name(self.0, at))
     }
 

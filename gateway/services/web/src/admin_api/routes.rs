@@ -2,7 +2,7 @@
 
 use super::activity::{self, AccountTrade, Movement};
 use super::input::Input;
-use super::orders::{self, FoundOrders, Timeline};
+use super::orders::{self, FoundOrders, RejectedOrders, Timeline};
 use super::reply::Reply;
 use super::trades::{self, RecentTrade};
 use crate::App;
@@ -193,13 +193,20 @@ fn queries() -> Vec<Route> {
         Route::local("trades", "List trades", Shape::of::<Page<RecentTrade>>(), |app, input| {
             Box::pin(trades::newest(app, input))
         })
-        .with(&[Parameter::Limit, Parameter::Filter]),
+        .with(&[Parameter::After, Parameter::Limit, Parameter::Filter]),
         Route::local("trades/{id}", "Get trade", Shape::of::<RecentTrade>(), |app, input| {
             Box::pin(trades::one(app, input))
         }),
         Route::local("orders", "Search orders", Shape::of::<FoundOrders>(), |app, input| {
             Box::pin(orders::search(app, input))
         })
+        .with(&[Parameter::Search, Parameter::Filter, Parameter::Limit]),
+        Route::local(
+            "rejected-orders",
+            "Search rejected orders",
+            Shape::of::<RejectedOrders>(),
+            |app, input| Box::pin(orders::rejected(app, input)),
+        )
         .with(&[Parameter::Search, Parameter::Filter, Parameter::Limit]),
         Route::local("orders/{id}", "Get order timeline", Shape::of::<Timeline>(), |app, input| {
             Box::pin(orders::timeline(app, input))
@@ -225,9 +232,9 @@ fn queries() -> Vec<Route> {
 fn state_tables() -> impl Iterator<Item = Route> {
     use TableName::*;
     let whole = [Instruments, Sessions, Firms, Fees].map(|name| (name, SEARCHED));
-    let filtered = [Accounts, Balances, Positions, Orders].map(|name| (name, FILTERED));
+    let filtered = [Accounts, Balances, Positions, Orders, Approvals].map(|name| (name, FILTERED));
     let unsearched = &[Parameter::After, Parameter::Limit, Parameter::Filter][..];
-    let others = [(Holds, unsearched), (Approvals, unsearched), (Links, PAGED), (Transfers, PAGED)];
+    let others = [(Holds, unsearched), (Links, PAGED), (Transfers, PAGED)];
     let all = whole.into_iter().chain(filtered).chain(others);
     all.map(|(name, parameters)| {
         let show = move |input: &Input| {

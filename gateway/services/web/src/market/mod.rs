@@ -440,7 +440,9 @@ impl Exchange {
         } else if let Ok((m, ..)) = md::TradeBust::decode(bytes) {
             let time = (m.trade_time.get() / 1_000_000) as i64;
             let busted = trade(m.trade_id.get(), m.price, m.qty, time);
-            return self.on_bust(m.instrument.get() as usize - 1, &busted);
+            let at = m.instrument.get() as usize - 1;
+            news.busts.push((at, busted.id));
+            return self.on_bust(at, &busted);
         } else {
             let status = event.get::<md::TradingStatus>();
             return news.statuses.extend(status.map(|m| m.instrument.get() as usize - 1));

@@ -30,6 +30,8 @@ pub struct News {
     pub(crate) has_definitions: bool,
     /// Instruments whose phase has changed.
     pub(crate) statuses: BTreeSet<usize>,
+    /// Busted trades: the instrument and the id.
+    pub(crate) busts: Vec<(usize, u64)>,
     /// What concerns clients with API keys.
     pub accounts: AccountNews,
 }

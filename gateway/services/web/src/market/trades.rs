@@ -148,6 +148,11 @@ impl Trades {
         self.kept.range(self.kept.len().saturating_sub(most)..)
     }
 
+    /// Trades before this id, newest first.
+    pub(crate) fn before_id(&self, id: u64) -> impl Iterator<Item = &Trade> {
+        self.kept.range(..self.kept.partition_point(|trade| trade.id < id)).rev()
+    }
+
     /// Trades from this id on.
     pub fn from_id(&self, id: u64) -> impl Iterator<Item = &Trade> {
         self.kept.range(self.kept.partition_point(|trade| trade.id < id)..)

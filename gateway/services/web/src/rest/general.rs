@@ -65,6 +65,9 @@ responses! {
         /// Where it trades, if the venue has several
         #[serde(skip_serializing_if = "Option::is_none")]
         partition: Option<u8>,
+        /// Present if a buyer pays its fee in the base asset
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        fee_in_received_asset: bool,
         /// Coarser steps than that of PRICE_FILTER, by ascending price
         #[serde(skip_serializing_if = "Vec::is_empty")]
         tick_bands: Vec<TickBand>,
@@ -239,6 +242,7 @@ fn symbol(
     SymbolInfo {
         listing_status: terms.and_then(|it| Some(it.status.known()?.schema_name().to_uppercase())),
         partition: terms.map(|it| it.partition).filter(|it| *it != 0),
+        fee_in_received_asset: engine.risk().charges_received(at as u32),
         tick_bands: tick_bands(engine, at).map(band).collect(),
         symbol: exchange.markets()[at].name.clone(),
         status: trading_status(home, instrument.phase),

@@ -15,6 +15,13 @@ messages! {
         "status" status: &'static str,
     }
 
+    struct Bust {
+        "e" kind: &'static str,
+        "E" time: Time,
+        "s" symbol: String,
+        "t" trade_id: u64,
+    }
+
     struct Notice {
         "e" kind: &'static str,
         "E" time: Time,
@@ -31,11 +38,15 @@ pub(super) fn publish(app: &App, exchange: &Exchange, news: &News) {
     let Some(engine) = exchange.engine() else {
         return;
     };
-    if !news.has_definitions && news.statuses.is_empty() {
+    if !news.has_definitions && news.statuses.is_empty() && news.busts.is_empty() {
         return;
     }
     let to = app.hub.audience_named(NAME);
     let time = Time(exchange.time());
+    for &(at, trade_id) in &news.busts {
+        let symbol = exchange.markets()[at].name.clone();
+        to.send(&Bust { kind: "tradeBusted", time, symbol, trade_id });
+    }
     if news.has_definitions {
         return to.send(&Notice { kind: "instrumentsChanged", time });
     }

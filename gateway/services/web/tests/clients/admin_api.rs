@@ -152,9 +152,10 @@ fn the_openapi_document_is_complete_and_its_queries_work() {
         let path = path.strip_prefix("/admin/v1/").unwrap();
         let name = path.trim_start_matches("state/").trim_end_matches("/{id}");
         assert!(manual.contains(name), "{name} is not in the manual");
-        if path.starts_with("orders") {
-            let target = if path == "orders" { "orders?search=a" } else { "orders/1" };
-            admin.check(&format!("GET {target} -> 404 NoRecords"));
+        if matches!(path, "orders" | "rejected-orders") {
+            admin.check(&format!("GET {path}?search=a -> 404 NoRecords"));
+        } else if path == "orders/{id}" {
+            admin.check("GET orders/1 -> 404 NoRecords");
         } else if methods["get"].is_object() && path.ends_with("{id}") {
             admin.check(&format!("GET {name}/99/99 -> 404 NotFound"));
         } else if methods["get"].is_object() {

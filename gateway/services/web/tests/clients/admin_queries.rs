@@ -49,11 +49,29 @@ fn a_search_returns_each_match_once_and_never_matches_a_credential() {
         ("state/instruments?search=halted", "symbol", json!(["ACME"])),
         ("state/accounts?filter=2/Mixed", "account", json!(["Mixed"])),
         ("audit/recent?search=key:ops", "command", json!(["bust", "phase", "create", "create"])),
-        ("audit/recent?search=acme", "command", json!(["phase"])),
+        ("audit/recent?search=mixed%20ACCOUNT%202/", "command", json!(["create", "create"])),
+        ("state/balances?search=3/client3%20usd", "asset", json!(["USD"])),
+        ("audit/recent?search=acme", "command", json!(["phase", "merge-file"])),
         ("audit/recent?search=unknowntrade", "command", json!(["bust"])),
     ] {
         assert_eq!(matches(&admin, path, field), expected, "{path}");
     }
+}
+
+#[test]
+fn only_the_last_administrator_key_cannot_close_itself() {
+    let venue = venue(MIO);
+    let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
+    let viewer = json!({"name": "other", "role": "viewer", "token": "x".repeat(32)});
+    Admin::of(&web).check(&format!(
+        r#"
+        POST admin-keys {viewer}
+        PATCH admin-keys/ops {{"status":"closed"}} -> 422 Invalid
+        POST import {{"admin_key":[{{"name":"ops","status":"closed"}}]}} -> 422 Invalid
+        PATCH admin-keys/other {{"role":"administrator"}}
+        PATCH admin-keys/ops {{"status":"closed"}}
+    "#
+    ));
 }
 
 #[test]
@@ -86,7 +104,7 @@ fn status_message_log_and_trades_follow_the_venue() {
     assert_eq!(admin.data("messages/CLIENT2")["items"], json!([]));
 
     wait_until("the trades have arrived", || admin.data("trades")["items"][2].is_object());
-    assert_eq!(matches(&admin, "trades?filter=BTC-USD", "trade_id"), json!([3, 2]));
+    assert_eq!(matches(&admin, "trades?filter=BTC-USD", "trade_id"), json!([3, 2, 1]));
     assert_eq!(matches(&admin, "trades?filter=ACME", "trade_id"), json!([]));
     let trade = admin.data("trades/2");
     assert_eq!(trade["notional"], "100.50000000");

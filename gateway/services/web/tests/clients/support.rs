@@ -52,7 +52,10 @@ pub(crate) fn follow_an_order(postgres: Option<&str>) {
         "order",
         "symbol=BTCUSD&origClientOrderId=mine&newClientOrderId=its-cancel",
     );
+    let uncovered = "symbol=BTCUSD&type=LIMIT_MAKER&side=BUY&price=400000&quantity=1000";
+    web.request("POST", "CLIENT1", "order", &format!("{uncovered}&newClientOrderId=no-funds"));
     for arguments in [
+        "ledger transfer 2 USD from=1/CLIENT1 to=2/CLIENT2 reference=t",
         "ledger hold 7 USD from=1/CLIENT1 reference=h",
         "ledger withdrawal 5 USD from=1/CLIENT1 hold=h reference=w",
         &format!("bust {}", trades[1]),
@@ -95,19 +98,27 @@ pub(crate) fn follow_an_order(postgres: Option<&str>) {
     assert_eq!(admin.data(&format!("orders?search={}&limit=1", trades[0]))["more"], true);
     assert_eq!(admin.data("orders?search=%27%20OR%201=1--%5C%00")["items"], json!([]));
 
-    let own = paged(&admin, "account-trades/1/CLIENT1");
+    check_account(&admin, &web_id, &trades);
+    check_rejections_and_older_trades(&admin, &web, &recorded);
+}
+
+fn check_account(admin: &Admin, web_id: &str, trades: &[String; 2]) {
+    let own = paged(admin, "account-trades/1/CLIENT1");
     assert_eq!(
         columns(&own, &["quantity", "cl_ord_id", "web_order_id"]),
         ["0.5", "1"].map(|it| format!("{it} mine {web_id}"))
     );
     assert_eq!([0, 1].map(|at| own["items"][at]["is_busted"].clone()), [true, false]);
     let movements = columns(
-        &paged(&admin, "account-movements/1/CLIENT1"),
-        &["kind", "amount", "reference", "hold"],
+        &paged(admin, "account-movements/1/CLIENT1"),
+        &["kind", "amount", "reference", "hold", "counterparty"],
     );
-    assert_eq!(movements[..2], ["withdrawal -5 w h", "hold 7 h -"]);
+    assert_eq!(
+        movements[..3],
+        ["withdrawal -5 w h -", "hold 7 h - -", "transfer -2 t - 2/CLIENT2"]
+    );
     assert!(
-        movements.len() == 5 && movements[2..].iter().all(|it| it.starts_with("deposit")),
+        movements.len() == 6 && movements[3..].iter().all(|it| it.starts_with("deposit")),
         "{movements:?}"
     );
     assert_eq!(admin.data(&format!("trades/{}", trades[0]))["seller"], "2/CLIENT2");
@@ -119,6 +130,24 @@ pub(crate) fn follow_an_order(postgres: Option<&str>) {
          GET account-movements/1/CLIENT1?after=x -> 400 Malformed",
         trades[1]
     ));
+}
+
+fn check_rejections_and_older_trades(admin: &Admin, web: &Web, recorded: &Recorded) {
+    let rejected = admin.data("rejected-orders?search=no-funds");
+    let fields = ["account", "symbol", "quantity", "reason"];
+    assert_eq!(columns(&rejected, &fields), ["1/CLIENT1 BTC-USD 1000 InsufficientBalance"]);
+    assert_eq!(admin.data("rejected-orders?search=no-funds&filter=2/CLIENT2")["items"], json!([]));
+
+    for (key, side) in [("CLIENT3", "BUY"), ("CLIENT4", "SELL")] {
+        let terms = format!("symbol=BTCUSD&type=LIMIT&timeInForce=GTC&price=101&side={side}");
+        web.request("POST", key, "order", &format!("{terms}&quantity=2"));
+    }
+    recorded.catch_up_with(web);
+    let trades = columns(&paged(admin, "trades"), &["price", "quantity", "buyer"]);
+    assert_eq!(trades, ["101.00000000 2.00000000 3/CLIENT3", "100.00000000 1.00000000 1/CLIENT1"]);
+    for name in ["BTCUSD", "btc-usd"] {
+        assert_eq!(admin.data(&format!("trades?filter={name}"))["items"][0]["buyer"], "3/CLIENT3");
+    }
 }
 
 #[test]

@@ -13,13 +13,14 @@ const fn text(name: &'static str) -> Column {
 }
 
 static MOVEMENTS: Table = Table {
-    name: "(SELECT l.account, l.seq, l.entry, l.time_ns, l.asset, l.cause AS kind, l.amount_e8, b.reference, b.hold
+    name: "(SELECT l.account, l.seq, l.entry, l.time_ns, l.asset, l.cause AS kind, l.amount_e8, b.reference, b.hold,
+        CASE WHEN b.from_account = l.account THEN b.to_account ELSE b.from_account END AS other
         FROM ledger l LEFT JOIN bookings b ON b.seq = l.seq AND b.kind = l.cause
         WHERE l.trade_id IS NULL AND l.cause NOT IN ('trade', 'fee')) m",
     ..HOLDS
 };
 static HOLDS: Table = Table {
-    name: "(SELECT from_account AS account, seq, 0 AS entry, time_ns, asset, kind, amount_e8, reference, hold
+    name: "(SELECT from_account AS account, seq, 0 AS entry, time_ns, asset, kind, amount_e8, reference, hold, to_account AS other
         FROM bookings WHERE kind IN ('hold', 'release')) m",
     columns: &[
         number("seq"),
@@ -30,9 +31,15 @@ static HOLDS: Table = Table {
         number("amount_e8"),
         text("reference"),
         text("hold"),
+        number("other"),
     ],
     by_day: false,
 };
+
+/// A further condition. The sum keeps the planner from reading all rows of the account.
+fn of_account(account: Option<u64>) -> String {
+    account.map_or(String::new(), |account| format!(" AND account + 0 = {account}"))
+}
 
 impl Reader {
     /// Rows of `orders` that have this id, each with the kind of the id. Exact ids come first, then
@@ -62,8 +69,7 @@ impl Reader {
             ));
             searches.push(("list_id", format!("list_order_id = order_id AND list_id = {name}")));
         }
-        // The sum keeps the planner from reading all orders of the account.
-        let own = account.map_or(String::new(), |account| format!(" AND account + 0 = {account}"));
+        let own = of_account(account);
         let mut found = Vec::new();
         let mut seen = HashSet::new();
         for (kind, which) in searches {
@@ -74,6 +80,21 @@ impl Reader {
         }
         found.truncate(limit);
         Ok(found)
+    }
+
+    /// The rows of `executions` that reject an order with this ClOrdID, newest first.
+    pub(crate) fn rejections(
+        &mut self,
+        cl_ord_id: &str,
+        account: Option<u64>,
+        limit: usize,
+    ) -> anyhow::Result<Vec<Cells>> {
+        if cl_ord_id.contains('\0') {
+            return Ok(Vec::new());
+        }
+        let which = format!("cl_ord_id = {} AND what = 'rejected'", quoted(cl_ord_id.as_bytes()));
+        let own = of_account(account);
+        self.select(&EXECUTIONS, &format!("WHERE {which}{own} ORDER BY seq + 0 DESC LIMIT {limit}"))
     }
 
     pub(crate) fn order_row(&mut self, id: i64) -> anyhow::Result<Option<Cells>> {
@@ -103,6 +124,18 @@ impl Reader {
             &FILLS,
             &format!("WHERE trade_id = {id} AND {} ORDER BY side", super::NOT_BUSTED),
         )
+    }
+
+    /// Both fills of the newest trades before an id that have not been busted, newest first.
+    pub(crate) fn fills_before(
+        &mut self,
+        id: u64,
+        instrument: Option<usize>,
+        trades: usize,
+    ) -> anyhow::Result<Vec<Cells>> {
+        let own = instrument.map_or(String::new(), |number| format!(" AND instrument = {number}"));
+        let which = format!("trade_id < {id}{own} AND {}", super::NOT_BUSTED);
+        self.select(&FILLS, &format!("WHERE {which} ORDER BY trade_id DESC LIMIT {}", 2 * trades))
     }
 
     /// An account's newest fills up to a trade id that has been issued, newest first. Both sides of
