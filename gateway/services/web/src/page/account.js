@@ -1,12 +1,13 @@
 // The trader's orders, trades and balances. They are reloaded whenever the user data stream reports a change.
 
-import { format, parse } from "./common/decimal.js";
+import { parse } from "./common/decimal.js";
 import { isBadKey, PartitionDown, read, sign, synchronizeClock } from "./common/rest.js";
 import { toast } from "./common/toast.js";
 import { messageOf, sleep } from "./shared.js";
 import { emit, on } from "./trading/events.js";
 import { readPage } from "./trading/history.js";
 import { market } from "./trading/market.js";
+import { announce, announceMissed } from "./trading/order-news.js";
 
 /** @typedef {import("./common/rest.js").Credentials} Credentials */
 /** @typedef {{asset: string, free: string, locked: string}} Balance */
@@ -53,6 +54,8 @@ let [isReloading, isStale] = [false, false];
 let reloadTimes = [];
 /** @type {number | undefined} */
 let pollTimer;
+/** Whether the stream reports changes now, and whether it has reported all since the last reload. */
+let [hasStream, hasReportedAll] = [false, false];
 
 /**
  * @param {string} kind
@@ -149,8 +152,13 @@ export async function reload() {
     const { credentials } = account;
     isStale = false;
     try {
+      const hadStream = hasStream;
       const loaded = await load(credentials, market.instrument.symbol);
-      if (credentials === account.credentials) Object.assign(account, loaded, { isLoaded: true, problem: "" });
+      if (credentials === account.credentials) {
+        if (!hasReportedAll && !loaded.ordersGap) announceMissed(account.openOrders, loaded.openOrders);
+        hasReportedAll = hadStream && hasStream;
+        Object.assign(account, loaded, { isLoaded: true, problem: "" });
+      }
     } catch (error) {
       if (credentials === account.credentials) fail(error);
       isStale = true;
@@ -190,16 +198,15 @@ function subscribe(credentials) {
     const { error, event } = JSON.parse(data);
     if (error) return opened.close();
     if (event?.e === "serverShutdown") return; // The connection is closed next, and then opened again.
-    // The ticket reports the trades of an order on arrival.
-    if (event?.e === "executionReport" && event.X === "FILLED" && event.m) {
-      toast(`Order filled: ${event.S.toLowerCase()} ${format(parse(event.q))} ${event.s}`);
-    }
+    if (event?.e === "executionReport") announce(event);
+    if (!event) hasStream = true;
     // Trades before the response to the subscription were not reported.
     if (!event || event.x === "TRADE" || event.bustedTradeId) emit("execution");
     reload();
   };
   opened.onclose = async () => {
     if (socket !== opened) return;
+    [hasStream, hasReportedAll] = [false, false];
     reload();
     await sleep(RETRY_MS);
     if (socket === opened) subscribe(credentials);
@@ -228,6 +235,7 @@ function resume({ key, secret }) {
 export function logOut() {
   socket?.close();
   socket = undefined;
+  hasStream = false;
   sessionStorage.removeItem("member");
   Object.assign(account, empty());
   emit("account");

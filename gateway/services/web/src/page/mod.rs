@@ -80,7 +80,8 @@ pub(crate) const FILES: &[File] = files! {
         "console/views/account-activity.js" "console/partitions.js" "trading/balances.js" "trading/next-phase.js"
         "console/problems.js" "console/schedule.js" "console/forms/schedule.js"
         "console/forms/schedule-row.js" "console/forms/rows.js" "console/fees.js"
-        "console/forms/fees.js" "console/holidays.js" "console/forms/holidays.js";
+        "console/forms/fees.js" "console/holidays.js" "console/forms/holidays.js"
+        "trading/order-news.js" "trading/order-text.js" "console/status.js";
 };
 
 /// The admin token of a demo.

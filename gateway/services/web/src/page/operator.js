@@ -44,7 +44,7 @@ const SECTIONS = [
 const OPERATOR_KEY_SECTIONS = [SECTIONS[0], { path: "commands", title: "Commands", list: commandLine }];
 
 startTheme();
-element("log-out").onclick = logOut;
+element("log-out").onclick = () => logOut();
 if (session.login) {
   document.body.classList.add("logged-in");
   if (session.login.token) {

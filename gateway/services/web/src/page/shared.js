@@ -50,11 +50,30 @@ export function setText(target, text) {
 }
 
 /**
+ * Returns a function that calls `run`, unless its previous call is still under way. So a double
+ * click opens one dialog, also if that waits for a response.
+ * @param {() => unknown} run
+ */
+export function onceAtATime(run) {
+  let isRunning = false;
+  return async () => {
+    if (isRunning) return;
+    isRunning = true;
+    try {
+      await run();
+    } finally {
+      isRunning = false;
+    }
+  };
+}
+
+/**
  * @param {string} label
  * @param {() => unknown} onclick
  * @param {string} [style] Class names.
  */
-export const button = (label, onclick, style) => h("button", { type: "button", class: style, onclick }, label);
+export const button = (label, onclick, style) =>
+  h("button", { type: "button", class: style, onclick: onceAtATime(onclick) }, label);
 
 /**
  * A description list. It omits the terms without a value.

@@ -2,6 +2,7 @@
 
 import { button, h, messageOf, randomHex } from "../shared.js";
 import { rememberFocus } from "./focus.js";
+import { toast } from "./toast.js";
 
 /** @typedef {import("../shared.js").Child} Child */
 
@@ -27,7 +28,8 @@ export function openDialog(title, ...content) {
 }
 
 /**
- * A dialog with a form. It closes when `submit` succeeds, and otherwise shows the error.
+ * A dialog with a form. It closes when `submit` succeeds, and otherwise shows the error: as a
+ * notification if the user has closed it meanwhile.
  * @param {{title: string, content: Child[], label: string, style?: string, staysOpen?: boolean, submit: () => unknown}} options
  */
 export function openForm({ title, content, label, style = "primary", staysOpen, submit }) {
@@ -48,6 +50,7 @@ export function openForm({ title, content, label, style = "primary", staysOpen, 
       await submit();
       if (!staysOpen) dialog.close();
     } catch (error) {
+      if (!dialog.open) toast(`${label}: ${messageOf(error)}`, "error");
       problem.textContent = messageOf(error);
       problem.scrollIntoView({ block: "center" });
     }

@@ -8,6 +8,7 @@ import { hex, sleep } from "../shared.js";
 /** How long the venue accepts a signed request, and so how long it can be resent. */
 const RECV_WINDOW_MS = 10_000;
 const RETRY_MS = 500;
+const BAD_TIMESTAMP = -1021;
 /** Longer than the gateway waits for the venue. */
 const TIMEOUT_MS = 20_000;
 
@@ -32,7 +33,10 @@ export class PartitionDown extends Error {
 }
 
 /** A request may or may not have been executed. */
-export class UnknownOutcome extends Error {}
+export class UnknownOutcome extends Error {
+  /** @type {Promise<any> | undefined} Its result once the venue can be asked; undefined if it has none. */
+  lateResult;
+}
 
 /** @param {unknown} error */
 export const isBadKey = (error) => error instanceof ApiError && [-1022, -2014, -2015].includes(error.code);
@@ -93,13 +97,28 @@ export async function sign({ secret }, parameters) {
 }
 
 /**
+ * Repeats a request that was rejected because the computer's clock has changed.
+ * @param {() => Promise<any>} signAndSend
+ */
+async function withRightClock(signAndSend) {
+  try {
+    return await signAndSend();
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== BAD_TIMESTAMP) throw error;
+    await synchronizeClock();
+    return signAndSend();
+  }
+}
+
+/**
  * A signed GET request.
  * @param {Credentials} credentials
  * @param {string} path
  * @param {Parameters} [parameters]
  */
-export async function read(credentials, path, parameters = {}) {
-  return send(`${path}?${await sign(credentials, parameters)}`, { headers: { "X-MBX-APIKEY": credentials.key } });
+export function read(credentials, path, parameters = {}) {
+  const headers = { "X-MBX-APIKEY": credentials.key };
+  return withRightClock(async () => send(`${path}?${await sign(credentials, parameters)}`, { headers }));
 }
 
 /**
@@ -110,13 +129,21 @@ export async function read(credentials, path, parameters = {}) {
  * @param {string} path
  * @param {Parameters} parameters
  */
-export async function execute(credentials, method, path, parameters) {
-  const url = `${path}?${await sign(credentials, parameters)}`;
+export function execute(credentials, method, path, parameters) {
+  const options = { method, headers: { "X-MBX-APIKEY": credentials.key } };
+  return withRightClock(async () => sendUntilDefinite(`${path}?${await sign(credentials, parameters)}`, options));
+}
+
+/**
+ * @param {string} url
+ * @param {RequestInit} options
+ */
+async function sendUntilDefinite(url, options) {
   const deadline = performance.now() + RECV_WINDOW_MS;
   let cause = "The exchange did not respond.";
   for (let attempt = 0; performance.now() < deadline; attempt++) {
     try {
-      return await send(url, { method, headers: { "X-MBX-APIKEY": credentials.key } });
+      return await send(url, options);
     } catch (error) {
       // A rejected retry says nothing about the first attempt.
       if (error instanceof ApiError && attempt > 0) throw new UnknownOutcome(`A retry failed: ${error.message}`);

@@ -14,6 +14,8 @@ export const session = {
   /** @type {Login | null} */
   login: JSON.parse(sessionStorage.getItem("console") ?? "null"),
   role: "viewer",
+  /** As the author of its commands, such as `key:ops`. */
+  caller: "",
   /** @type {Scope} Set by the selector in the top bar. */
   scope: 1,
 };
@@ -22,7 +24,14 @@ export const session = {
 export const singlePartition = () => (session.scope === "all" ? 1 : session.scope);
 
 /** @param {string} text */
-const capitalized = (text) => text.replace(/^(?!portcullis)[a-z]/, (first) => first.toUpperCase());
+export const capitalized = (text) => text.replace(/^(?!portcullis)[a-z]/, (first) => first.toUpperCase());
+
+/**
+ * Drops the advice that names a command of `portcullis operate`, which has a space within its backticks.
+ * @param {string} text
+ */
+export const withoutCommands = (text) =>
+  text.replace(/(\n {2}fix: |; )[^;\n]*/g, (clause) => (/`[^`]* [^`]*`/.test(clause.replace(/`[^` ]*`/g, "")) ? "" : clause));
 
 /** The venue or the gateway has not executed a request. */
 export class AdminError extends Error {
@@ -31,7 +40,7 @@ export class AdminError extends Error {
    * @param {number} status Of HTTP.
    */
   constructor({ error = "", result, outcome, problems = [] }, status) {
-    super(capitalized(error) || result);
+    super(capitalized(withoutCommands(error)) || result);
     this.result = result;
     this.outcome = outcome;
     this.problems = problems;
@@ -148,14 +157,16 @@ export const isRejection = (error) => error instanceof AdminError && error.outco
  * Sends a command, and retries across a failover. The venue executes an id at most once.
  * @param {Command} command
  * @param {string} id
+ * @param {(error: unknown) => void} onRetry
  */
-export async function execute({ method = "POST", path, body, partition }, id) {
+export async function execute({ method = "POST", path, body, partition }, id, onRetry) {
   const url = urlOf(path, {}, partition);
   for (let attempt = 1; ; attempt++) {
     try {
       return await request(url, { method, body: JSON.stringify(body), headers: { "Idempotency-Key": id } });
     } catch (error) {
       if (isRejection(error) || attempt === ATTEMPTS) throw error;
+      onRetry(error);
     }
     await sleep(RETRY_MS);
   }

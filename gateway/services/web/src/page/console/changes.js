@@ -1,6 +1,7 @@
 // Shows what a command would change, or has changed.
 
 import { h } from "../shared.js";
+import { capitalized, withoutCommands } from "./api.js";
 import { tierText } from "./fees.js";
 import { holidayText } from "./holidays.js";
 import { scheduleDifference } from "./schedule.js";
@@ -64,6 +65,7 @@ function entityChange({ kind, id, before, after, effects = [] }) {
   /** @param {[string, any]} field */
   function describeField([name, value]) {
     const old = before?.[name];
+    if (name === "status") return difference(name, old ?? "active", value ?? "active", !before);
     if (!Array.isArray(value)) return difference(name, old, value, !before);
     if (kind === "schedule") return scheduleDifference(old ?? [], value);
     if (kind === "fees" && name === "tiers") return listDifference(name, old ?? [], value, tierText);
@@ -91,6 +93,7 @@ export function describeChanges({
   decisions = [],
   warnings = [],
   problems = [],
+  data,
 }) {
   const hidden = omitted + Math.max(changes.length - CHANGES_MAX, 0);
   return [
@@ -99,9 +102,10 @@ export function describeChanges({
     ...values.map((/** @type {any} */ { name, account, asset, instrument, before, after }) =>
       difference([sentence(name), account, asset, instrument].filter(Boolean).join(" "), before, after),
     ),
+    ...(data?.effects ?? []).map((/** @type {string} */ effect) => h("p", {}, `${capitalized(effect)}.`)),
     approvals.length > 0 && h("p", {}, `Began to wait for approval: ${approvals.join(", ")}`),
     ...decisions.map((/** @type {any} */ { approval, state }) => difference(`Approval ${approval}`, "pending", state)),
-    ...warnings.map((/** @type {string} */ warning) => h("p", { class: "notice warning" }, warning)),
+    ...warnings.map((/** @type {string} */ warning) => h("p", { class: "notice warning" }, withoutCommands(warning))),
     ...problems.map((/** @type {any} */ { key, problem }) => h("p", { class: "problem" }, `${key}: ${problem}`)),
   ];
 }

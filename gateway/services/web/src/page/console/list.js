@@ -4,7 +4,7 @@ import { createTable } from "../common/table.js";
 import { button, debounced, h, messageOf, setText } from "../shared.js";
 import { isRejection, queryPage, session } from "./api.js";
 import { rememberSearch, searchText } from "./router.js";
-import { card, compareNames, number, partitionColumn } from "./widgets.js";
+import { card, compareNames, inCard, number, partitionColumn } from "./widgets.js";
 
 const PAGE = 50;
 /** A search of a large collection takes several requests. After this time, the user decides whether it continues. */
@@ -47,6 +47,16 @@ const SORT_NAMES = {
  * @property {import("../shared.js").Child[]} [tools]
  */
 
+/**
+ * On a phone, a row with buttons is a card, so that they do not cover it.
+ * @param {Options["columns"]} columns
+ */
+function asCards([first, ...others]) {
+  /** @param {string} name */
+  const has = (name) => [first, ...others].some(({ style }) => style?.includes(name));
+  return [has("actions") && !has("card-title") ? inCard("title", first) : first, ...others];
+}
+
 /** @param {Options} options */
 export function list({
   title,
@@ -61,7 +71,8 @@ export function list({
   only,
   tools = [],
 }) {
-  const table = createTable(title, scope === "all" ? columns : columns.filter((column) => column !== partitionColumn));
+  const shown = scope === "all" ? columns : columns.filter((column) => column !== partitionColumn);
+  const table = createTable(title, asCards(shown));
   const value = search && !isSecondary && searchText();
   const box = h("input", { type: "search", placeholder: search, "aria-label": `Search ${title.toLowerCase()}`, value });
   const problem = h("p", { class: "problem", role: "alert" });

@@ -5,13 +5,16 @@ import { read, synchronizeClock } from "../common/rest.js";
 import { button, element, h, messageOf, setChildren, setText } from "../shared.js";
 import { isRejection, query, session } from "./api.js";
 
-export function logOut() {
+/** @param {string} [reason] The login form shows it. */
+export function logOut(reason = "") {
+  sessionStorage.setItem("logout", reason);
   for (const name of ["console", "history", "partition", "partitions"]) sessionStorage.removeItem(name);
   location.reload();
 }
 
 /** @param {import("./api.js").Login} login */
 async function logIn(login) {
+  if (login.token && /[^!-~]/.test(login.token)) throw new Error("A token has only printable ASCII characters.");
   session.login = login;
   if (login.operatorKey) {
     await synchronizeClock();
@@ -30,7 +33,8 @@ async function logIn(login) {
 }
 
 export async function showLogin() {
-  const problem = h("p", { class: "problem", role: "alert" });
+  const problem = h("p", { class: "problem", role: "alert" }, sessionStorage.getItem("logout"));
+  sessionStorage.removeItem("logout");
   /** @param {import("./api.js").Login} login */
   const attempt = (login) => logIn(login).catch((error) => setText(problem, messageOf(error)));
   /** @type {(login: () => import("./api.js").Login, ...content: HTMLElement[]) => HTMLElement} */

@@ -176,7 +176,7 @@ function followSelection() {
 function setSelectedStatus(status, links) {
   if (!monitor.isStale) addSample(monitor.status, status);
   Object.assign(monitor, { status, links, isStale: false });
-  session.role = status.role;
+  [session.role, session.caller] = [status.role, status.caller];
   setText(element("who"), `${status.caller.replace(/^key:/, "")} · ${status.role}`);
   const leader = status.leads && status.cluster?.leader;
   if (leader && knownLeader && leader !== knownLeader) addEvent(`The leader changed from ${knownLeader} to ${leader}.`);
@@ -208,7 +208,7 @@ async function poll(partition) {
     if (partition === monitor.partition) setSelectedStatus(status, links);
     publish(partition, { leads: status.leads, problems: status.current_problems ?? [] });
   } catch (error) {
-    if (partition === monitor.partition && isLoginRejected(error)) logOut();
+    if (partition === monitor.partition && isLoginRejected(error)) logOut(`You have been logged out. ${messageOf(error)}`);
     else fail(partition, messageOf(error));
   }
   clearTimeout(timer);

@@ -36,6 +36,7 @@ export async function refresh() {
   const section = sections.find((one) => one.path === path) ?? sections[0];
   for (const link of element("navigation").querySelectorAll("a")) {
     link.ariaCurrent = link.hash === addressOf(section.path) ? "page" : null;
+    if (link.ariaCurrent) link.scrollIntoView({ block: "nearest", inline: "nearest" });
   }
   document.title = `${section.title} · portcullis`;
   /** @type {Child[]} */

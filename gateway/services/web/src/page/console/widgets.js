@@ -1,9 +1,9 @@
 // The parts from which the console's pages are built.
 
-import { grouped } from "../common/decimal.js";
+import { compare, grouped, parse } from "../common/decimal.js";
 import { dateTime } from "../common/time.js";
 import { toast } from "../common/toast.js";
-import { facts, h, messageOf } from "../shared.js";
+import { facts, h, messageOf, onceAtATime } from "../shared.js";
 import { session } from "./api.js";
 import { addressOf } from "./router.js";
 
@@ -117,13 +117,13 @@ export const actionsColumn = (buttons) => ({
  */
 export function action(label, role, open, style) {
   const disabled = role !== "viewer" && ![role, "administrator"].includes(session.role);
-  const onclick = async () => {
+  const onclick = onceAtATime(async () => {
     try {
       await open();
     } catch (error) {
       toast(messageOf(error), "error");
     }
-  };
+  });
   return h(
     "button",
     { type: "button", class: style, disabled, title: disabled && `Needs the role ${role}`, onclick },
@@ -164,14 +164,26 @@ export function fieldList(entity) {
   return facts(given.map(([name, value]) => [name, valueText(value)]));
 }
 
-/** The usage and limits of a firm or account. @param {any} state */
-export function riskTiles({ openOrders, ordersMax, notional, notionalMax, positionMax }) {
-  /** @param {string | null} max */
-  const limit = (max) => (max === null ? "No limit" : `Limit ${number(max)}`);
-  const position = tile("Position limit", positionMax === null ? "None" : number(positionMax), "Per instrument");
+/**
+ * The usage and limits of a firm or account.
+ * @param {any} state
+ * @param {any} [member] The state of the account's firm, whose limits hold too.
+ */
+export function riskTiles(state, member = {}) {
+  /** @param {string} name */
+  function limits(name) {
+    const all = [
+      [state[name], "Limit"],
+      [member[name], "Member's limit"],
+    ].filter(([max]) => max !== null && max !== undefined);
+    return all.map(([max, title]) => `${title} ${number(max)}`).join(". ");
+  }
+  const positions = [state.positionMax, member.positionMax].filter((max) => max !== null && max !== undefined);
+  const position = positions.toSorted((a, b) => compare(parse(a), parse(b))).at(0);
+  const whose = position !== undefined && position !== state.positionMax ? ", of the member" : "";
   return [
-    tile("Open orders", number(openOrders), limit(ordersMax)),
-    tile("Open notional", number(notional), limit(notionalMax)),
-    position,
+    tile("Open orders", number(state.openOrders), limits("ordersMax") || "No limit"),
+    tile("Open notional", number(state.notional), limits("notionalMax") || "No limit"),
+    tile("Position limit", position === undefined ? "None" : number(position), `Per instrument${whose}`),
   ];
 }

@@ -1,7 +1,7 @@
 // The trader's tables: open orders, order history and trade history.
 
 import { account } from "../account.js";
-import { format, parse } from "../common/decimal.js";
+import { divide, format, parse } from "../common/decimal.js";
 import { field, openForm } from "../common/dialog.js";
 import { rememberFocus } from "../common/focus.js";
 import { createTable } from "../common/table.js";
@@ -12,6 +12,7 @@ import { button, element, h, messageOf, setChildren, setText } from "../shared.j
 import { openAmend } from "./amend.js";
 import { on } from "./events.js";
 import { chooseHistory, startHistoryBar, visibleHistory } from "./history-bar.js";
+import { isOpen, isStop } from "./order-text.js";
 import { cancel, cancelAll } from "./orders.js";
 
 /** @typedef {import("../common/table.js").Column<any>} Column */
@@ -36,6 +37,26 @@ const amount = (title, name, places = 0) => ({
 
 /** @param {boolean} isBuy */
 const side = (isBuy) => h("span", { class: isBuy ? "up" : "down" }, isBuy ? "Buy" : "Sell");
+
+/** A further line of a cell, in place of a column that a phone hides. @param {string | false} text */
+const onPhone = (text) => text && h("small", { class: "muted narrow" }, text);
+
+/** @param {any} order */
+function kind(order) {
+  const name = `${TYPES[order.type] ?? sentence(order.type)}${order.orderListId < 0 ? "" : " (linked)"}`;
+  return isStop(order) && isOpen(order) ? `${name}, ${order.isWorking ? "triggered" : "waiting"}` : name;
+}
+
+/** Empty without a trade. @param {any} order */
+function averagePrice({ executedQty, cummulativeQuoteQty }) {
+  return parse(executedQty) ? format(divide(parse(cummulativeQuoteQty), parse(executedQty)), 2) : "";
+}
+
+/** @param {any} order */
+function quantity(order) {
+  const filled = parse(order.executedQty) > 0n && `${format(parse(order.executedQty))} at ${averagePrice(order)}`;
+  return h("span", {}, format(parse(order.origQty)), onPhone(filled && `filled ${filled}`));
+}
 
 /** @param {any} order */
 function limit({ type, price, stopPrice = "0" }) {
@@ -68,16 +89,19 @@ const ORDER_ID = { title: "Order id", style: "muted", cell: ({ orderId }) => Str
 
 /** @type {Column[]} */
 const ORDER = [
-  { title: "Symbol", cell: ({ symbol }) => h("a", { class: "quiet", href: `#${symbol}` }, symbol) },
   {
-    title: "Type",
-    style: "wide",
-    cell: ({ type, orderListId }) => `${TYPES[type] ?? sentence(type)}${orderListId < 0 ? "" : " (linked)"}`,
+    title: "Symbol",
+    cell: (order) => {
+      const link = h("a", { class: "quiet", href: `#${order.symbol}` }, order.symbol);
+      return h("span", {}, link, onPhone(kind(order)));
+    },
   },
+  { title: "Type", style: "wide", cell: kind },
   { title: "Side", cell: (order) => side(order.side === "BUY") },
   { title: "Price", style: "number", cell: limit },
-  amount("Quantity", "origQty"),
+  { title: "Quantity", style: "number", cell: quantity },
   { ...amount("Filled", "executedQty"), style: "number wide" },
+  { title: "Average price", style: "number wide", cell: (order) => averagePrice(order) || "–" },
 ];
 
 /** @type {Column[]} */

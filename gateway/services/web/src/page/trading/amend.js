@@ -1,11 +1,13 @@
 // The dialog that amends an open order. It says beforehand whether the order keeps its priority.
 
-import { editable, parse, plain } from "../common/decimal.js";
+import { account, available } from "../account.js";
+import { editable, multiply, parse, plain } from "../common/decimal.js";
 import { field, openForm } from "../common/dialog.js";
 import { toast } from "../common/toast.js";
 import { h, setText } from "../shared.js";
 import { Instrument } from "./instrument.js";
-import { current, reduce, replace } from "./orders.js";
+import { isOpen, isStop, termsText } from "./order-text.js";
+import { current, notifyOfArrival, reduce, replace } from "./orders.js";
 import { confirmPrice } from "./price-guard.js";
 
 /** @param {any} order */
@@ -20,7 +22,7 @@ export async function openAmend(order) {
     order.orderListId < 0 &&
     order.timeInForce === "GTC" &&
     !order.trailingDelta &&
-    (isWaiting || order.type.startsWith("LIMIT"));
+    order.type.includes("LIMIT");
   /** @type {(value: bigint, places: number, isEditable: boolean) => HTMLInputElement} */
   const box = (value, places, isEditable) =>
     h("input", { value: editable(value, places), inputmode: "decimal", disabled: !isEditable });
@@ -38,19 +40,41 @@ export async function openAmend(order) {
     if (isReplaceable && isWaiting) {
       terms.stopPrice = plain(instrument.readPrice(boxes.stopPrice.value, "Stop price", stopPrice));
     }
+    // A stop that was triggered has become a limit order.
+    if (isStop(order) && !isWaiting) terms.type = "LIMIT";
     const isRepriced = Object.entries({ price, stopPrice }).some(
       ([name, value]) => terms[name] && terms[name] !== plain(value),
     );
     if (!isRepriced && quantity === open) throw new Error("Nothing has changed.");
     if (!isRepriced && quantity < open) {
-      return { effect: "The order keeps its place in the queue.", send: () => reduce(order, filled + quantity) };
+      return { effect: "The order keeps its place in the queue.", send: () => sendReduction(filled + quantity) };
     }
     if (!isReplaceable) throw new Error("This order can only be reduced.");
     return {
-      effect: "The order is cancelled and replaced, and loses its place in the queue.",
+      effect: `The order is cancelled and replaced, and loses its place in the queue.${shortage(quantity, parse(terms.price))}`,
       replacement: { side: order.side, type: order.type, ...terms },
-      send: () => replace(order, terms),
+      send: async () => notifyOfArrival(await replace(order, terms), "Order replaced. "),
     };
+  }
+
+  /** @param {bigint} quantity In total. */
+  async function sendReduction(quantity) {
+    const { amendedOrder: amended } = await reduce(order, quantity);
+    toast(isOpen(amended) ? `Order reduced: ${termsText(amended)}` : "The order has ended, because it had traded that much");
+  }
+
+  /**
+   * A warning if the balance cannot cover a replacement, even with what the cancel releases.
+   * @param {bigint} quantity
+   * @param {bigint} limit
+   */
+  function shortage(quantity, limit) {
+    if (!instrument.quote || account.balancesGap) return "";
+    const isBuy = order.side === "BUY";
+    const asset = isBuy ? instrument.quote : instrument.base;
+    const more = isBuy ? multiply(quantity, limit) - multiply(open, price) : quantity - open;
+    if (more <= available(asset)) return "";
+    return ` Your available ${asset} does not cover the new one, so you would be left without an order.`;
   }
 
   const effect = h("p", { class: "muted", role: "status" });
@@ -62,7 +86,8 @@ export async function openAmend(order) {
   /** The trader must confirm again if the order has traded since the dialog was filled in. */
   async function checkFills() {
     const now = await current(order);
-    if (!["NEW", "PENDING_NEW", "PARTIALLY_FILLED"].includes(now.status)) throw new Error("The order is no longer open.");
+    if (!isOpen(now)) throw new Error("The order is no longer open.");
+    if (isWaiting && now.isWorking) throw new Error("The order has been triggered. Close this dialog, and amend it again.");
     if (now.executedQty === order.executedQty && now.origQty === order.origQty) return;
     const isEdited = boxes.quantity.value !== editable(open);
     [order, filled] = [now, parse(now.executedQty)];
@@ -98,7 +123,6 @@ export async function openAmend(order) {
       if (replacement && !(await confirmPrice(replacement, instrument))) return;
       await checkFills();
       await send();
-      toast("Order amended");
       dialog.close();
     },
   });

@@ -61,7 +61,7 @@ async function showIndicativePrice() {
   if (!instrument) return;
   const auction = await get("auction", { symbol: instrument.symbol }).catch(() => undefined);
   if (instrument !== auctioned()) return;
-  let text = "There is no indicative auction price at the moment.";
+  let text = "No indicative auction price is published at the moment.";
   if (auction?.indicativePrice) {
     const quantity = `${instrument.quantity(parse(auction.indicativeQty))} ${instrument.base}`;
     text = `Indicative auction price ${instrument.price(parse(auction.indicativePrice))}, for ${quantity}`;

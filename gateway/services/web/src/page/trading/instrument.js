@@ -8,7 +8,7 @@ const PLAUSIBLE_FACTOR = 32n;
 
 export class Instrument {
   /** @param {any} info An entry of `exchangeInfo`. */
-  constructor({ symbol, baseAsset, quoteAsset, status, partition, filters }) {
+  constructor({ symbol, baseAsset, quoteAsset, status, partition, feeInReceivedAsset, filters }) {
     /** @param {string} type */
     const filter = (type) => filters.find((/** @type {any} */ one) => one.filterType === type);
     const [price, lot, notional] = ["PRICE_FILTER", "LOT_SIZE", "NOTIONAL"].map(filter);
@@ -22,6 +22,8 @@ export class Instrument {
     this.status = status;
     /** @type {number | undefined} Absent if the venue has only one. */
     this.partition = partition;
+    /** Whether a buyer pays its fee in the base asset. */
+    this.isFeeInReceivedAsset = Boolean(feeInReceivedAsset);
     this.name = this.quote ? `${this.base}/${this.quote}` : this.base;
     this.tick = parse(price.tickSize);
     this.lot = parse(lot.stepSize);

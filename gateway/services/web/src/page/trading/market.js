@@ -19,6 +19,8 @@ const RECONNECT_MS = 1000;
 const BACK_OFF_MS = 10_000;
 /** No stream has the gateway's readiness. */
 const POLL_MS = 4000;
+/** A gateway that hangs keeps its connections open. */
+const READY_TIMEOUT_MS = 4000;
 /** A market with fewer one-minute candles opens with one-second candles. */
 const MINUTES_MIN = 60;
 
@@ -105,11 +107,35 @@ async function resolveSymbol(isReconnect) {
   if (before.includes(wanted) && !isReconnect) return wanted;
   const now = (market.symbols = await loadSymbols());
   const renamed = newName(wanted, before, now);
-  const symbol = renamed ?? (now.includes(wanted) ? wanted : now[0]);
-  if (wanted && symbol && symbol !== wanted) {
+  const named = [wanted, wanted.toUpperCase()].find((name) => now.includes(name));
+  const symbol = renamed ?? named ?? now[0];
+  if (wanted && symbol && symbol !== named) {
     toast(renamed ? `${wanted} is now named ${symbol}.` : `There is no instrument ${wanted}.`, "error");
   }
   return symbol;
+}
+
+/**
+ * @param {string} symbol
+ * @param {number} id Of a busted trade. It has also left the statistics and the candles.
+ */
+async function removeTrade(symbol, id) {
+  market.trades = market.trades.filter((trade) => trade.id !== id);
+  market.candles = new Candles(symbol, market.candles.interval);
+  market.candles.loadNewest();
+  emit("trades", "candles");
+  const ticker = await loadTicker(symbol);
+  if (symbol === market.instrument?.symbol) setLoadedTicker(ticker);
+  emit("ticker");
+}
+
+/** Undefined if it is unavailable. @param {string} symbol */
+const loadTicker = (symbol) => get("ticker/24hr", { symbol, type: "MINI" }).catch(() => undefined);
+
+/** @param {any} ticker From `loadTicker`. */
+function setLoadedTicker(ticker) {
+  market.ticker = undefined;
+  if (ticker) setTicker(ticker.lastPrice, ticker.openPrice, ticker.highPrice, ticker.lowPrice, ticker.volume);
 }
 
 /**
@@ -132,6 +158,9 @@ function apply(message) {
       });
       market.trades.splice(TRADES_MAX);
       emit("trades");
+      break;
+    case "tradeBusted":
+      if (message.s === market.instrument?.symbol) removeTrade(message.s, message.t);
       break;
     case "kline":
       if (message.k.i === market.candles.interval) market.candles.update(message.k);
@@ -171,16 +200,16 @@ async function follow(symbol, attempt) {
     }),
     // History can depend on a database, and trading must not.
     get("trades", { symbol, limit: String(TRADES_MAX) }).catch(messageOf),
-    get("ticker/24hr", { symbol, type: "MINI" }).catch(() => undefined),
+    loadTicker(symbol),
     synchronizeClock(),
   ]);
   signal.throwIfAborted();
   socket = opened;
   history.replaceState(null, "", `#${symbol}`);
-  Object.assign(market, { book: new Book(depth), candles: new Candles(symbol, interval), ticker: undefined });
+  Object.assign(market, { book: new Book(depth), candles: new Candles(symbol, interval) });
   market.trades = Array.isArray(trades) ? trades.reverse() : [];
   market.tradesProblem = Array.isArray(trades) ? "" : `Earlier trades are unavailable: ${trades}`;
-  if (ticker) setTicker(ticker.lastPrice, ticker.openPrice, ticker.highPrice, ticker.lowPrice, ticker.volume);
+  setLoadedTicker(ticker);
   setInstrument(instrument);
   market.candles.loadNewest();
   if (!depth) {
@@ -216,10 +245,11 @@ function setInstrument(instrument, symbols = market.symbols) {
  */
 async function pollReadiness(listing, signal) {
   for (;;) {
-    const { ok } = await fetch("/ready", { signal, cache: "no-store" });
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(READY_TIMEOUT_MS)]);
+    const { ok } = await fetch("/ready", { signal: limited, cache: "no-store" });
     const { symbol, partition } = listing.instrument;
     // The gateway is ready as long as any partition is.
-    const isDown = ok && partition !== undefined && (await isOutdated(symbol, signal));
+    const isDown = ok && partition !== undefined && (await isOutdated(symbol, limited));
     const isLive = ok && !isDown;
     // The gateway may have skipped changes while it caught up.
     if (isLive && ["Exchange unavailable", "Market unavailable"].includes(market.state)) listing.reload();

@@ -1,6 +1,6 @@
 // Turns the ticket's fields into a request, and estimates its total and fee.
 
-import { abs, divide, floorTo, format, multiply, ONE, parse, plain } from "../common/decimal.js";
+import { abs, floorTo, format, multiply, ONE, parse, plain } from "../common/decimal.js";
 
 /**
  * @typedef {object} Draft The ticket's fields, as typed.
@@ -20,7 +20,11 @@ import { abs, divide, floorTo, format, multiply, ONE, parse, plain } from "../co
  * @property {import("./book.js").Book} book
  * @property {{maker: bigint, taker: bigint} | undefined} fees
  * @property {bigint | undefined} last The last price.
+ * @property {bigint} offered What the trader's own open orders sell.
  */
+
+/** @type {(a: bigint, b: bigint) => bigint} */
+const max = (a, b) => (a > b ? a : b);
 
 /** @type {(draft: Draft, context: Context) => Context["book"]["bids"]} */
 const opposite = ({ side }, { book }) => (side === "BUY" ? book.asks : book.bids);
@@ -34,7 +38,7 @@ function limitOf({ type, price, stopLimit }, { instrument, last }) {
   const prices = [];
   if (type === "limit" || type === "oco") prices.push(instrument.readPrice(price, "Price", last));
   if (type === "stop" || type === "oco") prices.push(instrument.readPrice(stopLimit, "Stop limit", last));
-  return prices.reduce((a, b) => (a > b ? a : b));
+  return prices.reduce(max);
 }
 
 /**
@@ -97,35 +101,37 @@ export function estimate(draft, context) {
       warning = `The minimum value is ${instrument.money(instrument.notionalMin)}.`;
   }
   const rate = isMaker ? fees?.maker : fees?.taker;
-  const fee = rate === undefined ? undefined : multiply(abs(value), rate);
-  const total = fee === undefined ? undefined : side === "BUY" ? value + fee : value - fee;
-  return { value, isMaker, rate, fee, total, warning };
+  const isFeeInBase = side === "BUY" && instrument.isFeeInReceivedAsset;
+  const fee = rate === undefined ? undefined : multiply(isFeeInBase ? quantity : abs(value), rate);
+  const total = fee === undefined ? undefined : isFeeInBase ? value : side === "BUY" ? value + fee : value - fee;
+  return { value, isMaker, rate, fee, isFeeInBase, total, warning };
 }
 
 /**
- * The largest quantity that these funds cover: the quote asset with the fee, or the base asset to sell.
+ * The largest quantity whose reservation these funds cover (docs/rulebook.md, "Balances").
  * @param {bigint} funds
  * @param {Draft} draft
  * @param {Context} context
  */
 export function affordable(funds, draft, context) {
-  const { instrument, fees } = context;
-  let quantity = funds;
-  if (draft.side === "BUY") {
-    const rate = [fees?.maker ?? 0n, fees?.taker ?? 0n].reduce((a, b) => (a > b ? a : b), 0n);
-    const isMarket = draft.type === "market";
-    const levels = isMarket
-      ? opposite(draft, context).levels()
-      : [{ price: limitOf(draft, context), quantity: undefined }];
-    let left = divide(funds, ONE + rate);
-    quantity = 0n;
-    for (const level of levels) {
-      if (level.price <= 0n) throw new Error("A share of the balance needs a positive price.");
-      const wanted = divide(left, level.price);
-      const bought = level.quantity !== undefined && level.quantity < wanted ? level.quantity : wanted;
-      [quantity, left] = [quantity + bought, left - multiply(bought, level.price)];
-      if (bought === wanted) break;
-    }
+  const { instrument, fees, offered } = context;
+  const { lot } = instrument;
+  if (draft.side === "SELL") return floorTo(funds, lot);
+  const rates = instrument.isFeeInReceivedAsset ? [] : [fees?.maker ?? 0n, fees?.taker ?? 0n];
+  const rate = rates.reduce(max, 0n);
+
+  /** @param {bigint} price */
+  function coveredAt(price) {
+    if (price <= 0n) throw new Error("A share of the balance needs a positive price.");
+    return floorTo((funds * ONE * ONE) / (price * (ONE + rate)), lot);
   }
-  return floorTo(quantity, instrument.lot);
+
+  if (draft.type !== "market") return coveredAt(limitOf(draft, context));
+  // All of the quantity counts at the farthest offer that it reaches. Own offers may not trade.
+  const levels = opposite(draft, context).levels();
+  const reaching = levels.map(({ price, cumulative }, at) => {
+    const reach = at === levels.length - 1 ? cumulative : cumulative - offered;
+    return coveredAt(price) < reach ? coveredAt(price) : reach;
+  });
+  return floorTo(reaching.reduce(max, 0n), lot);
 }

@@ -1,13 +1,57 @@
-// Sends orders, amendments and cancels, and describes their results.
+// Sends orders, amendments and cancels.
 
 import { account, reload } from "../account.js";
-import { divide, format, parse, plain } from "../common/decimal.js";
-import { ApiError, execute, read, UnknownOutcome } from "../common/rest.js";
-import { randomHex } from "../shared.js";
+import { format, ONE, parse, plain } from "../common/decimal.js";
+import { ApiError, execute, get, read, UnknownOutcome } from "../common/rest.js";
+import { toast } from "../common/toast.js";
+import { randomHex, sleep } from "../shared.js";
+import { sentIds } from "./order-news.js";
+import { describeResponse, termsText } from "./order-text.js";
 
 /** @typedef {Record<string, string>} Parameters */
 
-const newId = () => `page-${randomHex(12)}`;
+const LOOKUP_MS = 2000;
+const NO_SUCH_ORDER = -2013;
+
+function newId() {
+  const id = `page-${randomHex(12)}`;
+  sentIds.add(id);
+  return id;
+}
+
+/**
+ * Asks for an order until the venue responds. Undefined: it has not arrived, and no longer can.
+ * @param {import("../common/rest.js").Credentials} credentials
+ * @param {[string, Parameters]} lookup
+ */
+async function lookUpLater(credentials, lookup) {
+  while (credentials === account.credentials) {
+    await sleep(LOOKUP_MS);
+    try {
+      return await read(credentials, ...lookup);
+    } catch (error) {
+      if (error instanceof ApiError && error.code === NO_SUCH_ORDER) return undefined;
+    }
+  }
+  throw new Error("You have logged out. Check your orders before you try again.");
+}
+
+/**
+ * The API names only the filter.
+ * @param {{message: string}} error
+ * @param {Parameters} parameters Of the rejected request.
+ */
+async function explainFilter({ message }, { symbol, ...terms }) {
+  const limits = message.endsWith("PERCENT_PRICE") && (await get("phase", { symbol }).catch(() => undefined));
+  if (!limits) return message;
+  const [low, high] = limits.staticBand?.map(parse) ?? [];
+  const prices = [terms.price, terms.abovePrice, terms.belowPrice].filter(Boolean).map(parse);
+  if (low !== undefined && prices.some((price) => price < low || price > high)) {
+    return `The price must be within the band, from ${format(low)} to ${format(high)}.`;
+  }
+  const collar = `${format((BigInt(limits.collarBps) * ONE) / 100n)}%`;
+  return limits.collarBps ? `The price is more than ${collar} beyond the best opposite price.` : message;
+}
 
 /**
  * @param {string} method
@@ -21,46 +65,42 @@ async function send(method, path, parameters, lookup) {
   try {
     return await execute(credentials, method, path, parameters);
   } catch (error) {
+    if (error instanceof ApiError) error.message = await explainFilter(error, parameters);
     if (!(error instanceof UnknownOutcome)) throw error;
     const found = lookup && (await read(credentials, ...lookup).catch(() => undefined));
     if (found) return found;
-    throw new UnknownOutcome(`${error.message} The outcome is unknown: check your orders before you try again.`);
+    const unknown = new UnknownOutcome(`${error.message} The outcome is unknown: check your orders before you try again.`);
+    unknown.lateResult = lookup && lookUpLater(credentials, lookup);
+    throw unknown;
   } finally {
     reload();
   }
 }
 
 /**
- * @param {any} order
- * @param {import("./instrument.js").Instrument} instrument
+ * Notifies the trader of what a new order or list has done.
+ * @param {any} response
  */
-function describe({ side, status, ...order }, instrument) {
-  const [quantity, filled, paid] = [order.origQty, order.executedQty, order.cummulativeQuoteQty].map(parse);
-  const isOpen = ["NEW", "PARTIALLY_FILLED"].includes(status);
-  if (filled > 0n) {
-    const trade = `${side === "BUY" ? "Bought" : "Sold"} ${format(filled)} ${instrument.base} at ${instrument.price(divide(paid, filled))}`;
-    return filled === quantity ? trade : `${trade}; the rest ${isOpen ? "is open" : "has expired"}`;
+export function notifyOfArrival(response, title = "") {
+  if (response.contingencyType) {
+    // A list that was looked up has no reports.
+    return toast(`OCO placed: ${response.orderReports?.map(termsText).join(", or ") ?? response.symbol}`);
   }
-  if (!isOpen) return "The order has expired without a trade";
-  return `Order placed: ${side.toLowerCase()} ${format(quantity)} ${instrument.base} at ${instrument.price(parse(order.price))}`;
+  const { text, kind } = describeResponse(response);
+  toast(title + text, kind);
 }
 
 /**
- * Returns a description of the result.
+ * Returns the response.
  * @param {{path: string, parameters: Parameters}} request
- * @param {import("./instrument.js").Instrument} instrument
  */
-export async function place({ path, parameters }, instrument) {
+export function place({ path, parameters }) {
   const id = newId();
   if (path !== "order") {
-    await send("POST", path, { ...parameters, listClientOrderId: id }, ["orderList", { origClientOrderId: id }]);
-    return `OCO placed: ${parameters.side.toLowerCase()} ${parameters.quantity} ${instrument.base}`;
+    return send("POST", path, { ...parameters, listClientOrderId: id }, ["orderList", { origClientOrderId: id }]);
   }
-  const named = { ...parameters, newClientOrderId: id, newOrderRespType: "RESULT" };
-  return describe(
-    await send("POST", path, named, ["order", { symbol: parameters.symbol, origClientOrderId: id }]),
-    instrument,
-  );
+  const named = { ...parameters, newClientOrderId: id, newOrderRespType: "FULL" };
+  return send("POST", path, named, ["order", { symbol: parameters.symbol, origClientOrderId: id }]);
 }
 
 /**
@@ -101,25 +141,27 @@ export function reduce({ symbol, orderId }, quantity) {
 }
 
 /**
- * Cancels an order and, if that succeeds, enters one with other terms.
+ * Cancels an order and, if that succeeds, enters one with other terms. Returns that order.
  * @param {any} order
  * @param {Parameters} terms
  */
 export async function replace({ symbol, orderId, side, type, timeInForce, status, icebergQty }, terms) {
   const id = newId();
   /** @type {Parameters} */
-  const parameters = { symbol, side, type, ...terms, newClientOrderId: id };
+  const parameters = { symbol, side, type, ...terms, newClientOrderId: id, newOrderRespType: "FULL" };
   Object.assign(parameters, { cancelOrderId: String(orderId), cancelReplaceMode: "STOP_ON_FAILURE" });
-  if (type !== "LIMIT_MAKER") parameters.timeInForce = timeInForce;
+  if (parameters.type !== "LIMIT_MAKER") parameters.timeInForce = timeInForce;
   if (icebergQty && parse(icebergQty)) parameters.icebergQty = icebergQty;
   // After a first fill, the new quantity would be more than the trader intended.
   if (status === "NEW") parameters.cancelRestrictions = "ONLY_NEW";
   try {
-    await send("POST", "order/cancelReplace", parameters, ["order", { symbol, origClientOrderId: id }]);
+    const response = await send("POST", "order/cancelReplace", parameters, ["order", { symbol, origClientOrderId: id }]);
+    return response.newOrderResponse ?? response;
   } catch (error) {
     if (!(error instanceof ApiError) || !error.data) throw error;
     const { cancelResult, cancelResponse, newOrderResponse } = error.data;
     if (cancelResult !== "SUCCESS") throw new Error(`The order was not replaced: ${cancelResponse.msg}`);
-    throw new Error(`The order was cancelled, but its replacement failed: ${newOrderResponse.msg}`);
+    const cause = await explainFilter({ message: newOrderResponse.msg }, parameters);
+    throw new Error(`The order was cancelled, but its replacement failed: ${cause}`);
   }
 }

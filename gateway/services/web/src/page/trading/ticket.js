@@ -2,13 +2,13 @@
 
 import { account, available } from "../account.js";
 import { editable, format, parse } from "../common/decimal.js";
+import { UnknownOutcome } from "../common/rest.js";
 import { tabs } from "../common/tabs.js";
-import { toast } from "../common/toast.js";
 import { element, facts, input, messageOf, oncePerFrame, setChildren, setText } from "../shared.js";
 import { on } from "./events.js";
 import { market } from "./market.js";
 import { affordable, estimate, toRequest } from "./order-draft.js";
-import { place } from "./orders.js";
+import { notifyOfArrival, place } from "./orders.js";
 import { confirmPrice } from "./price-guard.js";
 
 let [side, type, isSending] = ["BUY", "limit", false];
@@ -27,7 +27,9 @@ function context() {
   if (!instrument) throw new Error("No instrument is selected.");
   const fees = account.fees?.symbol === instrument.symbol ? account.fees : undefined;
   const last = market.trades.length ? parse(market.trades[0].price) : undefined;
-  return { instrument, book, fees, last };
+  const offers = account.openOrders.filter((order) => order.symbol === instrument.symbol && order.side === "SELL");
+  const offered = offers.reduce((sum, order) => sum + parse(order.origQty) - parse(order.executedQty), 0n);
+  return { instrument, book, fees, last, offered };
 }
 
 /** The asset that the order spends; empty if the instrument has no balances. */
@@ -53,10 +55,11 @@ function show() {
   const rate =
     result?.rate === undefined ? "" : ` (${result.isMaker ? "maker" : "taker"} ${format(result.rate * 100n)}%)`;
   const free = account.isLoaded && !account.balancesGap ? `${format(available(asset))} ${asset}` : "–";
+  const baseFee = result?.isFeeInBase && result.fee !== undefined && `${format(result.fee)} ${instrument.base}`;
   const summary = facts([
     ["Available", asset && free],
     ["Value", money(result?.value)],
-    [`Fee${rate}`, money(result?.fee)],
+    [`Fee${rate}`, baseFee || money(result?.fee)],
     ["Total", money(result?.total)],
   ]);
   setChildren(element("estimate"), summary, result?.warning);
@@ -107,25 +110,45 @@ function setShare(percent) {
   }
 }
 
+/**
+ * @param {any} response
+ * @param {import("./order-draft.js").Draft} typed
+ */
+function onArrival(response, typed) {
+  notifyOfArrival(response);
+  // A second click must not send the order again.
+  if (input("quantity").value === typed.quantity) input("quantity").value = "";
+}
+
+/**
+ * @param {any} found Undefined: the venue has no such order.
+ * @param {import("./order-draft.js").Draft} typed
+ */
+function onLateResult(found, typed) {
+  if (!found) return showProblem("The exchange has not accepted the order. You can send it again.");
+  onArrival(found, typed);
+  onEdit();
+}
+
 async function submit() {
   if (isSubmitting) return;
   isSubmitting = true;
   onEdit();
+  const typed = draft();
   try {
     if (market.state === "Connecting") throw new Error("The instrument is still loading.");
     if (market.state === "Market unavailable") throw new Error("The order was not sent: the market is unavailable.");
-    const [typed, terms] = [draft(), context()];
+    const terms = context();
     const request = toRequest(typed, terms);
     if (!account.credentials) throw new Error("Log in first.");
     if (await confirmPrice(request.parameters, terms.instrument)) {
       isSending = true;
       show();
-      toast(await place(request, terms.instrument));
-      // A second click must not send the order again.
-      if (input("quantity").value === typed.quantity) input("quantity").value = "";
+      onArrival(await place(request), typed);
     }
   } catch (error) {
     showProblem(error);
+    if (error instanceof UnknownOutcome) error.lateResult?.then((found) => onLateResult(found, typed), showProblem);
   }
   [isSubmitting, isSending] = [false, false];
   show();

@@ -1,7 +1,7 @@
-// Forms for API keys, admin keys and passwords. The browser generates each secret.
+// Forms for API keys, admin keys, FIX sessions and passwords. The browser generates each secret.
 
 import { randomHex } from "../../shared.js";
-import { pathOf } from "../api.js";
+import { find, pathOf } from "../api.js";
 import { ask, review } from "./flow.js";
 
 const ROLES = {
@@ -41,6 +41,28 @@ export function createApiKey(ownerId = "") {
   });
 }
 
+export function createSession(accountId = "") {
+  const controls = [
+    { name: "compId", label: "CompID" },
+    { name: "account", label: "Account", value: accountId, hint: "MEMBER/NAME" },
+  ];
+  ask("Create a FIX session", controls, async ({ compId, account }) => {
+    // A session would create the account that it names.
+    const found = await find(pathOf("accounts", account));
+    if (!found) throw new Error(`There is no account ${account}.`);
+    const password = randomHex(16);
+    return {
+      command: { path: "sessions", body: { comp_id: compId, firm: found.firm, account: found.name, password } },
+      label: "Create session",
+      done: `Session ${compId} created`,
+      secrets: [
+        ["CompID", compId],
+        ["Password", password],
+      ],
+    };
+  });
+}
+
 export function createAdminKey() {
   const controls = [
     { name: "name", label: "Name", hint: "It appears in the audit trail." },
@@ -61,11 +83,11 @@ export function createAdminKey() {
  * Replaces a credential, which ends the connections that used the old one.
  * @param {string} collection
  * @param {string} id
- * @param {"password" | "secret" | "hmac_key"} name
+ * @param {"password" | "secret" | "hmac_key" | "token"} name
  */
 export function rotate(collection, id, name) {
   const value = randomHex(name === "password" ? 16 : 24);
-  const noun = name === "password" ? "Password" : "Secret";
+  const noun = name === "password" ? "Password" : name === "token" ? "Token" : "Secret";
   return review({
     command: { method: "PATCH", path: pathOf(collection, id), body: { [name]: value } },
     label: `Replace ${noun.toLowerCase()}`,

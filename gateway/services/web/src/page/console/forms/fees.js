@@ -23,7 +23,8 @@ import { createFrame, openRowForm, planEdits, VERBATIM } from "./rows.js";
 const RATE_MAX = 10n * ONE;
 const HINT =
   "Rates are in percent of a trade's value: 0.1% is 1000 ppm. A negative rate is a rebate. " +
-  "Each plan and fee group needs one tier without a volume.";
+  "Each plan and fee group needs one tier without a volume. " +
+  "An account changes its tier at the end of the day, and when the fees change.";
 
 /** @type {Field[]} */
 const FIELDS = [
@@ -142,7 +143,7 @@ async function submit(rows, loaded, close) {
     }
   }
   const { entries, plan } = await planEdits({ path: "fees", field: "tiers", loaded, edited, idOf, arrange });
-  const sentRows = entries.map((tier) => rows[edited.indexOf(tier)]);
+  const sentRows = entries.map((tier) => rows[edited.includes(tier) ? edited.indexOf(tier) : edited.map(idOf).indexOf(idOf(tier))]);
   await review(plan, close).catch((error) => showInRow(error, sentRows));
 }
 

@@ -58,6 +58,9 @@ export const entryFacts = ({ amount, asset, from, to, hold, reference }) =>
     ["Reference", reference],
   ]);
 
+/** The direction in which a reversal moves the amount. @param {any} entry As it was booked. */
+export const reversed = (entry) => ({ ...entry, from: entry.to, to: entry.from });
+
 /**
  * @param {import("./controls.js").Values} values
  * @returns {Promise<import("./flow.js").Plan>}
@@ -76,7 +79,7 @@ async function planEntry(values) {
     entryFacts(body),
     isDebit && (await balanceChange(source, asset, -parse(amount)).catch(unknownBalance)),
     target && (await balanceChange(target, asset, parse(amount)).catch(unknownBalance)),
-    ...describeChanges(preview),
+    ...describeChanges({ warnings: preview.warnings }),
   ];
   const label = `Book ${KINDS[kind].toLowerCase()}`;
   return {
@@ -96,7 +99,7 @@ async function planEntry(values) {
  */
 const planReversal = (entry, partition) => ({
   command: { path: "reverse", body: entry, partition },
-  summary: [entryFacts(entry), h("p", {}, "The amount moves back, even if that leaves a debt.")],
+  summary: [entryFacts(reversed(entry)), h("p", {}, "The amount moves back, even if that leaves a debt.")],
   label: `Reverse ${KINDS[entry.kind].toLowerCase()}`,
   done: "Entry reversed",
   isDestructive: true,
@@ -177,7 +180,7 @@ async function planPartitionTransfer({ source, target, asset, reference, ...valu
     await balanceChange(body.to, asset, parse(amount), to).catch((error) =>
       h("p", { class: "notice warning" }, isRejection(error) ? messageOf(error) : unreachable),
     ),
-    ...describeChanges(preview),
+    ...describeChanges({ warnings: preview.warnings }),
   ];
   return { command, summary, label: `Transfer to partition ${to}`, done: "Transfer booked", hasNoDryRun: true };
 }

@@ -1,6 +1,4 @@
 // Forms that operate the market: halts and other phases, mass actions, reference prices and busts.
-//
-// The venue has no dry run for phases, prices and busts, so their previews are built from its state.
 
 import { format, parse } from "../../common/decimal.js";
 import { dateTime } from "../../common/time.js";
@@ -68,13 +66,29 @@ async function countInstruments() {
 
 /**
  * @param {string} symbol `*` for all instruments.
+ * @param {number} [partition]
+ */
+const stateOf = (symbol, partition) => (symbol === "*" ? countInstruments() : stateRow("instruments", symbol, partition));
+
+/**
+ * The phase as it is now. Another halt, or an extension, can keep it from the requested one.
+ * @param {string} symbol `*` for all instruments.
+ * @param {number} [partition]
+ */
+async function describePhase(symbol, partition) {
+  const { phase } = await stateOf(symbol, partition);
+  return symbol === "*" ? `Instruments: ${phase}` : `Phase of ${symbol}: ${sentence(phase).toLowerCase()}`;
+}
+
+/**
+ * @param {string} symbol `*` for all instruments.
  * @param {string} phase
  * @returns {Promise<Plan>}
  */
 async function planPhase(symbol, phase) {
   const name = symbol === "*" ? "all instruments" : symbol;
   const partition = await partitionOf(symbol);
-  const state = await (symbol === "*" ? countInstruments() : stateRow("instruments", symbol, partition));
+  const state = await stateOf(symbol, partition);
   const orders = facts([["Displayed orders", number(state.shownOrders)]]);
   const effect =
     phase === "halted" &&
@@ -83,9 +97,10 @@ async function planPhase(symbol, phase) {
     command: { path: "phase", body: { instrument: symbol, phase }, partition },
     summary: [difference("Phase", sentence(state.phase), sentence(phase)), orders, ...gapNotices(state.gaps), effect],
     label: phase === "halted" ? `Halt ${name}` : `Set the phase of ${name}`,
-    done: `Phase of ${name}: ${sentence(phase).toLowerCase()}`,
+    done: () => describePhase(symbol, partition),
     isDestructive: phase !== "continuous",
-    hasNoDryRun: true,
+    // A halt must not wait for a preview.
+    hasNoDryRun: phase === "halted",
   };
 }
 
@@ -144,7 +159,6 @@ export function setReferencePrice(symbol) {
       summary: [difference("Reference price", number(reference), number(price)), facts([["Last price", number(last)]])],
       label: "Set reference price",
       done: "Reference price set",
-      hasNoDryRun: true,
     };
   });
 }
@@ -155,18 +169,19 @@ export const reviewUncross = async (symbol, price) =>
     command: { path: "uncross", body: { instrument: symbol, price }, partition: await partitionOf(symbol) },
     summary: [h("p", {}, "The auction price is outside its range."), facts([["Auction price", number(price)]])],
     label: `Release the auction of ${symbol}`,
-    done: `The auction of ${symbol} has ended`,
+    done: async () => describePhase(symbol, await partitionOf(symbol)),
     isDestructive: true,
   });
 
 /** @param {string} symbol `*` for the whole market. */
 export async function reviewResume(symbol) {
   const name = symbol === "*" ? "the market" : symbol;
+  const partition = await partitionOf(symbol);
   return review({
-    command: { path: "resume", body: { instrument: symbol }, partition: await partitionOf(symbol) },
+    command: { path: "resume", body: { instrument: symbol }, partition },
     summary: [h("p", {}, "Trading continues in the current phase of the schedule.")],
     label: `Resume ${name}`,
-    done: `The halt of ${name} is lifted`,
+    done: () => describePhase(symbol, partition),
   });
 }
 
@@ -250,12 +265,11 @@ async function planBust(id, known) {
     label: `Bust trade ${id}`,
     done: `Trade ${id} busted`,
     isDestructive: true,
-    hasNoDryRun: true,
   };
 }
 
-/** @param {{trade_id: number, partition: number}} trade */
-export const reviewBust = async ({ trade_id: id, partition }) => review(await planBust(id, partition));
+/** @param {{trade_id: number | string, partition: number}} trade */
+export const reviewBust = async ({ trade_id: id, partition }) => review(await planBust(Number(id), partition));
 
 export function bust() {
   ask("Bust a trade", [{ name: "id", label: "Trade id", hint: "FIX tag 527" }], ({ id }) =>

@@ -8,6 +8,7 @@ import { ask, review } from "./flow.js";
 
 /** @typedef {import("./controls.js").Values} Values */
 
+const FIRST_DEPOSIT = "It has no reference to reverse. A withdrawal takes it back.";
 const ACCESS = { key: "API key (REST, WebSocket, trading page)", fix: "FIX session", both: "Both", none: "None" };
 
 /**
@@ -57,7 +58,7 @@ export function onboard(firm = "") {
     { name: "access", label: "Access", choices: ACCESS },
     { name: "compId", label: "CompID", when: ({ access }) => access === "fix" || access === "both" },
     { name: "asset", label: "Deposit asset", isOptional: true },
-    { name: "amount", label: "Deposit amount", when: ({ asset }) => Boolean(asset) },
+    { name: "amount", label: "Deposit amount", hint: FIRST_DEPOSIT, when: ({ asset }) => Boolean(asset) },
   ];
   ask(firm ? `Add an account to member ${firm}` : "Onboard a member", controls, planOnboarding);
 }
@@ -83,6 +84,7 @@ export function setLimits(collection, id, entity) {
   ask(`Limits of ${id}`, controls, (values) => {
     if (/^0+$/.test(values.open_orders_max))
       throw new Error("Open orders: 0 would mean no limit. Leave it empty, or block the orders instead.");
+    if (values.open_orders_max.startsWith("-")) throw new Error("Open orders must be a positive number.");
     const changed = controls.filter(({ name, value }) => values[name] !== value);
     if (!changed.length) throw new Error("Nothing has changed.");
     const read = (/** @type {string} */ name) => (name === "open_orders_max" ? integer : decimal);

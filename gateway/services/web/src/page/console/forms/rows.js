@@ -113,6 +113,27 @@ export function createFrame({ noun, titles, contents, inputs }, { moveUp, remove
 }
 
 /**
+ * Throws if a list is no longer as its preview had it.
+ * @param {string} noun Of its entries.
+ * @param {() => Promise<unknown>} read
+ * @param {unknown} previewed
+ */
+export async function checkUnchanged(noun, read, previewed) {
+  if (areEqual(await read(), previewed)) return;
+  throw new Error(`The ${noun} have changed since this preview. Go back and review your edits again.`);
+}
+
+/**
+ * The current entry with only those fields replaced that the operator has edited.
+ * @type {<Entry>(edited: Entry, loaded: any, current: any) => Entry}
+ */
+function merged(edited, loaded, current) {
+  if (!loaded || !current || areEqual(loaded, current)) return edited;
+  const changes = Object.entries(edited ?? {}).filter(([name, value]) => !areEqual(value, loaded[name]));
+  return changes.length ? { ...current, ...Object.fromEntries(changes) } : edited;
+}
+
+/**
  * The command that applies the operator's edits to the venue's current list.
  * @template Entry
  * @param {object} list
@@ -133,17 +154,17 @@ export async function planEdits({ path, field, loaded, edited, idOf, arrange }) 
   const added = without(edited, loaded);
   const replacedIds = new Set([...added, ...without(loaded, edited)].map(idOf));
   const kept = current.filter((entry) => !replacedIds.has(idOf(entry)));
-  const entries = arrange(isStale ? [...kept, ...added] : edited);
+  /** @type {(entries: Entry[], entry: Entry) => Entry | undefined} */
+  const twin = (entries, entry) => entries.find((other) => idOf(other) === idOf(entry));
+  const changed = added.map((entry) => merged(entry, twin(loaded, entry), twin(current, entry)));
+  const entries = arrange(isStale ? [...kept, ...changed] : edited);
   const warning = `The ${field} have changed since you opened the form. That change stays, except as listed below.`;
   const plan = {
     command: { method: "PATCH", path, body: { [field]: entries } },
     summary: [isStale && h("p", { class: "notice warning" }, warning)],
     label: "Apply changes",
     done: "Changes applied",
-    async check() {
-      if (areEqual(await readCurrent(), current)) return;
-      throw new Error(`The ${field} have changed since this preview. Go back and review your edits again.`);
-    },
+    check: () => checkUnchanged(field, readCurrent, current),
   };
   return { entries, plan };
 }

@@ -3,7 +3,7 @@
 import { h } from "../../shared.js";
 import { AdminError, query, request } from "../api.js";
 import { review } from "./flow.js";
-import { areEqual, openRowForm } from "./rows.js";
+import { areEqual, checkUnchanged, openRowForm } from "./rows.js";
 import { createRow, TIME_ZONES_ID, TITLES } from "./schedule-row.js";
 
 /** @typedef {import("../schedule.js").Line} Line */
@@ -41,12 +41,14 @@ function showInRow(error, rows) {
 async function planOf(rows, loaded) {
   const lines = rows.map((row) => row.read());
   if (areEqual(lines, loaded)) throw new Error("Nothing has changed.");
-  const isStale = !areEqual(await currentLines(), loaded);
+  const current = await currentLines();
+  const isStale = !areEqual(current, loaded);
   return {
     command: { method: "PATCH", path: "schedule", body: { lines } },
     summary: [isStale && h("p", { class: "notice warning" }, OVERWRITES)],
     label: "Apply changes",
     done: "Changes applied",
+    check: () => checkUnchanged("lines", currentLines, current),
   };
 }
 

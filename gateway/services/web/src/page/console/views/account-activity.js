@@ -25,6 +25,7 @@ const MOVEMENT_COLUMNS = [
   { title: "Kind", cell: ({ kind }) => sentence(kind) },
   textColumn("Asset", "asset"),
   numberColumn("Amount", "amount"),
+  { title: "Other account", cell: ({ counterparty }) => (counterparty ? link("accounts", counterparty) : "–") },
   textColumn("Reference", "reference"),
   textColumn("Hold", "hold"),
 ];

@@ -1,15 +1,16 @@
 // Accounts: the list, and one account with its balances, positions, keys, orders and activity.
 
 import { h } from "../../shared.js";
-import { pathOf, query, queryPage } from "../api.js";
+import { pathOf, query, queryPage, stateRow } from "../api.js";
 import { percent } from "../fees.js";
-import { createApiKey } from "../forms/credentials.js";
+import { createApiKey, createSession } from "../forms/credentials.js";
 import { editEntity } from "../forms/entity.js";
 import { bookEntry, transferBetweenPartitions } from "../forms/ledger.js";
 import { massAction } from "../forms/market.js";
 import { onboard, setLimits, setStatus } from "../forms/participants.js";
 import { list } from "../list.js";
 import { isPartitioned } from "../partitions.js";
+import { accountBadge, inactive } from "../status.js";
 import {
   action,
   badge,
@@ -39,11 +40,11 @@ export const LIMIT_COLUMNS = [
   numberColumn("Position limit", "position_max"),
 ];
 
-/** @type {Column[]} */
-export const ACCOUNT_COLUMNS = [
+/** @type {(members: Map<string, string>) => Column[]} `members` has the status of those that are not active. */
+export const accountColumns = (members) => [
   { title: "Account", cell: ({ firm, name }) => link("accounts", `${firm}/${name}`) },
   textColumn("Name", "display_name"),
-  STATUS_COLUMN,
+  { title: "Status", cell: ({ firm, status }) => accountBadge(status, members.get(String(firm))) },
   textColumn("Fee plan", "fee_plan"),
   ...LIMIT_COLUMNS,
 ];
@@ -59,10 +60,13 @@ const POSITION_COLUMNS = [
 ];
 
 /** @type {import("../router.js").View} */
-export const accounts = ({ signal }) => [
-  heading("Accounts", [], action("Add an account", "administrator", onboard, "primary")),
-  list({ title: "Accounts", path: "accounts", columns: ACCOUNT_COLUMNS, search: "MEMBER/NAME, or a part", signal }),
-];
+export async function accounts({ signal }) {
+  const columns = accountColumns(await inactive("firms", "number"));
+  return [
+    heading("Accounts", [], action("Add an account", "administrator", onboard, "primary")),
+    list({ title: "Accounts", path: "accounts", columns, search: "MEMBER/NAME, or a part", signal }),
+  ];
+}
 
 /** @type {import("../router.js").View} */
 export async function account({ id, signal }) {
@@ -70,18 +74,24 @@ export async function account({ id, signal }) {
   const entity = await query(path);
   const { rows, gaps } = await queryPage("state/accounts", parameters);
   const [state] = rows;
+  const [member, memberState] = await Promise.all([
+    query(pathOf("firms", entity.firm)),
+    stateRow("firms", String(entity.firm)),
+  ]);
   return [
     heading(
       `Account ${id}`,
       [
         entity.display_name,
-        badge(entity.status),
-        state.blocked && badge("blocked"),
+        accountBadge(entity.status, member.status),
+        state.blocked && entity.status === "active" && badge("blocked"),
+        memberState.blocked && member.status === "active" && badge("member blocked", "bad"),
         !state.funded && badge("unfunded"),
         link("members", entity.firm, `Member ${entity.firm}`),
       ],
       action("Move funds", "treasury", () => bookEntry(id), "primary"),
       isPartitioned() && action("Transfer between partitions", "treasury", () => transferBetweenPartitions(id)),
+      action("Add a FIX session", "administrator", () => createSession(id)),
       action("Limits", "market-operations", () => setLimits("accounts", id, entity)),
       action("Edit", "administrator", () =>
         editEntity({ kind: "Account", path, title: `account ${id}`, entity, fixed: ["firm", "name"] }),
@@ -93,7 +103,7 @@ export async function account({ id, signal }) {
     h(
       "div",
       { class: "tiles" },
-      ...riskTiles(state),
+      ...riskTiles(state, memberState),
       tile("Taker fee", percent(state.takerPpm), `Maker fee ${percent(state.makerPpm)}`),
     ),
     columns(

@@ -1,16 +1,17 @@
 // The ledger entries, busts and looser controls that wait for a second key, and those that have waited.
 
 import { dateTime } from "../../common/time.js";
-import { facts, h, messageOf, setChildren, sleep } from "../../shared.js";
-import { queryPage } from "../api.js";
+import { facts, messageOf, setChildren, sleep } from "../../shared.js";
+import { queryPage, session } from "../api.js";
 import { review } from "../forms/flow.js";
-import { entryFacts } from "../forms/ledger.js";
+import { entryFacts, reversed } from "../forms/ledger.js";
 import { list } from "../list.js";
 import {
   action,
   actionsColumn,
   badge,
   heading,
+  inCard,
   number,
   numberColumn,
   partitionColumn,
@@ -37,6 +38,9 @@ function describe({ command, kind, trade, amount }) {
   return amount === null ? `Remove the ${LIMITS[kind] ?? kind}` : `Raise the ${LIMITS[kind] ?? kind} to`;
 }
 
+/** A reversal's row has the direction of its entry. @param {any} row */
+const asMoved = (row) => (row.command === "reverse" ? reversed(row) : row);
+
 /** @param {any} row */
 function details(row) {
   const { command, kind, amount, asset } = row;
@@ -48,14 +52,18 @@ function details(row) {
     ["Time", dateTime(row.time)],
     ["Expires", row.expires && dateTime(row.expires)],
   ]);
-  return [request, !isLoosening && amount && entryFacts(row)];
+  return [request, !isLoosening && amount && entryFacts(asMoved(row))];
 }
 
 /** @type {(row: any, verb: string, done: string) => HTMLElement} */
 function decision(row, verb, done) {
   const command = { path: verb.toLowerCase(), body: { approval: row.approval }, partition: row.partition };
   const open = () => review({ command, summary: details(row), label: `${verb} command`, done });
-  return action(verb, ROLES[row.command] ?? "treasury", open, "link");
+  const button = action(verb, ROLES[row.command] ?? "treasury", open, "link");
+  if (verb === "Approve" && row.author === session.caller) {
+    Object.assign(button, { disabled: true, title: "Another key must approve your own command" });
+  }
+  return button;
 }
 
 /** @type {(title: string, name: string) => import("../widgets.js").Column} */
@@ -66,25 +74,18 @@ const REQUEST = [
   textColumn("Id", "approval"),
   partitionColumn,
   textColumn("Author", "author"),
-  { title: "Command", cell: describe },
-  numberColumn("Amount", "amount"),
-  ...["Asset", "From", "To", "Reference"].map((title) => textColumn(title, title.toLowerCase())),
+  inCard("title", { title: "Command", cell: describe }),
+  inCard("figure", numberColumn("Amount", "amount")),
+  inCard("figure", textColumn("Asset", "asset")),
+  { title: "From", cell: (row) => asMoved(row).from ?? "–" },
+  { title: "To", cell: (row) => asMoved(row).to ?? "–" },
+  textColumn("Reference", "reference"),
 ];
-
-/** On a phone, only the buttons' column is always on the screen. @param {any} row */
-function phoneSummary(row) {
-  const amount = row.amount && h("b", {}, `${number(row.amount)} ${row.asset ?? ""}`);
-  return h("span", { class: "phone-summary" }, `${describe(row)} `, amount);
-}
 
 const PENDING = [
   ...REQUEST,
   timeColumn("Expires", "expires"),
-  actionsColumn((row) => [
-    phoneSummary(row),
-    decision(row, "Approve", "Approved and executed"),
-    decision(row, "Reject", "Rejected"),
-  ]),
+  actionsColumn((row) => [decision(row, "Approve", "Approved and executed"), decision(row, "Reject", "Rejected")]),
 ];
 
 /** @type {import("../widgets.js").Column[]} */
@@ -131,6 +132,7 @@ export const approvals = ({ signal }) => [
     path: "state/approvals",
     columns: DECIDED,
     parameters: { filter: "decided" },
+    search: "Account, reference, key or state",
     signal,
   }),
 ];

@@ -5,7 +5,7 @@ import { dateTime } from "../../common/time.js";
 import { button, facts, h } from "../../shared.js";
 import { describeChanges } from "../changes.js";
 import { list } from "../list.js";
-import { badge, heading, number, partitionColumn, sentence, textColumn, valueText } from "../widgets.js";
+import { badge, heading, inCard, number, partitionColumn, sentence, textColumn, valueText } from "../widgets.js";
 
 /** @param {{approval: number, state: string}[]} decisions */
 const decisionsText = (decisions) => decisions.map(({ approval, state }) => `approval ${approval} ${state}`).join(", ");
@@ -24,10 +24,16 @@ function summary({ arguments: given, changes, decisions = [] }) {
         .join(", ");
 }
 
-/** @param {any} entry Its `result` is that of its time, before any decision. */
-function currentResult({ result, approval_state: state }) {
-  if (result !== "ApprovalPending" || state === "pending") return result;
-  return state ?? "NeededApproval";
+/**
+ * What has become of a request. Its `result` is that of its time, before any decision.
+ * @param {any} entry
+ * @returns {string[]}
+ */
+function currentResults({ result, approval_state: state, changes }) {
+  if (!state) return [result === "ApprovalPending" ? "NeededApproval" : result];
+  const decision = state === "pending" ? "ApprovalPending" : state;
+  const isPartial = result === "Done" && changes.length > 0 && state !== "approved";
+  return isPartial ? ["PartlyDone", decision] : [decision];
 }
 
 /** @param {any} entry */
@@ -35,7 +41,7 @@ function open(entry) {
   const details = facts([
     ["Time", dateTime(entry.time)],
     ["Author", entry.author],
-    ["Result", sentence(currentResult(entry))],
+    ["Result", currentResults(entry).map(sentence).join(". ")],
     ["Request id", h("code", {}, entry.request_id)],
     ["Sequence", number(entry.sequence)],
     ["Orders cancelled", entry.affected > 0 && number(entry.affected)],
@@ -49,8 +55,16 @@ const COLUMNS = [
   { title: "Time", style: "muted narrow", cell: ({ time }) => dateTime(time) },
   partitionColumn,
   { ...textColumn("Author", "author"), style: "narrow" },
-  { title: "Command", style: "narrow", cell: (entry) => button(sentence(entry.command), () => open(entry), "link") },
-  { title: "Result", style: "narrow", cell: (entry) => badge(currentResult(entry)) },
+  inCard("title", {
+    title: "Command",
+    style: "narrow",
+    cell: (entry) => button(sentence(entry.command), () => open(entry), "link"),
+  }),
+  inCard("title", {
+    title: "Result",
+    style: "narrow",
+    cell: (entry) => h("span", {}, ...currentResults(entry).map((one) => badge(one))),
+  }),
   { title: "Details", style: "clipped", cell: (entry) => h("code", {}, summary(entry)) },
 ];
 
@@ -61,7 +75,7 @@ export const audit = ({ signal }) => [
     title: "Requests",
     path: "audit/recent",
     columns: COLUMNS,
-    search: "Author, command, argument or result",
+    search: "Words of the author, command, details or result",
     signal,
   }),
 ];

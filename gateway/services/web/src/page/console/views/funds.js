@@ -117,7 +117,7 @@ export const funds = ({ signal }) => [
     title: "Balances",
     path: "state/balances",
     columns: [OWNER, ...BALANCE_COLUMNS],
-    search: "Account name or asset",
+    search: "Account or asset",
     signal,
   }),
 ];

@@ -49,12 +49,17 @@ const COLUMNS = [
   actionsColumn((state) => [haltOrResume(state, "link")]),
 ];
 
+/** Fields that belong together. The others follow. */
+const LISTING_ORDER = `symbol base quote tick tick_table lot quantity_max price_min price_max notional_min notional_max
+  fee_group fee_asset reference_price static_band_bps dynamic_band_bps band_action volatility_auction_ms collar_bps
+  protection_bps allocation top_order_percent minimum_lots`.split(/\s+/);
+
 const create = () =>
   createEntity({
     kind: "Instrument",
     path: "instruments",
     title: "List an instrument",
-    first: ["symbol", "base", "quote"],
+    first: LISTING_ORDER,
   });
 
 /** @type {import("../router.js").View} */
@@ -81,8 +86,10 @@ export async function instrument({ id, signal }) {
   const path = pathOf("instruments", id);
   const entity = await queryReferenceData(path);
   const [partition, parameters] = [isPartitioned() ? entity.partition || 1 : 1, { filter: id }];
+  const { phase, reference_price: reference, ...lasting } = entity;
+  const initial = Object.entries({ "phase at the listing": phase, "reference_price at the listing": reference });
   const cards = [
-    card("Settings", fieldList(entity)),
+    card("Settings", fieldList({ ...lasting, ...Object.fromEntries(initial.filter(([, value]) => value)) })),
     list({ title: "Newest trades", path: "trades", columns: TRADE_COLUMNS, parameters, scope: partition, signal }),
   ];
   // It has no row in the trading state.
@@ -105,7 +112,12 @@ export async function instrument({ id, signal }) {
       action("Cancel orders", "market-operations", () => massAction({ scope: "everyone", instrument: id }), "caution"),
       haltOrResume(state, "caution"),
     ),
-    h("div", { class: "tiles" }, ...PRICES.map((title) => tile(title, number(state[title.toLowerCase()])))),
+    h(
+      "div",
+      { class: "tiles" },
+      ...PRICES.map((title) => tile(title, number(state[title.toLowerCase()]))),
+      state.auctionPrice && tile("Auction price", number(state.auctionPrice), `Volume ${number(state.auctionVolume)}`),
+    ),
     ...cards,
   ];
 }

@@ -7,7 +7,7 @@ import { massAction } from "../forms/market.js";
 import { onboard, setLimits, setStatus } from "../forms/participants.js";
 import { list } from "../list.js";
 import { action, badge, gapNotices, heading, link, riskTiles, textColumn } from "../widgets.js";
-import { ACCOUNT_COLUMNS, LIMIT_COLUMNS, STATUS_COLUMN } from "./accounts.js";
+import { accountColumns, LIMIT_COLUMNS, STATUS_COLUMN } from "./accounts.js";
 
 /** @type {import("../router.js").View} */
 export function members({ signal }) {
@@ -41,7 +41,7 @@ export async function member({ id, signal }) {
   return [
     heading(
       `Member ${id}`,
-      [entity.display_name, badge(entity.status), state.blocked && badge("blocked")],
+      [entity.display_name, badge(entity.status), state.blocked && entity.status === "active" && badge("blocked")],
       action("Add an account", "administrator", () => onboard(id)),
       action("Limits", "market-operations", () => setLimits("firms", id, entity)),
       action("Edit", "administrator", () =>
@@ -52,7 +52,7 @@ export async function member({ id, signal }) {
     ),
     ...gapNotices(state.gaps),
     h("div", { class: "tiles" }, ...riskTiles(state)),
-    list({ title: "Accounts", path: "accounts", columns: ACCOUNT_COLUMNS, ...ofMember }),
+    list({ title: "Accounts", path: "accounts", columns: accountColumns(new Map([[id, entity.status]])), ...ofMember }),
     list({ title: "Sessions", path: "sessions", columns: sessionColumns, ...ofMember }),
   ];
 }

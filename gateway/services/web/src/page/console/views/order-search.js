@@ -44,6 +44,26 @@ const COLUMNS = [
   timeColumn("Changed", "changed"),
 ];
 
+/** @type {import("../widgets.js").Column[]} */
+const REJECTED_COLUMNS = [
+  timeColumn("Time", "time"),
+  textColumn("ClOrdID", "cl_ord_id"),
+  { title: "Account", cell: ({ account }) => (account ? link("accounts", account) : "–") },
+  textColumn("Session", "session"),
+  inCard("title", textColumn("Instrument", "symbol")),
+  inCard("title", textColumn("Side", "side")),
+  inCard("figure", numberColumn("Price", "price")),
+  inCard("figure", numberColumn("Quantity", "quantity")),
+  inCard("title", { title: "Status", cell: ({ reason }) => h("span", { class: "down" }, `Rejected: ${reason}`) }),
+];
+
+/** @param {any[]} rows */
+function rejectedCard(rows) {
+  const table = createTable("Rejected orders", REJECTED_COLUMNS);
+  table.show(rows);
+  return rows.length > 0 && card("Rejected orders", table.element);
+}
+
 /** @type {(id: string, account?: string) => void} */
 function search(id, account) {
   const address = `${addressOf("search")}?${new URLSearchParams({ q: id, ...(account && { account }) })}`;
@@ -69,11 +89,16 @@ export async function orderSearch({ signal }) {
   const [title, filter] = [heading(`Search: ${id}`, []), accountFilter(id, account)];
   const table = createTable("Found orders", COLUMNS);
   try {
-    const { rows: items, more, gaps } = await queryPage("orders", { search: id, filter: account });
-    table.show(items, items.length || gaps.length ? "" : "No order has exactly this id");
-    const cut = `Only ${items.length} orders are shown, and others are left out.`;
-    const note = more && h("p", { class: "notice warning" }, cut, !account && " Name an account to narrow the search.");
-    return [title, ...gapNotices(gaps), note, card("Found orders", table.element, filter)];
+    const [found, rejected] = await Promise.all(
+      ["orders", "rejected-orders"].map((path) => queryPage(path, { search: id, filter: account })),
+    );
+    const none = rejected.rows.length ? "No accepted order has this id" : "No order has exactly this id";
+    table.show(found.rows, found.rows.length || found.gaps.length ? "" : none);
+    const cut = `Only ${found.rows.length + rejected.rows.length} orders are shown, and others are left out.`;
+    const advice = !account && " Name an account to narrow the search.";
+    const note = (found.more || rejected.more) && h("p", { class: "notice warning" }, cut, advice);
+    const gaps = gapNotices([...new Set([...found.gaps, ...rejected.gaps])]);
+    return [title, ...gaps, note, card("Found orders", table.element, filter), rejectedCard(rejected.rows)];
   } catch (error) {
     if (!lacksRecords(error)) {
       return [title, card("Found orders", h("p", { class: "problem empty", role: "alert" }, messageOf(error)), filter)];

@@ -2,15 +2,17 @@
 
 import { facts, h, messageOf } from "../../shared.js";
 import { lacksRecords, pathOf, query, singlePartition } from "../api.js";
-import { cancelOrder } from "../forms/market.js";
+import { cancelOrder, reviewBust } from "../forms/market.js";
 import { list } from "../list.js";
 import {
   action,
+  actionsColumn,
   badge,
   card,
   exactTime,
   feeColumn,
   heading,
+  inCard,
   link,
   number,
   numberColumn,
@@ -23,7 +25,10 @@ import { ORDER_COLUMNS } from "./orders.js";
 /** @type {import("../widgets.js").Column[]} */
 const EVENT_COLUMNS = [
   timeColumn("Time", "time"),
-  { title: "Event", cell: ({ what, reason }) => h("span", {}, h("b", {}, sentence(what)), reason && ` (${reason})`) },
+  inCard("title", {
+    title: "Event",
+    cell: ({ what, reason }) => h("span", {}, h("b", {}, sentence(what)), reason && ` (${reason})`),
+  }),
   { title: "Status", cell: ({ status }) => badge(status) },
   textColumn("ClOrdID", "cl_ord_id"),
   numberColumn("Price", "price"),
@@ -38,6 +43,7 @@ const EVENT_COLUMNS = [
   },
   feeColumn,
   textColumn("ExecID", "exec_id"),
+  actionsColumn((event) => [event.what === "trade" && action("Bust", "market-operations", () => reviewBust(event), "link")]),
 ];
 
 /** @param {any} recorded */

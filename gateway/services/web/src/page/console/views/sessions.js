@@ -2,11 +2,12 @@
 
 import { h } from "../../shared.js";
 import { pathOf, query, stateRow } from "../api.js";
-import { rotate } from "../forms/credentials.js";
+import { createSession, rotate } from "../forms/credentials.js";
 import { editEntity } from "../forms/entity.js";
 import { massAction } from "../forms/market.js";
 import { disconnect, setStatus } from "../forms/participants.js";
 import { list } from "../list.js";
+import { inactive } from "../status.js";
 import {
   action,
   badge,
@@ -23,14 +24,19 @@ import {
 import { messageLog } from "./message-log.js";
 import { ORDER_COLUMNS } from "./orders.js";
 
-/** @param {any} state */
-const connection = ({ connected, blocked }) =>
-  h("span", {}, badge(connected ? "connected" : "disconnected"), blocked && badge("blocked"));
+/**
+ * @param {any} state
+ * @param {string} [status] A session that is not active is always blocked.
+ */
+function connection({ connected, blocked }, status = "active") {
+  const restriction = status === "active" ? blocked && "blocked" : status;
+  return h("span", {}, badge(connected ? "connected" : "disconnected"), restriction && badge(restriction));
+}
 
-/** @type {import("../widgets.js").Column[]} */
-const COLUMNS = [
+/** @type {(statuses: Map<string, string>) => import("../widgets.js").Column[]} */
+const columnsWith = (statuses) => [
   { title: "Session", cell: ({ session }) => link("sessions", session) },
-  { title: "Connection", cell: connection },
+  { title: "Connection", cell: (state) => connection(state, statuses.get(state.session)) },
   textColumn("Protocol", "protocol"),
   { title: "Member", cell: ({ firm }) => (firm === null ? "–" : link("members", firm, `Member ${firm}`)) },
   numberColumn("Received", "received"),
@@ -40,10 +46,13 @@ const COLUMNS = [
 ];
 
 /** @type {import("../router.js").View} */
-export const sessions = ({ signal }) => [
-  heading("Sessions", []),
-  list({ title: "Sessions", path: "state/sessions", columns: COLUMNS, search: "CompID", signal }),
-];
+export async function sessions({ signal }) {
+  const columns = columnsWith(await inactive("sessions", "comp_id"));
+  return [
+    heading("Sessions", [], action("Create a FIX session", "administrator", createSession, "primary")),
+    list({ title: "Sessions", path: "state/sessions", columns, search: "CompID", signal }),
+  ];
+}
 
 /** @type {import("../router.js").View} */
 export async function sessionPage({ id, signal }) {
@@ -59,7 +68,11 @@ export async function sessionPage({ id, signal }) {
   return [
     heading(
       `Session ${id}`,
-      [badge(entity.status), connection(state), account && link("accounts", account, `Account ${account}`)],
+      [
+        entity.status === "active" && badge("active"),
+        connection(state, entity.status),
+        account && link("accounts", account, `Account ${account}`),
+      ],
       action("Edit", "administrator", () =>
         editEntity({ kind: "Session", path, title: `session ${id}`, entity, fixed: ["comp_id"] }),
       ),

@@ -37,7 +37,7 @@ export const trades = ({ signal }) => [
     title: "Newest trades",
     path: "trades",
     columns: TRADE_COLUMNS,
-    search: "Exact symbol",
+    search: "Symbol",
     searchParameter: "filter",
     signal,
   }),
