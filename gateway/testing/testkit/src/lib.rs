@@ -20,6 +20,7 @@ mod ports;
 mod python;
 pub mod rig;
 pub mod sandbox;
+mod shifted_clock;
 pub mod tier;
 mod venue;
 mod veth;
@@ -30,6 +31,7 @@ pub use install::install;
 pub use listener::{Listener, is_live, orders};
 pub use ports::{free_address, free_port};
 pub use python::python;
+pub use shifted_clock::ShiftedClock;
 pub use venue::{Venue, built, program, scratch};
 pub use veth::Veth;
 

@@ -6,33 +6,22 @@ use crate::recorder::{Members, Recorder};
 use jiff::{SignedDuration, Timestamp};
 use std::collections::BTreeMap;
 use std::path::Path;
-use testkit::Venue;
 use testkit::rig::MIO;
+use testkit::{ShiftedClock, Venue};
 
 /// Days count from the midnight before the test.
 struct Calendar {
     venue: Venue,
+    clock: ShiftedClock,
     midnight: Timestamp,
 }
 
 impl Calendar {
     fn start() -> Option<Self> {
-        let folders = std::fs::read_dir("/usr/lib").unwrap().flatten();
-        let mut libraries = folders.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1"));
-        let Some(library) = libraries.find(|path| path.exists()) else {
-            testkit::tier::skip("no libfaketime (Debian package faketime)");
-            return None;
-        };
-        let venue = setup(MIO).set("fix.sending_time_tolerance_s", 1_000_000).prepare();
+        let mut venue = setup(MIO).set("fix.sending_time_tolerance_s", 1_000_000).prepare();
+        let clock = ShiftedClock::install(&mut venue)?;
         let midnight = Timestamp::from_second(Timestamp::now().as_second() / 86_400 * 86_400);
-        let mut calendar = Self { venue, midnight: midnight.unwrap() };
-        let clock = calendar.venue.directory().join("clock").display().to_string();
-        calendar.venue.environment = vec![
-            ("LD_PRELOAD", library.display().to_string()),
-            ("FAKETIME_TIMESTAMP_FILE", clock),
-            ("FAKETIME_CACHE_DURATION", "1".into()),
-            ("FAKETIME_DONT_FAKE_MONOTONIC", "1".into()),
-        ];
+        let mut calendar = Self { venue, clock, midnight: midnight.unwrap() };
         calendar.set_clock(1, 10);
         calendar.venue.launch();
         Some(calendar)
@@ -48,7 +37,7 @@ impl Calendar {
 
     fn set_clock(&self, day: i64, hour: i64) {
         let offset_s = self.time(day, hour).as_second() - Timestamp::now().as_second() + 1;
-        std::fs::write(self.venue.directory().join("clock"), format!("{offset_s:+}")).unwrap();
+        self.clock.set_offset(offset_s);
     }
 
     /// Restarts the venue at a later time.

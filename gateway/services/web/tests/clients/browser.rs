@@ -4,17 +4,18 @@
 //! a process, and waits for a line in response.
 
 use crate::admin_rig::{
-    Admin, SECRETS_KEY, TOKEN, assert_no_secret_in_logs, create_admin_key, venue,
+    Admin, SECRETS_KEY, TOKEN, assert_no_secret_in_logs, create_admin_key, venue, web,
 };
 use crate::failover::cluster_setup;
 use crate::recorded::Recorded;
-use crate::web::{Web, order};
+use crate::web::{Web, order, setup};
+use crate::workload::UNLIMITED;
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use testkit::rig::{Cluster, URING};
-use testkit::{free_address, python, wait_until};
+use testkit::{ShiftedClock, free_address, python, wait_until};
 
 struct Browser {
     python: PathBuf,
@@ -51,6 +52,13 @@ impl Browser {
     }
 }
 
+fn await_log(web: &Web, admin: &Admin) {
+    let status = admin.data("status");
+    wait_until("the gateway has followed the log", || {
+        web.get("depth?symbol=ETHUSD")["lastUpdateId"].as_u64() >= status["sequence"].as_u64()
+    });
+}
+
 #[test]
 #[ignore = "full tier: Chromium"]
 fn members_trade_amend_and_cancel_and_continue_after_a_lost_connection() {
@@ -81,10 +89,7 @@ fn an_operator_onboards_a_member_who_trades_and_names_with_markup_stay_text() {
     order(&mut seller, "<u>order</u>", 2, "1", "50000");
     browser.run("browser_console.py", [&web.address, &console], |request| {
         assert_eq!(request, "await log");
-        let status = Admin { address: console.clone(), token: TOKEN }.data("status");
-        wait_until("the gateway has followed the log", || {
-            web.get("depth?symbol=ETHUSD")["lastUpdateId"].as_u64() >= status["sequence"].as_u64()
-        });
+        await_log(&web, &Admin { address: console.clone(), token: TOKEN });
     });
     assert_no_secret_in_logs(&venue, &web);
 }
@@ -138,5 +143,86 @@ fn only_the_console_shows_partitions() {
     browser.run("browser_partitions.py", [&web.address; 2], |request| {
         assert_eq!(request, "kill 2");
         venues[1].kill_9();
+    });
+}
+
+#[test]
+#[ignore = "full tier: Chromium"]
+fn the_trader_learns_what_happens_to_each_order_and_the_ticket_agrees_with_the_venue() {
+    let Some(browser) = Browser::find() else { return };
+    let venue = venue(URING);
+    let web = web(&venue, "WEB1");
+    browser.run("browser_news.py", [&web.address; 2], |request| match request.split_once(' ') {
+        Some(("await", "log")) => await_log(&web, &Admin::of(&web)),
+        Some(("signal", name)) => web.signal(name),
+        _ => panic!("{request}"),
+    });
+}
+
+#[test]
+#[ignore = "full tier: Chromium"]
+fn the_console_shows_effective_state_and_real_outcomes() {
+    let Some(browser) = Browser::find() else { return };
+    let recorded = Recorded::beside(venue(URING), None);
+    let options = [UNLIMITED, ["--records", &recorded.database], ["--secrets-key", SECRETS_KEY]];
+    let web = Web::start_with(&recorded.venue, "WEB1", &options.concat());
+    browser.run("browser_outcomes.py", [&web.address; 2], |request| panic!("{request}"));
+}
+
+#[test]
+#[ignore = "full tier: Chromium"]
+fn a_confirmation_is_executed_once_across_a_failover_with_the_default_timeouts() {
+    let Some(browser) = Browser::find() else { return };
+    let setup = cluster_setup(URING).real_timeouts().set("cluster.election_ms", 150);
+    let mut cluster = Cluster::start(setup);
+    let web = Web::beside_cluster(&cluster, &[]);
+    create_admin_key(&cluster["a"]);
+    let mut killed = Vec::new();
+    browser.run("browser_confirmation.py", [&web.address; 2], |request| match request {
+        "kill leader" => {
+            let leader = cluster.elected_leader();
+            cluster.hosts[leader].kill_9();
+            killed.push(leader);
+        }
+        "start the others" => killed.iter().for_each(|host| cluster.hosts[*host].spawn()),
+        _ => panic!("{request}"),
+    });
+}
+
+#[test]
+#[ignore = "full tier: Chromium"]
+fn an_approval_expires_while_its_preview_is_open() {
+    let Some(browser) = Browser::find() else { return };
+    let mut venue = setup(URING).set("fix.sending_time_tolerance_s", 1_000_000).prepare();
+    let Some(clock) = ShiftedClock::install(&mut venue) else { return };
+    venue.launch();
+    create_admin_key(&venue);
+    let web = Web::start(&venue);
+    browser.run("browser_expiry.py", [&web.address; 2], |request| {
+        assert_eq!(request, "let two hours pass");
+        // A running venue follows a stepped clock only slowly.
+        venue.kill_9();
+        clock.set_offset(2 * 3600);
+        venue.launch();
+        wait_until("it has expired", || venue.operate_ok("show approvals")["rows"] == json!([]));
+    });
+}
+
+#[test]
+#[ignore = "full tier: Chromium"]
+fn an_export_joins_memory_and_the_records() {
+    let Some(browser) = Browser::find() else { return };
+    let recorded = Recorded::start(URING, None);
+    let options = [UNLIMITED, ["--records", &recorded.database]].concat();
+    let mut web = Web::start_with(&recorded.venue, "WEB1", &options);
+    let address = web.address.clone();
+    browser.run("browser_export.py", [&address; 2], |request| match request {
+        "forget" => {
+            web.kill_9();
+            recorded.age(|| {});
+            web.launch();
+        }
+        "await records" => recorded.catch_up_with(&web),
+        _ => panic!("{request}"),
     });
 }

@@ -10,6 +10,7 @@ from browser_rig import (
     browser,
     click,
     confirm,
+    credentials,
     dialog,
     expect_cells,
     expect_toast,
@@ -18,25 +19,12 @@ from browser_rig import (
     place,
     request,
     rows,
+    submit,
     visit,
 )
 from playwright.sync_api import expect
 
 ACCOUNT = "20/<u>desk</u>"
-
-
-def submit(page, button, values, row=None):
-    click(row or page, button)
-    fill(page, values)
-    click(dialog(page), "Review")
-
-
-def credentials(page):
-    shown = page.get_by_role("dialog", name="Credentials")
-    expect(shown).to_be_visible()
-    values = shown.locator("code").all_inner_texts()
-    click(shown, "Done")
-    return values
 
 
 def onboard(page):
@@ -79,7 +67,7 @@ def check_limits_and_transfer(page, customer):
 
     transfer = {"Kind": "transfer", "To account": "1/CLIENT1", "Asset": "USD", "Reference": "<u>wire</u>"}
     submit(page, "Move funds", {**transfer, "Amount": "1000000"})
-    expect(dialog(page)).to_contain_text("do not cover the amount")
+    expect(dialog(page)).to_contain_text("has 4900.01 USD available, less than 1000000")
     expect(dialog(page).get_by_label("To account")).to_have_attribute("required", "")
     fill(page, {"Amount": "0.1"})
     click(page, "Review")
@@ -101,7 +89,7 @@ def check_limits_and_transfer(page, customer):
 
     place(customer, "Buy", "99", "1")
     expect(customer.locator("#open-count")).to_have_text("(1)")
-    submit(page, "Edit", {"display_name": "<u>Desk</u>"})
+    submit(page, "Edit", {"display_name": "<u>Desk</u>"}, page.locator(".heading"))
     confirm(page, "Apply changes", "<u>Desk</u>")
     expect(page.locator(".heading")).to_contain_text("<u>Desk</u>")
     click(rows(page, "Open orders").filter(has_text="99"), "Cancel")

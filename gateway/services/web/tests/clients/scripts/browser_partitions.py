@@ -88,7 +88,8 @@ def the_console_shows_the_venue_or_one_partition(console):
 def expect_approvals_to_fit_a_phone(console):
     console.set_viewport_size({"width": 390, "height": 844})
     expect(console.get_by_role("button", name="Approve", exact=True).first).to_be_in_viewport(ratio=1)
-    expect(console.locator("td.actions").get_by_text("7 ETH").first).to_be_in_viewport(ratio=1)
+    for figure in "7", "ETH":
+        expect(rows(console, "Pending commands").first.get_by_text(figure, exact=True)).to_be_in_viewport(ratio=1)
     brand, log_out = (console.locator(part).bounding_box() for part in (".brand", "#log-out"))
     assert log_out["y"] < brand["y"] + brand["height"], "Log out has a row of its own"
 

@@ -55,6 +55,6 @@ def check_price_guard(page):
     expect_cells(rows(page, "Open orders"), "6,000.00")
     click(page, "Amend order")
     click(page, "Sell anyway")
-    expect_toast(page, "Order amended")
+    expect_toast(page, "Order replaced. Sold 0.1 ETHUSD at 5,490.00")
     expect(rows(page, "Open orders")).to_have_count(0)
     signed("CLIENT4", "DELETE", "openOrders", symbol="ETHUSD")

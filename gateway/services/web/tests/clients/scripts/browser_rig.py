@@ -2,11 +2,13 @@
 
 import hmac
 import json
+import os
 import re
 import sys
 import time
 import uuid
 from contextlib import contextmanager
+from pathlib import Path
 from urllib.parse import urlencode
 from urllib.request import Request, urlopen
 
@@ -14,6 +16,7 @@ from playwright.sync_api import expect, sync_playwright
 
 CHROMIUM, TOKEN, PUBLIC, ADMIN = sys.argv[1:]
 TIMEOUT_MS = 60_000
+RECORDS = re.compile(r"/admin/v1/(orders|rejected-orders|account-\w+)[/?]")
 
 # Keeps what is visible only for a while: notifications, and any element that a test's markup has created.
 RECORDER = """
@@ -51,6 +54,10 @@ def browser():
         chromium = playwright.chromium.launch(executable_path=CHROMIUM, args=["--disable-gpu", "--disable-quic"])
         try:
             yield open_page
+        except Exception:
+            for number, page in enumerate(page for context in chromium.contexts for page in context.pages):
+                screenshots(page, f"failed-{Path(sys.argv[0]).stem}-{number}")
+            raise
         finally:
             chromium.close()
             assert not errors, errors
@@ -121,7 +128,7 @@ def expect_toast(page, text):
 
 def expect_cells(row, *cells):
     """The row has these adjacent cells."""
-    expect(row).to_have_text(re.compile(r"\s*".join(map(re.escape, cells))))
+    expect(row).to_have_text(re.compile(r"\s*".join(map(re.escape, cells))), use_inner_text=True)
 
 
 def trader(open_page, name):
@@ -160,3 +167,45 @@ def confirm(page, label, *texts):
     with page.expect_request(lambda sent: sent.method != "GET" and "dry_run" not in sent.url):
         click(review, label)
     expect(review).to_have_count(0)
+
+
+def submit(page, button, values, row=None):
+    click(row or page, button)
+    fill(page, values)
+    click(dialog(page), "Review")
+
+
+def credentials(page):
+    shown = page.get_by_role("dialog", name="Credentials")
+    expect(shown).to_be_visible()
+    values = shown.locator("code").all_inner_texts()
+    click(shown, "Done")
+    return values
+
+
+def retry_while_lagging(page):
+    """On a busy machine, the recorder can lag for longer than a query waits."""
+
+    def retry(route):
+        while (response := route.fetch()).status == 503:
+            pass
+        route.fulfill(response=response)
+
+    page.route(RECORDS, retry)
+
+
+def find(page, text):
+    page.get_by_label("Find an order by any id").fill(text)
+    page.keyboard.press("Enter")
+    expect(page.get_by_role("heading", level=1)).to_have_text(f"Search: {text}")
+    return rows(page, "Found orders")
+
+
+def screenshots(page, name):
+    """Saves the page on a phone and a desktop, in both themes, if PORTCULLIS_SCREENSHOTS names a folder."""
+    if folder := os.environ.get("PORTCULLIS_SCREENSHOTS"):
+        for width, height in (390, 844), (1440, 900):
+            page.set_viewport_size({"width": width, "height": height})
+            for theme in "dark", "light":
+                page.emulate_media(color_scheme=theme)
+                page.screenshot(path=f"{folder}/{name}-{width}-{theme}.png", full_page=True)

@@ -72,8 +72,10 @@ def an_edit_keeps_all_other_fields(console: Page) -> None:
 
 
 def the_keyboard_adds_moves_and_removes_lines(console: Page) -> None:
+    lines = [{"time_zone": "UTC"} | one for one in LINES]
+    administer("PATCH", "schedule", {"lines": lines})
     administer("PATCH", "venue", {"time_zone": "America/New_York"})
-    edit(console, LINES)
+    edit(console, lines)
     press(console, "Tab", "PageDown")
     expect(field(console, 2, "Time")).to_be_focused()
     field(console, 2, "Remove").press("Enter")
@@ -88,7 +90,8 @@ def the_keyboard_adds_moves_and_removes_lines(console: Page) -> None:
     field(console, 2, "Time").press("Enter")
     confirm(console, "Apply changes")
     added = {"time": "12:15", "time_zone": "America/New_York", "days": ["tuesday"], "phase": "halted", "group": "x"}
-    assert schedule() == [LINES[0], added | {"dates": ["2020-01-02", "2020-01-03"]}, LINES[2]]
+    assert schedule() == [lines[0], added | {"dates": ["2020-01-02", "2020-01-03"]}, lines[2]]
+    administer("PATCH", "venue", {"time_zone": None})
 
 
 def an_error_shows_in_its_row_of_a_full_schedule(console: Page) -> None:

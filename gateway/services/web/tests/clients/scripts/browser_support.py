@@ -1,28 +1,25 @@
 """An operator follows orders and an account in the console. The web gateway has `--records`, and nobody has traded."""
 
-import re
-
 from browser_locale import check_locale
-from browser_rig import administer, browser, click, confirm, enter, expect_cells, operator, rows, signed, visit
+from browser_rig import (
+    RECORDS,
+    administer,
+    browser,
+    click,
+    confirm,
+    enter,
+    expect_cells,
+    find,
+    operator,
+    retry_while_lagging,
+    rows,
+    signed,
+    visit,
+)
 from browser_settings import check_settings_and_phone
 from playwright.sync_api import expect
 
-RECORDS = re.compile(r"/admin/v1/(orders|account-\w+)[/?]")
 FILLS = 52  # More than a page.
-
-
-def retry_while_lagging(route):
-    """On a busy machine, the recorder can lag for longer than a query waits."""
-    while (response := route.fetch()).status == 503:
-        pass
-    route.fulfill(response=response)
-
-
-def find(page, text):
-    page.get_by_label("Find an order by any id").fill(text)
-    page.keyboard.press("Enter")
-    expect(page.get_by_role("heading", level=1)).to_have_text(f"Search: {text}")
-    return rows(page, "Found orders")
 
 
 def check_search_and_timeline(page, web_id):
@@ -59,17 +56,17 @@ def check_account(page):
     click(page.get_by_role("region", name="Trades"), "Load more")
     expect(trades).to_have_count(FILLS)
     expect_cells(trades.first, "BTC-USD", "Buy", "Maker", "50,000", "0.01")
-    expect_cells(movements.first, "Deposit", "USD", "1,234.5", "<u>wire</u>")
+    expect_cells(movements.first, "Deposit", "USD", "1,234.5", "–", "<u>wire</u>")
     trades.first.get_by_role("link").click()
     expect_cells(page.get_by_role("region", name="Details"), "Filled", "0.52")
 
 
 def check_cut_results_and_lag(page):
-    page.route(RECORDS, lambda route: route.fulfill(json={"data": {"items": [], "more": True}}), times=1)
+    page.route(RECORDS, lambda route: route.fulfill(json={"data": {"items": [], "more": True}}), times=2)
     find(page, "many")
     expect(page.locator(".notice")).to_contain_text("others are left out")
     lag = {"result": "Unavailable", "error": "portcullis-records lags behind the venue"}
-    page.route(RECORDS, lambda route: route.fulfill(status=503, json=lag), times=1)
+    page.route(RECORDS, lambda route: route.fulfill(status=503, json=lag), times=2)
     find(page, "CLIENT2")
     expect(page.locator(".notice")).to_contain_text(lag["error"])
     expect(rows(page, "Open orders")).to_have_count(2)
@@ -86,7 +83,7 @@ with browser() as open_page:
     signed("CLIENT2", "POST", "orderList/oco", **pair)
 
     console = operator(open_page)
-    console.route(RECORDS, retry_while_lagging)
+    retry_while_lagging(console)
     visit(console, "Orders")
     expect_cells(rows(console, "Open orders").filter(has_text="second"), web_id, "second")
     check_search_and_timeline(console, web_id)
