@@ -15,6 +15,9 @@ const NAMES: [&str; 4] = ["display_name", "account", "session", "fee_plan"];
 /// Those that can equal a word. A part of their few values would match most entities.
 const CHOICES: [&str; 3] = ["role", "protocol", "status"];
 
+/// What a list displays of an entity that lacks a field.
+const IMPLIED: [&str; 5] = ["active", "read", "and", "trade", "hmac"];
+
 /// The words of a search, in lower case.
 pub(crate) struct Needle(Vec<String>);
 
@@ -39,10 +42,18 @@ impl Needle {
             }
             text.push('\n');
         }
-        if let (Some(firm), Some(Value::String(account))) = (row.get("firm"), row.get("account")) {
+        if let Some(firm) = row.get("firm").filter(|firm| !firm.is_null()) {
+            let account = row.get("account").and_then(Value::as_str).unwrap_or_default();
             text += &format!("{firm}/{account}");
         }
-        self.is_in(&text)
+        let text = text.to_lowercase();
+        // Only a whole word matches these, because "connected" is a part of its opposite.
+        let is_label = |word: &str| match word {
+            "disconnected" => row.get("connected") == Some(&Value::Bool(false)),
+            "member" => row.get("firm").is_some_and(Value::is_number),
+            _ => false,
+        };
+        self.0.iter().all(|word| has(&text, word) || is_label(word))
     }
 
     /// The number of rows up to the last match of a full page. The next page begins there.
@@ -55,7 +66,9 @@ impl Needle {
         let mut text = id.to_lowercase();
         // Accounts and keys can be millions, so only candidates are parsed.
         let json = String::from_utf8_lossy(stored).to_lowercase();
-        let may_have = |word: &String| has(&text, word) || has(&json, word) || word == "active";
+        let may_have = |word: &String| {
+            has(&text, word) || has(&json, word) || IMPLIED.contains(&word.as_str())
+        };
         if kind != Kind::Session && !json.contains('\\') && !self.0.iter().all(may_have) {
             return false;
         }
@@ -72,7 +85,8 @@ impl Needle {
             text += &format!("\n{}/{account}", firm_of(&fields));
         }
         let is_choice = |word: &str| CHOICES.into_iter().any(|name| value(name) == Some(word));
-        self.0.iter().all(|word| has(&text, word) || is_choice(word))
+        let is_label = |word: &str| kind == Kind::ApiKey && describes_api_key(word, &fields);
+        self.0.iter().all(|word| has(&text, word) || is_choice(word) || is_label(word))
     }
 
     pub(crate) fn is_in_entry(&self, entry: &AuditEntry) -> bool {
@@ -95,6 +109,19 @@ impl Needle {
             text += &format!("\napproval {} {}", decided.approval, decided.state);
         }
         self.is_in(&text)
+    }
+}
+
+/// Whether the word is one of the key's permissions or of its kind of signature.
+fn describes_api_key(word: &str, key: &Fields) -> bool {
+    let is_read_only = key.get("read_only") == Some(&Value::Bool(true));
+    match word {
+        "read" => true,
+        "only" => is_read_only,
+        "and" | "trade" => !is_read_only,
+        "ed25519" => key.contains_key("ed25519_key"),
+        "hmac" => !key.contains_key("ed25519_key"),
+        _ => false,
     }
 }
 

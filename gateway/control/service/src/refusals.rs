@@ -13,7 +13,7 @@ use admin::command::Command;
 use config::planning::store::{Names, name_of};
 use engine::Engine;
 use engine::rules::admin::gate::{Flow, Obstacle};
-use engine::rules::market::trade_busts::uncovered_debit;
+use engine::rules::market::trade_busts::{UnknownTrade, uncovered_debit, why_unknown};
 use engine::state::admin::approvals::Approvable;
 use engine::state::inspection::has_expired;
 use engine::state::partitions::funds::sharing_peers;
@@ -22,7 +22,8 @@ use sbe_schemas::types::{AdminResult, EntityStatus, LedgerKind};
 use sbe_schemas::{Amount, journal as j};
 
 /// The results whose general explanation has several causes, or lacks the figures.
-const VAGUE: [AdminResult; 4] = [
+const VAGUE: [AdminResult; 5] = [
+    AdminResult::UnknownTrade,
     AdminResult::NotActive,
     AdminResult::InsufficientBalance,
     AdminResult::InDebt,
@@ -92,10 +93,23 @@ fn cause(command: &Command, result: AdminResult, names: &Names, engine: &Engine)
             let shortage = shortage(engine, key.account, key.asset, amount);
             Some(format!("{shortage}, which the bust would take back"))
         }
+        (Approvable::Bust(bust), AdminResult::UnknownTrade) => {
+            Some(of_unknown_trade(engine, bust.trade_id.get()))
+        }
         (_, AdminResult::NotActive) => Movement::of(engine, &command)?.obstacle(engine),
         (_, AdminResult::InsufficientBalance) => Movement::of(engine, &command)?.shortage(engine),
         (_, AdminResult::InDebt) => debt(engine, Movement::of(engine, &command)?.from?),
         _ => None,
+    }
+}
+
+fn of_unknown_trade(engine: &Engine, id: u64) -> String {
+    match why_unknown(engine, id) {
+        UnknownTrade::Missing => format!("there is no trade {id}"),
+        UnknownTrade::Busted => format!("trade {id} is busted already"),
+        UnknownTrade::Forgotten(kept) => format!("trade {id} is not among the last {kept} trades"),
+        UnknownTrade::Moved => format!("the instrument of trade {id} is in another partition now"),
+        UnknownTrade::Resized => format!("the tick or the lot has changed since trade {id}"),
     }
 }
 

@@ -54,6 +54,10 @@ fn a_refused_market_command_names_what_stands_in_its_way() {
     done(&venue, "ledger hold 0.75 BTC from=70/MAIN reference=h");
     let short = "70/MAIN has 0.25 BTC available, less than 1, which the bust would take back";
     refused(&venue, "bust 1", short);
+    done(&venue, "ledger release 0.75 BTC from=70/MAIN hold=h reference=r");
+    done(&venue, "bust 1");
+    refused(&venue, "bust 1", "trade 1 is busted already");
+    refused(&venue, "bust 2", "there is no trade 2");
 
     let off_tick = "100.005 is not a multiple of 0.01, the tick of BTC-USD";
     refused(&venue, "reference BTC-USD 100.005", off_tick);
