@@ -18,6 +18,8 @@ import { h, setText } from "../shared.js";
 export function createTable(label, columns) {
   const titles = columns.map(({ title, style }) => h("th", { scope: "col", class: style }, title));
   const body = h("tbody");
+  // The second click of a double click could hit the row that has moved up.
+  body.addEventListener("click", (event) => event.detail > 1 && event.stopPropagation(), { capture: true });
   const note = h("p", { class: "empty" });
   const table = h("table", { "aria-label": label, tabindex: "-1" }, h("thead", {}, h("tr", {}, ...titles)), body);
   /** @type {Map<string, HTMLElement>} */

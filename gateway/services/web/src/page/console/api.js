@@ -26,12 +26,16 @@ export const singlePartition = () => (session.scope === "all" ? 1 : session.scop
 /** @param {string} text */
 export const capitalized = (text) => text.replace(/^(?!portcullis)[a-z]/, (first) => first.toUpperCase());
 
+/** A command of `portcullis operate` has a space within its backticks, or follows "with". */
+const namesCommand = (/** @type {string} */ clause) =>
+  /with `(set|activate)`/.test(clause) || /`[^`]* [^`]*`/.test(clause.replace(/`[^` ]*`/g, ""));
+
 /**
- * Drops the advice that names a command of `portcullis operate`, which has a space within its backticks.
+ * Drops the advice that names such a command.
  * @param {string} text
  */
 export const withoutCommands = (text) =>
-  text.replace(/(\n {2}fix: |; )[^;\n]*/g, (clause) => (/`[^`]* [^`]*`/.test(clause.replace(/`[^` ]*`/g, "")) ? "" : clause));
+  text.replace(/(\n {2}fix: |; )[^;\n]*/g, (clause) => (namesCommand(clause) ? "" : clause));
 
 /** The venue or the gateway has not executed a request. */
 export class AdminError extends Error {

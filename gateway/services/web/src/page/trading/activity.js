@@ -12,7 +12,7 @@ import { button, element, h, messageOf, setChildren, setText } from "../shared.j
 import { openAmend } from "./amend.js";
 import { on } from "./events.js";
 import { chooseHistory, startHistoryBar, visibleHistory } from "./history-bar.js";
-import { isOpen, isStop } from "./order-text.js";
+import { cancelText, isOpen, isStop } from "./order-text.js";
 import { cancel, cancelAll } from "./orders.js";
 
 /** @typedef {import("../common/table.js").Column<any>} Column */
@@ -70,7 +70,7 @@ function actions(order) {
     // `disabled` would drop the focus.
     if (cancelButton.ariaDisabled) return;
     cancelButton.ariaDisabled = "true";
-    await cancel(order).then(() => toast(order.orderListId < 0 ? "Order cancelled" : "Order list cancelled"), report);
+    await cancel(order).then((response) => toast(cancelText(response)), report);
     cancelButton.ariaDisabled = null;
   };
   const cancelButton = button("Cancel", remove, "link");

@@ -1,4 +1,5 @@
-// Notifies the trader of what happens to an order after its arrival: a trigger, a fill, an expiry or a bust.
+// Notifies the trader of what happens to an order after its arrival: a trigger, a fill, an expiry, a bust, or a
+// cancel from elsewhere.
 
 import { parse } from "../common/decimal.js";
 import { toast } from "../common/toast.js";
@@ -13,6 +14,9 @@ const LINES_MAX = 4;
 /** The client order ids that this tab has sent. The response describes their arrival. @type {Set<string>} */
 export const sentIds = new Set();
 
+/** The orders that this tab cancels, as `SYMBOL ID`. The response describes that. @type {Set<string>} */
+export const ownCancels = new Set();
+
 /** The reports of each order since the last notification. @type {Map<string, any[]>} */
 const gathered = new Map();
 
@@ -20,8 +24,9 @@ const gathered = new Map();
 export function announce(report) {
   const isArrival = report.T === report.O && !report.m && (sentIds.has(report.c) || sentIds.has(report.C));
   if (isArrival && !report.bustedTradeId) return;
-  if (!gathered.size) setTimeout(notify, GATHER_MS);
   const key = `${report.s} ${report.i}`;
+  if (report.x === "CANCELED" && ownCancels.delete(key)) return;
+  if (!gathered.size) setTimeout(notify, GATHER_MS);
   const reports = gathered.get(key) ?? [];
   reports.push(report);
   gathered.set(key, reports);
@@ -86,7 +91,11 @@ function describe(reports) {
     text: `The exchange has busted trade ${id} of ${whose}, and has reverted your balances`,
     kind: "warning",
   }));
-  return change ? [change, ...reverted] : reverted;
+  /** @type {News[]} */
+  const cancelled = reports
+    .filter(({ x }) => x === "CANCELED")
+    .map(() => ({ text: `Order cancelled by the exchange or from elsewhere: ${termsText(order)}`, kind: "warning" }));
+  return [...(change ? [change] : []), ...cancelled, ...reverted];
 }
 
 /**

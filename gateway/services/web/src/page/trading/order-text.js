@@ -68,6 +68,12 @@ export function expiryText({ status, expiryReason }) {
   return reason ? `, because ${reason}` : "";
 }
 
+/** @param {any} cancelled An order, or a list with its reports. */
+export const cancelText = (cancelled) =>
+  cancelled.orderReports
+    ? `Order list cancelled: ${cancelled.orderReports.map(termsText).join(", and ")}`
+    : `Order cancelled: ${termsText(cancelled)}`;
+
 /**
  * The part of a fee that is in the base asset.
  * @param {string} symbol

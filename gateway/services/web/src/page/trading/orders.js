@@ -5,7 +5,7 @@ import { format, ONE, parse, plain } from "../common/decimal.js";
 import { ApiError, execute, get, read, UnknownOutcome } from "../common/rest.js";
 import { toast } from "../common/toast.js";
 import { randomHex, sleep } from "../shared.js";
-import { sentIds } from "./order-news.js";
+import { ownCancels, sentIds } from "./order-news.js";
 import { describeResponse, termsText } from "./order-text.js";
 
 /** @typedef {Record<string, string>} Parameters */
@@ -78,6 +78,26 @@ async function send(method, path, parameters, lookup) {
 }
 
 /**
+ * Sends a request that cancels orders. Its caller tells the trader, and not the stream.
+ * @param {(order: any) => boolean} isAffected
+ * @param {[string, string, Parameters, [string, Parameters]?]} request
+ */
+async function sendCancel(isAffected, ...request) {
+  const keys = account.openOrders.filter(isAffected).map(({ symbol, orderId }) => `${symbol} ${orderId}`);
+  for (const key of keys) ownCancels.add(key);
+  try {
+    return await send(...request);
+  } catch (error) {
+    const hasCancelled = error instanceof ApiError && error.data?.cancelResult === "SUCCESS";
+    if (!hasCancelled) for (const key of keys) ownCancels.delete(key);
+    throw error;
+  }
+}
+
+/** @type {(symbol: string, name: string, id: number) => (order: any) => boolean} */
+const having = (symbol, name, id) => (order) => order.symbol === symbol && order[name] === id;
+
+/**
  * Notifies the trader of what a new order or list has done.
  * @param {any} response
  */
@@ -108,14 +128,14 @@ export function place({ path, parameters }) {
  * @param {any} order
  */
 export function cancel({ symbol, orderId, orderListId }) {
-  if (orderListId >= 0) return send("DELETE", "orderList", { symbol, orderListId: String(orderListId) });
-  return send("DELETE", "order", { symbol, orderId: String(orderId) });
+  const [path, name, id] = orderListId < 0 ? ["order", "orderId", orderId] : ["orderList", "orderListId", orderListId];
+  return sendCancel(having(symbol, name, id), "DELETE", path, { symbol, [name]: String(id) });
 }
 
 /** @param {string} symbol */
 export async function cancelAll(symbol) {
   try {
-    await send("DELETE", "openOrders", { symbol });
+    await sendCancel((order) => order.symbol === symbol, "DELETE", "openOrders", { symbol });
   } catch (error) {
     const hadNoOrders = error instanceof ApiError && error.code === -2011 && error.message.startsWith("Unknown order");
     if (!hadNoOrders) throw error;
@@ -155,7 +175,9 @@ export async function replace({ symbol, orderId, side, type, timeInForce, status
   // After a first fill, the new quantity would be more than the trader intended.
   if (status === "NEW") parameters.cancelRestrictions = "ONLY_NEW";
   try {
-    const response = await send("POST", "order/cancelReplace", parameters, ["order", { symbol, origClientOrderId: id }]);
+    /** @type {[string, Parameters]} */
+    const lookup = ["order", { symbol, origClientOrderId: id }];
+    const response = await sendCancel(having(symbol, "orderId", orderId), "POST", "order/cancelReplace", parameters, lookup);
     return response.newOrderResponse ?? response;
   } catch (error) {
     if (!(error instanceof ApiError) || !error.data) throw error;

@@ -21,6 +21,7 @@ from browser_rig import (
 from browser_ticket import check_ticket_against_venue
 from playwright.sync_api import expect
 
+FITS = "(table) => table.offsetWidth <= table.parentElement.clientWidth"
 SLOW_FETCH = """() => {
   const fast = fetch;
   fetch = (...all) => new Promise((go) => setTimeout(go, 400)).then(() => fast(...all));
@@ -139,6 +140,26 @@ def a_change_of_the_clock_heals(page):
     signed("CLIENT1", "DELETE", "openOrders", symbol="ETHUSD")
 
 
+def a_double_click_cancels_one_order_and_a_cancel_from_elsewhere_is_announced(page):
+    enter("CLIENT1", "ETHUSD", "BUY", "92.5", 1)
+    stop = {"side": "SELL", "type": "STOP_LOSS_LIMIT", "timeInForce": "GTC", "price": "92.1", "stopPrice": "92.2"}
+    signed("CLIENT1", "POST", "order", symbol="ETHUSD", quantity="1234.5678", **stop)
+    expect(rows(page, "Open orders")).to_have_count(2)
+    cancel = rows(page, "Open orders").first.get_by_role("button", name="Cancel")
+    for width in 768, 1280, 1440:
+        page.set_viewport_size({"width": width, "height": 900})
+        assert page.get_by_role("table", name="Open orders").evaluate(FITS), width
+    screenshots(page, "open-orders")
+    cancel.hover()
+    for count in 1, 2:
+        page.mouse.down(click_count=count)
+        page.mouse.up(click_count=count)
+        expect(rows(page, "Open orders")).to_have_count(1)
+    expect_toast(page, re.compile("^Order cancelled: "))
+    administer("POST", "cancel", {"scope": "account", "target": "1/CLIENT1"})
+    expect_toast(page, re.compile("^Order cancelled by the exchange or from elsewhere: "))
+
+
 def a_gateway_that_hangs_dims_the_page(page):
     request("signal STOP")
     expect(page.locator("#state")).to_have_text("Reconnecting")
@@ -161,6 +182,7 @@ with browser() as open_page:
     a_failed_replacement_outlives_its_dialog(member)
     a_rejection_names_the_band(member)
     a_change_of_the_clock_heals(member)
+    a_double_click_cancels_one_order_and_a_cancel_from_elsewhere_is_announced(member)
     a_gateway_that_hangs_dims_the_page(member)
     member.close()
     check_ticket_against_venue(open_page)

@@ -138,13 +138,24 @@ def a_rejected_order_is_found_and_a_timeline_busts(page):
     with suppress(HTTPError):
         enter("CLIENT1", "BTCUSD", "BUY", 400_000, 1000, newClientOrderId="no-funds")
     find(page, "no-funds")
-    expect(rows(page, "Rejected orders")).to_contain_text("Rejected: InsufficientBalance")
+    expect(rows(page, "Rejected orders")).to_contain_text("Rejected: insufficient balance")
     find(page, "crossing").get_by_role("link").first.click()
     expect(rows(page, "Timeline")).to_have_count(2)
     screenshots(page, "timeline")
     click(rows(page, "Timeline").last, "Bust")
     confirm(page, "Bust trade 1", "ETH-USD")
     expect(rows(page, "Timeline")).to_have_count(3)
+    expect(rows(page, "Timeline").get_by_role("button", name="Bust")).to_have_count(0)
+
+
+def a_form_says_that_another_operator_has_changed_its_field(page):
+    go(page, "/instruments/ETH-USD", "ETH-USD")
+    click(page, "Edit")
+    expect(dialog(page)).to_be_visible()
+    administer("PATCH", "instruments/ETH-USD", {"collar_bps": 3000})
+    fill(page, {"collar_bps": "7000"})
+    click(dialog(page), "Review")
+    confirm(page, "Apply changes", "Another operator has changed collar_bps")
 
 
 def older_trades_load(page):
@@ -214,6 +225,7 @@ with browser() as open_page:
     a_form_does_not_overwrite_another_change_unseen(console)
     an_approval_shows_its_balances_and_the_audit_trail_its_end(console, other)
     a_rejected_order_is_found_and_a_timeline_busts(console)
+    a_form_says_that_another_operator_has_changed_its_field(console)
     older_trades_load(console)
     credentials_have_no_dead_end(console)
     expect(other.get_by_role("alert").first).to_contain_text("You have been logged out")

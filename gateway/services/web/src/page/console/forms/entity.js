@@ -1,7 +1,8 @@
 // Forms with all fields of an entity. They are generated from the OpenAPI document, so they follow the venue's version.
 
 import { withPoint } from "../../common/decimal.js";
-import { request } from "../api.js";
+import { h } from "../../shared.js";
+import { query, request } from "../api.js";
 import { valueText } from "../widgets.js";
 import { integer } from "./controls.js";
 import { ask } from "./flow.js";
@@ -89,11 +90,16 @@ export async function editEntity({ kind, path, title, entity, fixed = [] }) {
     isOptional: true,
     value: one.name in entity ? valueText(entity[one.name]) : "",
   }));
-  ask(`Edit ${title}`, controls, (values) => {
+  ask(`Edit ${title}`, controls, async (values) => {
     const changed = controls.filter(({ name, value }) => values[name] !== value);
     if (!changed.length) throw new Error("Nothing has changed.");
+    const current = await query(path, {}, 1);
+    const stale = changed.filter(({ name }) => JSON.stringify(current[name]) !== JSON.stringify(entity[name]));
+    const names = stale.map(({ name }) => name).join(", ");
+    const warning = `Another operator has changed ${names} meanwhile. This replaces that change.`;
+    const summary = [names && h("p", { class: "notice warning" }, warning)];
     const body = Object.fromEntries(changed.map(({ name, read }) => [name, values[name] ? read(values[name]) : null]));
-    return { command: { method: "PATCH", path, body }, label: "Apply changes", done: "Changes applied" };
+    return { command: { method: "PATCH", path, body }, summary, label: "Apply changes", done: "Changes applied" };
   });
 }
 

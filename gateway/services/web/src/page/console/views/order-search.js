@@ -13,6 +13,7 @@ import {
   inCard,
   link,
   numberColumn,
+  sentence,
   sideColumn,
   textColumn,
   timeColumn,
@@ -54,7 +55,10 @@ const REJECTED_COLUMNS = [
   inCard("title", textColumn("Side", "side")),
   inCard("figure", numberColumn("Price", "price")),
   inCard("figure", numberColumn("Quantity", "quantity")),
-  inCard("title", { title: "Status", cell: ({ reason }) => h("span", { class: "down" }, `Rejected: ${reason}`) }),
+  inCard("title", {
+    title: "Status",
+    cell: ({ reason }) => h("span", { class: "down" }, `Rejected: ${sentence(reason ?? "").toLowerCase()}`),
+  }),
 ];
 
 /** @param {any[]} rows */

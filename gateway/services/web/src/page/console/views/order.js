@@ -22,15 +22,16 @@ import {
 } from "../widgets.js";
 import { ORDER_COLUMNS } from "./orders.js";
 
-/** @type {import("../widgets.js").Column[]} */
-const EVENT_COLUMNS = [
-  timeColumn("Time", "time"),
+/** @type {(busted: Set<string>) => import("../widgets.js").Column[]} */
+const eventColumns = (busted) => [
+  { ...timeColumn("Time", "time"), style: "muted words" },
   inCard("title", {
     title: "Event",
-    cell: ({ what, reason }) => h("span", {}, h("b", {}, sentence(what)), reason && ` (${reason})`),
+    style: "words",
+    cell: ({ what, reason }) => h("span", {}, h("b", {}, sentence(what)), reason && ` (${sentence(reason).toLowerCase()})`),
   }),
   { title: "Status", cell: ({ status }) => badge(status) },
-  textColumn("ClOrdID", "cl_ord_id"),
+  { ...textColumn("ClOrdID", "cl_ord_id"), style: "wrapped" },
   numberColumn("Price", "price"),
   numberColumn("Quantity", "quantity"),
   numberColumn("Filled", "filled"),
@@ -43,7 +44,10 @@ const EVENT_COLUMNS = [
   },
   feeColumn,
   textColumn("ExecID", "exec_id"),
-  actionsColumn((event) => [event.what === "trade" && action("Bust", "market-operations", () => reviewBust(event), "link")]),
+  actionsColumn((event) => {
+    const canBust = event.what === "trade" && !busted.has(event.trade_id);
+    return [canBust && action("Bust", "market-operations", () => reviewBust(event), "link")];
+  }),
 ];
 
 /** @param {any} recorded */
@@ -65,7 +69,7 @@ function details({ account, session, symbol, entered, ...recorded }) {
     ["Quantity", amount("quantity")],
     ["Filled", amount("filled")],
     ["Average price", amount("average_price")],
-    ["Reason", recorded.reason],
+    ["Reason", recorded.reason && sentence(recorded.reason)],
     ["Entered", entered ? exactTime(entered) : "Before the records began"],
     ["Changed", exactTime(recorded.changed)],
   ]);
@@ -76,7 +80,7 @@ export async function order({ id, signal }) {
   const [title, path] = [`Order ${id}`, pathOf("orders", id)];
   let found;
   try {
-    found = await query(path, { limit: "1" });
+    found = await query(path, { limit: "1000" });
   } catch (error) {
     if (!lacksRecords(error)) throw error;
     const reason = `There is no timeline, and only an open order can be shown. ${messageOf(error)}.`;
@@ -96,9 +100,12 @@ export async function order({ id, signal }) {
   const { order: recorded, partition = singlePartition() } = found;
   const cancel = () => cancelOrder({ ...recorded, orderId: id, partition });
   const isOpen = ["New", "PartiallyFilled"].includes(recorded.status);
+  /** @type {any[]} */
+  const events = found.items;
+  const busted = new Set(events.filter(({ what }) => what === "bust").map((event) => event.trade_id));
   return [
     heading(title, [badge(recorded.status)], isOpen && action("Cancel", "market-operations", cancel, "caution")),
     card("Details", details(recorded)),
-    list({ title: "Timeline", path, columns: EVENT_COLUMNS, scope: partition, signal }),
+    list({ title: "Timeline", path, columns: eventColumns(busted), scope: partition, signal }),
   ];
 }
