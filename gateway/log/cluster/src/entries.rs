@@ -26,6 +26,8 @@ use sys::populate;
 /// A huge page.
 const CHUNK_BYTES_MAX: usize = 2 << 20;
 const SLOTS_MIN: usize = 256;
+/// Batches that every host has may fill one of so many parts of the memory for slow hosts.
+const SHARED_PARTS: usize = 64;
 
 /// A batch with its number.
 pub(super) struct Slot {
@@ -157,6 +159,10 @@ impl Entries {
         self.push(entry, true);
     }
 
+    pub(super) fn bytes(&self) -> usize {
+        self.bytes
+    }
+
     /// Whether twice as much is kept as for slow hosts.
     pub(super) fn is_full(&self) -> bool {
         self.bytes > 2 * self.kept_bytes
@@ -172,7 +178,16 @@ impl Entries {
 
     /// Forgets the oldest batches up to `number` while there are too many.
     pub(super) fn forget(&mut self, number: u64) {
-        while self.bytes > self.kept_bytes
+        self.forget_beyond(number, self.kept_bytes);
+    }
+
+    /// The same for batches that every host has. Fewer of those are kept.
+    pub(super) fn forget_shared(&mut self, number: u64) {
+        self.forget_beyond(number, self.kept_bytes / SHARED_PARTS);
+    }
+
+    fn forget_beyond(&mut self, number: u64, kept_bytes: usize) {
+        while self.bytes > kept_bytes
             && self.before.0 < number
             && let Some(oldest) = self.slots.pop_front()
         {

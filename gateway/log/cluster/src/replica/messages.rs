@@ -33,6 +33,7 @@ impl<D: Disk> Replica<D> {
                 continue;
             }
             self.note_contact(&message);
+            self.note_shared_end(&message);
             let snapshot = message.get_snapshot().get_metadata();
             let until = snapshot.index;
             let term = snapshot.term;
@@ -90,6 +91,7 @@ impl<D: Disk> Replica<D> {
                 continue;
             }
             self.add_chain(&mut message);
+            self.add_shared_end(&mut message);
             self.patience.mark(&mut message);
             if message.get_msg_type() == MessageType::MsgRequestVote {
                 self.vote_requests.push(message.clone());

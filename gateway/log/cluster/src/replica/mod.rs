@@ -7,16 +7,16 @@
 //! Messages of other hosts come and go through a [`Network`], which tests simulate. The journal is
 //! written as on a single host.
 //!
-//! Here are entries; `messages.rs` has the network, `membership.rs` who takes part,
-//! `elections.rs` the time,
-//! `loading.rs` the start, `catching_up.rs` a host that was away, `history.rs` the checks of
-//! its log, `fitness.rs` and `slow_disk.rs` whether it may lead, `patience.rs` a lossy
-//! network, and `requests.rs` what the operator requests.
+//! Here are entries; `messages.rs` has the network, `membership.rs` who takes part, `elections.rs`
+//! the time, `loading.rs` the start, `forgetting.rs` what stays in memory, `catching_up.rs` a host
+//! that was away, `history.rs` the checks of its log, `fitness.rs` and `slow_disk.rs` whether it may
+//! lead, `patience.rs` a lossy network, and `requests.rs` what the operator requests.
 
 mod catching_up;
 pub mod contact;
 mod elections;
 mod fitness;
+mod forgetting;
 mod history;
 mod loading;
 mod membership;
@@ -60,7 +60,7 @@ const HEARTBEAT_TICKS: usize = 2;
 /// Time as Raft counts it, and memory.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// Bytes of batches that are kept in memory for slow hosts.
+    /// Bytes of batches that are kept in memory, at most, for a host that lacks them.
     pub kept_bytes: usize,
     /// Length of a tick.
     pub tick_ns: u64,
@@ -115,6 +115,8 @@ pub struct Replica<D: Disk = RealDisk> {
     leader_contact: contact::LeaderContact,
     /// As leader: the hosts whose log differs, and a batch at which it does.
     disputed: HashMap<u64, u64>,
+    /// As follower: the last batch that every host has, according to the leader.
+    told_shared_end: u64,
     fitness: fitness::Fitness,
     slow_disk: slow_disk::SlowDisk,
     patience: patience::Patience,
@@ -208,6 +210,7 @@ impl<D: Disk> Replica<D> {
             hears_leader: false,
             leader_contact: contact::LeaderContact::default(),
             disputed: HashMap::new(),
+            told_shared_end: 0,
             fitness: fitness::Fitness::default(),
             slow_disk: slow_disk::SlowDisk::default(),
             patience: patience::Patience::default(),
@@ -438,9 +441,9 @@ impl<D: Disk> Replica<D> {
 
     /// Tells Raft what is applied: a change of the hosts only once it is on the device.
     fn report_applied(&mut self) {
-        let store = self.node.mut_store();
+        let store = self.node.store();
         let applied = self.changing.front().map_or(store.applied, |(number, _)| number - 1);
-        store.forget(applied);
+        self.forget(applied);
         self.node.advance_apply_to(applied);
     }
 

@@ -36,7 +36,7 @@ pub(super) const GATEWAY: u16 = 1;
 const BATCH_COMMANDS_MAX: usize = 128;
 const RING: usize = 256;
 /// Little, so that hosts that were away need the log stream.
-const KEPT_BYTES: usize = 40_000;
+pub(super) const KEPT_BYTES: usize = 40_000;
 
 /// Readers of the journals of the hosts that run, by host.
 pub type Journals = Arc<Mutex<Vec<Option<JournalReaders<SimDisk>>>>>;

@@ -1,7 +1,7 @@
 //! Gray failures and operator mistakes, each with what must follow from it.
 
 use super::{HOSTS, MS, Planted, World};
-use crate::cluster::host::{Life, copy, data};
+use crate::cluster::host::{KEPT_BYTES, Life, copy, data};
 use storage::membership::StoredVote;
 use storage::membership::clocks::Offset;
 use storage::membership::status::{Fault, MembershipRequest};
@@ -33,6 +33,9 @@ pub enum Incident {
     WrongRemoval,
     /// A follower's log is restored from a backup. It must rejoin as a new member.
     RestoredBackup,
+    /// A follower hears nothing for so many steps. Then the leader stops, and the follower is needed
+    /// for the quorum.
+    BehindAtFailover(u64),
 }
 
 /// What an incident remembers between its steps.
@@ -117,7 +120,26 @@ impl World {
                 )
                 .map_err(|error| error.to_string())?;
             }
+            (Incident::BehindAtFailover(steps), _) => self.fail_over_with_laggard(steps, step)?,
             _ => {}
+        }
+        Ok(())
+    }
+
+    fn fail_over_with_laggard(&mut self, lag_steps: u64, step: u64) -> Result<(), String> {
+        let [leader, laggard, successor] = [0, 1, 2].map(|n| (self.incident.leader + n) % HOSTS);
+        let kept_bytes = self.life(successor).partition.log().bytes_in_memory();
+        if step == 0 && kept_bytes > KEPT_BYTES / 2 {
+            return Err(format!("a follower keeps {kept_bytes} bytes that nobody needs"));
+        }
+        match step.checked_sub(lag_steps) {
+            None => self.hosts[laggard].resumes = self.now + 2,
+            Some(0) => self.hosts[leader].resumes = self.now + 1500,
+            Some(50) => self.incident.answered = self.truth.answered,
+            Some(1400) if self.truth.answered == self.incident.answered => {
+                return Err("the two remaining hosts commit nothing".into());
+            }
+            Some(_) => {}
         }
         Ok(())
     }
