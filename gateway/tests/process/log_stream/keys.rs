@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use std::io;
 use std::process::Command;
 use storage::log_stream::messages::HELLO;
-use storage::log_stream::subscription::status_of;
+use storage::log_stream::status_link::status_of;
 use storage::membership::members::Hello;
 use storage::membership::status::Status;
 use sys::tcp::encrypted::{SharedKey, connect};

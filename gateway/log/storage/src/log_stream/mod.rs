@@ -12,6 +12,7 @@
 //! | `consumers.rs` | named consumers, for which the venue retains its log |
 //! | `reports/` | the problems of consumers, and whether standbys live |
 //! | `entrance.rs` | passes connections of cluster members to the replica |
+//! | `status_link.rs` | asks a host for its status |
 //! | `subscription.rs` | one connection to a venue, for the two below |
 //! | `currency/` | notices that the followed host serves an old log |
 //! | `batches.rs` | the batches of a venue, through lost connections |
@@ -45,6 +46,8 @@ pub mod replacement;
 pub mod reports;
 #[doc(hidden)]
 pub mod server;
+#[doc(hidden)]
+pub mod status_link;
 #[doc(hidden)]
 pub mod subscription;
 

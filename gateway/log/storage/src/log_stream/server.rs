@@ -293,11 +293,18 @@ fn serve(peer: Proved, address: SocketAddr, shared: &Shared, stop: &AtomicBool) 
             to_peer.put_json(Kind::Report, &reports.on_request(request))?;
             to_peer.sender.flush()
         }
-        Some(First::Status) => {
+        Some(First::Status) => loop {
             let status = stored.cluster.as_ref().map(Entrance::status);
             to_peer.put_json(Kind::Status, &status)?;
-            to_peer.sender.flush()
-        }
+            to_peer.sender.flush()?;
+            // Only the other hosts ask often.
+            if role == PeerRole::Reader
+                || receiver.receive(with_slack(REQUEST_TIMEOUT))? != Some(&[Kind::Status as u8])
+                || stop.load(Ordering::Acquire)
+            {
+                return Ok(());
+            }
+        },
         None => Err(io::Error::new(io::ErrorKind::InvalidData, "it has sent no request")),
     }
 }

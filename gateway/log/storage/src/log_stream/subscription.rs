@@ -3,6 +3,7 @@
 use crate::log_stream::messages::{
     Begin, Kind, Message, Rejection, Request, SentRequest, StartAt, VERSION, hole_in,
 };
+use crate::log_stream::status_link::{probe_timeouts, status_of};
 use crate::membership::status::Status;
 use engine::log::Tail;
 use std::io;
@@ -12,8 +13,6 @@ use sys::timeouts::with_slack;
 
 /// Time for the connection and its handshake.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-/// Time for a whole probe, which takes three round trips: connection, handshake and status.
-const STATUS_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Reading a large snapshot can keep a venue busy before it responds.
 const BEGIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long the hosts of a cluster may lack what a follower has already. After a change of the
@@ -155,25 +154,6 @@ impl std::fmt::Display for StreamError {
 
 impl std::error::Error for StreamError {}
 
-/// Asks a host how it sees its cluster; `None`: it belongs to none.
-///
-/// # Errors
-/// The host cannot be reached.
-pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
-    let began = Instant::now();
-    let timeouts = probe_timeouts();
-    let (mut sender, mut receiver) = connect_within(host, key, timeouts)?;
-    sender.put(&[&[Kind::Status as u8]])?;
-    sender.flush()?;
-    // A slow name lookup must not make the host look dead.
-    let rest = timeouts.total.saturating_sub(began.elapsed()).max(timeouts.tcp);
-    let message = receiver.receive(rest)?.ok_or(io::ErrorKind::TimedOut)?;
-    match Message::parse(message) {
-        Some(Message::Status(status)) => Ok(*status),
-        _ => Err(io::ErrorKind::TimedOut.into()),
-    }
-}
-
 /// Whether the host is a venue by itself, or has led for a while without committing `seq`. A new
 /// leader learns only with its first batch how far the log is committed.
 fn leads_shorter_log(host: &str, key: &SharedKey, seq: u64) -> bool {
@@ -188,10 +168,6 @@ fn leads_shorter_log(host: &str, key: &SharedKey, seq: u64) -> bool {
         }
         Ok(Some(_)) | Err(_) => false,
     }
-}
-
-fn probe_timeouts() -> Timeouts {
-    Timeouts { tcp: with_slack(STATUS_TIMEOUT / 3), total: with_slack(STATUS_TIMEOUT) }
 }
 
 /// A connection on which batches arrive.

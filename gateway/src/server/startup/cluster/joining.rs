@@ -21,7 +21,8 @@ use storage::log_stream::copy::{
     begin_receiving, finish_receiving, is_unfinished, receive_files, receive_until,
 };
 use storage::log_stream::lobby::Lobby;
-use storage::log_stream::subscription::{Source, Subscription, status_of};
+use storage::log_stream::status_link::status_of;
+use storage::log_stream::subscription::{Source, Subscription};
 use storage::membership::members::Hello;
 use storage::membership::vote_file::HostState;
 use storage::membership::{Shared, Status, StoredVote};

@@ -1,14 +1,16 @@
-//! Queries the other hosts for their status, each on a cold thread of its own.
+//! Queries the other hosts for their status, each with a cold thread and a connection of its own.
 //!
 //! Raft connects followers only with the leader. Probes give every host the state, clock and address
 //! of every other, and tell it if the others have removed it or know that it was rolled back.
 
+use parking_lot::Mutex;
 use problems::ProblemKind;
 use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::thread::{JoinHandle, sleep};
+use std::thread::sleep;
 use std::time::{Duration, Instant};
+use storage::log_stream::status_link::StatusLink;
 use storage::membership::clocks::Offset;
 use storage::membership::members::Hello;
 use storage::membership::status::Fault;
@@ -27,6 +29,9 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 /// For how long the last known clock of an unreachable host counts.
 const CLOCK_MEMORY: Duration = Duration::from_secs(3600);
 
+/// When the last probe of an address has ended.
+type LastProbe = Mutex<Instant>;
+
 struct Prober {
     shared: Arc<Shared>,
     key: SharedKey,
@@ -39,7 +44,7 @@ pub(super) fn start(shared: Arc<Shared>, key: SharedKey, configured: Vec<String>
     spawn("probes", move || {
         let shared = &prober.shared;
         let mut clocks = LostClocks::new();
-        let mut running = HashMap::<String, (JoinHandle<()>, Instant)>::new();
+        let mut running = HashMap::<String, Arc<LastProbe>>::new();
         loop {
             let status = shared.status();
             let members = status
@@ -48,20 +53,15 @@ pub(super) fn start(shared: Arc<Shared>, key: SharedKey, configured: Vec<String>
                 .filter(|member| member.id != status.id)
                 .map(|member| &member.address);
             let addresses: Vec<&String> = members.chain(&configured).collect();
-            running.retain(|address, (probe, since)| {
-                if !addresses.contains(&address)
-                    || !probe.is_finished() && since.elapsed() > with_slack(TIMEOUT)
-                {
+            running.retain(|address, last| {
+                let is_wanted = addresses.contains(&address);
+                if !is_wanted || last.lock().elapsed() > INTERVAL + with_slack(TIMEOUT) {
                     shared.set_peer(address, None);
                 }
-                !probe.is_finished()
+                is_wanted
             });
             for address in addresses {
-                let prober = Arc::clone(&prober);
-                let address = address.clone();
-                running.entry(address.clone()).or_insert_with(|| {
-                    (spawn("probe", move || prober.probe(&address)), Instant::now())
-                });
+                running.entry(address.clone()).or_insert_with(|| prober.spawn(address.clone()));
             }
             sleep(INTERVAL);
             clocks.update(shared);
@@ -70,10 +70,27 @@ pub(super) fn start(shared: Arc<Shared>, key: SharedKey, configured: Vec<String>
 }
 
 impl Prober {
-    fn probe(&self, address: &str) {
+    /// Probes this address until the result is dropped.
+    fn spawn(self: &Arc<Self>, address: String) -> Arc<LastProbe> {
+        let last = Arc::new(Mutex::new(Instant::now()));
+        let wanted = Arc::downgrade(&last);
+        let prober = Arc::clone(self);
+        spawn("probe", move || {
+            let mut link = StatusLink::new(&address, &prober.key);
+            while let Some(last) = wanted.upgrade() {
+                prober.probe(&address, &mut link);
+                *last.lock() = Instant::now();
+                sleep(INTERVAL);
+            }
+            prober.shared.set_peer(&address, None);
+        });
+        last
+    }
+
+    fn probe(&self, address: &str, link: &mut StatusLink<'_>) {
         let shared = &self.shared;
         let sent = monotonic_ns();
-        let peer = super::status_of(address, &self.key).unwrap_or_default();
+        let peer = link.ask().unwrap_or_default();
         let error_ns = (monotonic_ns() - sent) / 2;
         let now = utc_now_ns();
         let status = shared.status();

@@ -2,7 +2,8 @@
 
 use super::{Probe, Response};
 use crate::identity::Identity;
-use crate::log_stream::subscription::{Source, Subscription, status_of};
+use crate::log_stream::status_link::status_of;
+use crate::log_stream::subscription::{Source, Subscription};
 use crate::membership::status::{Status, Unfit};
 use std::cmp::Reverse;
 use std::io;

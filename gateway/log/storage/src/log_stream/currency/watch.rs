@@ -5,7 +5,8 @@
 use super::probes::response_to;
 use super::{AfterCheck, Detector, Verdict};
 use crate::identity::Identity;
-use crate::log_stream::subscription::{Source, Subscription, status_of};
+use crate::log_stream::status_link::status_of;
+use crate::log_stream::subscription::{Source, Subscription};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use sys::threads::clock::utc_now_ns;
