@@ -1,6 +1,7 @@
 //! Destinations of the feed's packets: the hot thread sends both lines, a cold thread the snapshot
 //! channel. Both also write to the taps of other threads in this process.
 
+use crate::padding::Padding;
 use crate::publisher::Lines;
 use crate::sending_thread::{SendingBacklog, SendingThread};
 use crate::tap::TapIn;
@@ -14,6 +15,7 @@ use sys::threads::idle::Waiting;
 /// Multicast groups and taps of one channel.
 pub struct OutLines {
     transport: BoxedDatagrams,
+    padding: Option<Padding>,
     /// Threads of this process that read the channel.
     pub taps: Vec<TapIn>,
     /// Set while another host sends line B.
@@ -26,7 +28,14 @@ pub struct OutLines {
 impl OutLines {
     /// Sends through `transport`.
     pub fn new(transport: BoxedDatagrams) -> Self {
-        Self { transport, taps: Vec::new(), only_a: None, unsent: Arc::default(), backlog: None }
+        let (taps, unsent) = Default::default();
+        Self { transport, padding: None, taps, only_a: None, unsent, backlog: None }
+    }
+
+    /// Pads full packets to one length, for a transport that sends such packets together.
+    #[must_use]
+    pub fn padded(self) -> Self {
+        Self { padding: Some(Padding::new()), ..self }
     }
 
     /// Moves the sending to a thread of its own, on which `begin` runs first.
@@ -57,7 +66,7 @@ impl Lines for OutLines {
     fn send(&mut self, packet: &[u8]) {
         // The transport counts the packets that it drops. Receivers request them, or wait for the
         // next snapshot cycle.
-        self.transport.send(packet);
+        self.transport.send(self.padding.as_mut().map_or(packet, |padding| padding.apply(packet)));
         self.taps.send(packet);
     }
 

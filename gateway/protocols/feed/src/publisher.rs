@@ -62,6 +62,18 @@ impl<L: Lines> Publisher<L> {
 
     /// Runs one turn at time `now`. Returns the amount of work done.
     pub fn turn(&mut self, now: u64) -> usize {
+        let done = self.pack(now);
+        self.flush();
+        done
+    }
+
+    /// Sends the packets that the lines hold.
+    pub fn flush(&mut self) {
+        self.lines.flush();
+    }
+
+    /// [`Self::turn`], but the lines may hold its packets until the next flush.
+    pub fn pack(&mut self, now: u64) -> usize {
         let packer = &mut self.packer;
         let lines = &mut self.lines;
         let mut done = 0;
@@ -78,7 +90,6 @@ impl<L: Lines> Publisher<L> {
         if now >= self.next_heartbeat {
             self.send_heartbeat(now);
         }
-        self.lines.flush();
         done
     }
 

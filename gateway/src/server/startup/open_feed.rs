@@ -61,7 +61,8 @@ fn open_lines(
     {
         log_send_buffer(bytes);
     }
-    Ok((OutLines::new(lines), fallback))
+    let lines = OutLines::new(lines);
+    Ok((if kind == DatagramKind::Burst { lines.padded() } else { lines }, fallback))
 }
 
 fn log_send_buffer(bytes: usize) {

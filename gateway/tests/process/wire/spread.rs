@@ -145,6 +145,33 @@ fn unicast_and_what_is_behind_a_relay_have_the_messages_of_the_line() {
 }
 
 #[test]
+fn only_burst_pads_full_packets_and_they_keep_their_messages() {
+    let sweep = |transport: &str| {
+        let venue = Setup::on(MIO).set("feed.transport", transport).start();
+        let line = MulticastReceiver::join(venue.group(0), Ipv4Addr::LOCALHOST).unwrap();
+        line.set_read_timeout(Duration::from_millis(50)).unwrap();
+        let (mut maker, mut taker) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
+        let mut last = 0;
+        for n in 0..80 {
+            maker.order(&format!("m{n}"), "1", "1", "10");
+            last = maker.expect("35=8 150=0").number("37");
+        }
+        packets_until(last, |buffer| line.receive(buffer).unwrap());
+        taker.order("sweep", "2", "81", "10");
+        let rest = taker.expect("35=8 150=0").number("37");
+        packets_until(rest, |buffer| line.receive(buffer).unwrap())
+    };
+    let padded = |packets: &BTreeSet<Vec<u8>>| {
+        let is_padded = |it: &&Vec<u8>| Packet::parse(it).unwrap().header.header_length.get() > 32;
+        Vec::from_iter(packets.iter().filter(is_padded).map(Vec::len))
+    };
+    let (plain, burst) = (sweep("socket"), sweep("burst"));
+    assert_eq!(padded(&plain), [0; 0]);
+    assert_eq!(BTreeSet::from_iter(padded(&burst)), BTreeSet::from([1472]));
+    assert_eq!(messages_in(&burst).len(), messages_in(&plain).len());
+}
+
+#[test]
 fn a_listener_by_unicast_has_every_book() {
     std::fs::remove_file(record_by_unicast().0).unwrap();
 }

@@ -441,6 +441,11 @@ impl Gateway {
         self.blocked
     }
 
+    /// Whether requests have been received, and wait for a later turn.
+    pub fn has_requests(&self) -> bool {
+        !self.read_queue.is_empty()
+    }
+
     /// Whether events wait to be written.
     pub fn has_events(&mut self) -> bool {
         self.events.peek().is_some()
