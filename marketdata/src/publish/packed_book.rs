@@ -5,6 +5,7 @@ use engine::Engine;
 use engine::collections::hash::order_sum;
 use engine::rules::description::{description, tick_bands};
 use engine::state::book::public_levels::{PublicLevel, public_levels, visit_orders};
+use prefetch_index::prefetch_index;
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::Decimal8;
@@ -119,7 +120,8 @@ impl PackedBook {
 
     fn update_levels(&mut self, engine: &Engine, at: usize, pause: &mut impl FnMut()) -> usize {
         // 1. Keep the levels that are unchanged, and the memory of the others.
-        let mut earlier = std::mem::take(&mut self.levels).into_iter().peekable();
+        let room = Vec::with_capacity(self.levels.len());
+        let mut earlier = std::mem::replace(&mut self.levels, room).into_iter().peekable();
         let mut changed = Vec::new();
         let mut positions = Vec::new();
         for level in public_levels(engine, at) {
@@ -130,6 +132,7 @@ impl PackedBook {
                     let mut messages = old.map_or_else(Vec::new, |old| old.messages);
                     messages.shrink_to(2 * messages.len());
                     messages.clear();
+                    prefetch_index(&messages, 0);
                     changed.push(level);
                     positions.push(self.levels.len());
                     PackedLevel { level, messages, checksum: 0 }

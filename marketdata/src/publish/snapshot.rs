@@ -8,7 +8,11 @@ use super::packed_book::{PackedBook, PlaceInCycle};
 use crate::packet::PacketBuffer;
 use engine::Engine;
 use engine::state::partitions::foreign_home;
+use prefetch_index::prefetch_index;
 use sbe_schemas::types::PacketFlags;
+
+/// Each price level has its own memory, which is prefetched so many levels before its turn.
+const PARTS_AHEAD: usize = 4;
 
 /// Sends snapshot cycles.
 pub struct SnapshotCycle {
@@ -83,6 +87,9 @@ impl SnapshotCycle {
                 self.next = Cursor { book: self.next.book + 1, part: 0, offset: 0 };
                 continue;
             };
+            if let Some(later) = book.part(self.next.part + PARTS_AHEAD) {
+                prefetch_index(later, 0);
+            }
             while let Some((length, rest)) = part[self.next.offset..].split_first() {
                 let message = &rest[..usize::from(*length)];
                 if !self.packet.fits(message.len()) {

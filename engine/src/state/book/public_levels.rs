@@ -9,6 +9,8 @@ use std::cmp::Reverse;
 
 /// Queues that are walked side by side, so that their cache misses overlap.
 const QUEUES_AT_ONCE: usize = 16;
+/// Levels that are read together, for the same reason.
+const LEVELS_AT_ONCE: usize = 32;
 
 /// A price of a book. An order that joins it changes the youngest priority, and one that leaves
 /// or shrinks changes the lots. So two equal values nearly always have the same orders.
@@ -37,19 +39,28 @@ pub fn public_levels(engine: &Engine, at: usize) -> impl Iterator<Item = PublicL
     let is_public = engine.book(at).is_some_and(|book| book.orders != 0);
     let sides: &[Side] = if is_public { &[Side::Buy, Side::Sell] } else { &[] };
     let books = &engine.books;
-    sides.iter().flat_map(move |&side| {
+    let mut unread = sides.iter().flat_map(move |&side| {
         let best = books.books[at].best[ladder_index(Kind::Shown, side)];
-        books.levels_down(at as u32, Kind::Shown, side, best).map(move |index| {
-            let level = books.pages.level(index);
-            let youngest = engine.orders.get(level.youngest);
-            PublicLevel {
-                side,
-                ticks: youngest.ticks,
-                lots: level.lots,
-                oldest: level.oldest,
-                youngest_priority: youngest.priority,
-            }
-        })
+        books.levels_down(at as u32, Kind::Shown, side, best).map(move |index| (side, index))
+    });
+    let next_group = move || {
+        let mut group = Vec::with_capacity(LEVELS_AT_ONCE);
+        group.extend(unread.by_ref().take(LEVELS_AT_ONCE).inspect(|it| books.prefetch_level(it.1)));
+        for (_, index) in &group {
+            engine.orders.prefetch(books.pages.level(*index).youngest);
+        }
+        (!group.is_empty()).then_some(group)
+    };
+    std::iter::from_fn(next_group).flatten().map(move |(side, index)| {
+        let level = books.pages.level(index);
+        let youngest = engine.orders.get(level.youngest);
+        PublicLevel {
+            side,
+            ticks: youngest.ticks,
+            lots: level.lots,
+            oldest: level.oldest,
+            youngest_priority: youngest.priority,
+        }
     })
 }
 
@@ -63,6 +74,10 @@ pub fn visit_orders(
     let mut unvisited = levels.iter().map(|level| level.oldest).enumerate();
     // Each place has the next order of one queue. It is prefetched a whole round before its turn.
     let mut places: Vec<(usize, Slot)> = unvisited.by_ref().take(QUEUES_AT_ONCE).collect();
+    for (_, slot) in &places {
+        engine.books.prefetch(*slot);
+        engine.orders.prefetch(*slot);
+    }
     while !places.is_empty() {
         places.retain_mut(|place| {
             let (position, slot) = *place;

@@ -10,6 +10,7 @@
 //! | [`local`] | Unix sockets |
 //! | [`huge`] | an allocator that uses huge pages |
 //! | [`memory`] | how much more this process can allocate |
+//! | [`prefetch`] | loads memory into the cache before it is needed |
 //! | [`preload`] | detection of Onload, XLIO and VMA |
 //! | [`host`] | limits, memory and restart of this process |
 //! | [`teardown`] | closes the sockets of a killed process before its memory is freed |
@@ -25,6 +26,7 @@ pub mod interrupts;
 pub mod local;
 pub mod memory;
 pub mod populate;
+pub mod prefetch;
 pub mod preload;
 pub mod split_mix;
 #[cfg(feature = "tcp")]

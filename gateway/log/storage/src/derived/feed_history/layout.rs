@@ -98,6 +98,7 @@ fn record_crc(seq: u64, record: &[u8]) -> u32 {
 }
 
 /// Appends the record of a message.
+#[inline(always)]
 pub(super) fn push_record(published: Published<'_>, into: &mut Vec<u8>) {
     let message = published.message;
     let at = into.len();

@@ -176,6 +176,7 @@ impl<D: Disk> History<D> {
     ///
     /// # Panics
     /// If it is not message [`Self::next_seq`], or is empty.
+    #[inline(always)]
     pub fn put(&mut self, published: Published<'_>) {
         assert_eq!(published.sequence, self.next, "the history has no gaps");
         assert!(!published.message.is_empty(), "a message has bytes");

@@ -25,16 +25,21 @@ use engine::Event;
 use engine::log::event::UNSTORED;
 use messages::Place;
 use packed::{BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
+use sbe_schemas::types::EventKind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use sys::prefetch;
 use sys::threads::background::pause_point;
 use sys::{Access, Disk, DiskFile, RealDisk};
 use zerocopy::{FromZeros, IntoBytes};
 
 /// Generations of a session's sequence numbers that are kept: the current one and the one before.
 pub const GENERATIONS_KEPT: u32 = 2;
+
+/// Few stored reports are longer.
+const USUAL_BYTES: usize = 128;
 
 /// Identifies a message store: a session and a generation of its sequence numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -142,6 +147,17 @@ impl<D: Disk> MessageStores<D> {
             has_unwritten: false,
             error: None,
         }
+    }
+
+    /// Prefetches what [`Self::put`] will use for the reports among these events. With many sessions,
+    /// the end of each store has left the cache since its last report.
+    pub(super) fn look_ahead(&self, events: &[Event]) {
+        let runs = || {
+            let reports = events.iter().filter(|event| event.kind() == Some(EventKind::Report));
+            reports.filter_map(|it| self.runs.get(2 * it.head.session.get() as usize)?.as_deref())
+        };
+        runs().for_each(prefetch::object);
+        runs().for_each(|run| prefetch::bytes_from(&run.bytes[run.bytes.len()..], USUAL_BYTES));
     }
 
     /// Adds a report, or the details of the next one. The next [`Self::flush`] writes it at the latest,
