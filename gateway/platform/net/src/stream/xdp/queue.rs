@@ -7,6 +7,7 @@ use std::io;
 use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd, RawFd};
 use std::time::{Duration, Instant};
 
+use sys::prefetch;
 use xdp::nic::NicIndex;
 use xdp::slab::{Slab, StackSlab};
 use xdp::socket::{SocketError, XdpSocket, XdpSocketBuilder};
@@ -19,6 +20,8 @@ use crate::stream::busy_poll;
 
 const RECEIVE_FRAMES: u32 = 2048;
 const SEND_FRAMES: u32 = 1024;
+/// Frames that are taken together, so that their cache misses overlap.
+const BATCH_FRAMES: usize = 16;
 /// Larger than the number of frames, so that no ring is ever full.
 const RING_ENTRIES: u32 = 4096;
 const _: () = assert!(RING_ENTRIES > RECEIVE_FRAMES + SEND_FRAMES);
@@ -136,31 +139,38 @@ impl Queue {
     /// Calls `on_frame` for each received frame, with this queue for replies. A flood delays the
     /// rest of a turn by at most one ring of frames.
     pub(super) fn receive(&mut self, mut on_frame: impl FnMut(&[u8], &mut Self)) {
-        let mut received = StackSlab::<1>::new();
-        for _ in 0..RECEIVE_FRAMES {
+        let mut received = StackSlab::<BATCH_FRAMES>::new();
+        for _ in 0..RECEIVE_FRAMES as usize / BATCH_FRAMES {
             // WHY: frames live in shared memory, which the crate cannot tie to a lifetime.
-            // SAFETY: the frame is returned to `memory` below.
-            unsafe { self.rx.recv(&self.memory, &mut received) };
-            let Some(frame) = received.pop_back() else { return };
+            // SAFETY: the frames are returned to `memory` below.
+            let count = unsafe { self.rx.recv(&self.memory, &mut received) };
+            if count == 0 {
+                return;
+            }
             if self.polling == Polling::Requested {
                 busy_poll::check_queue(self.fd());
                 self.polling = Polling::Checked;
             }
-            on_frame(&frame, self);
-            self.memory.free_packet(frame);
-            // WHY: the kernel needs a frame in exchange.
+            let frames: [_; BATCH_FRAMES] = std::array::from_fn(|_| received.pop_back());
+            frames.iter().flatten().for_each(|frame| prefetch::bytes_from(frame, frame.len()));
+            frames.iter().flatten().for_each(|frame| on_frame(frame, self));
+            frames.into_iter().flatten().for_each(|frame| self.memory.free_packet(frame));
+            // WHY: the kernel needs frames in exchange.
             // SAFETY: `memory` is that of the socket, and is dropped after it.
-            unsafe { self.fill.enqueue(&mut self.memory, 1) };
+            unsafe { self.fill.enqueue(&mut self.memory, count) };
         }
     }
 
     /// Whether a frame is free for [`Self::send`].
     pub(super) fn can_send(&mut self) -> bool {
-        self.reclaim_sent_frames();
+        if self.memory.allocatable() == 0 {
+            self.reclaim_sent_frames();
+        }
         self.memory.allocatable() > 0
     }
 
-    fn reclaim_sent_frames(&mut self) {
+    /// The frames that were sent last are used again first, while they are in the cache.
+    pub(super) fn reclaim_sent_frames(&mut self) {
         let frames = self.completed.dequeue(&mut self.memory, SEND_FRAMES as usize);
         self.completions.on_completed(frames);
     }

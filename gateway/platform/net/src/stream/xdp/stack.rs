@@ -168,6 +168,9 @@ impl Stack {
                 break;
             }
         }
+        if calls > 0 {
+            sender.reclaim_sent_frames();
+        }
         calls
     }
 
