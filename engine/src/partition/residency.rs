@@ -57,6 +57,11 @@ impl Residency {
         });
     }
 
+    /// Requests the whole of each table, for an engine whose limits fit its load.
+    pub fn request_all(engine: &Engine, mut request: impl FnMut(Range<usize>)) {
+        engine.visit_tables(&mut |it| request(it.address..it.address + it.capacity_bytes));
+    }
+
     /// Calls `request` with each new range of addresses. One that it declines is offered again.
     #[inline]
     pub(super) fn turn(

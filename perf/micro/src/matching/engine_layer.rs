@@ -2,14 +2,16 @@
 //!
 //! Sessions, 64 by default, each with its own account and firm, send commands as a gateway writes
 //! them, in batches of 64. An order belongs to the session `account % sessions`. That session also
-//! cancels or replaces it, by OrigClOrdID (41). Reports and feed messages go to a ring of slots that
-//! is reused. Trades are read from the reports between batches. ClOrdIDs contain the flow's ids, so no
-//! lookup is needed.
+//! cancels or replaces it, by OrigClOrdID (41). Reports and feed messages go to a ring of slots.
+//! Trades are read from the reports between batches. ClOrdIDs contain the flow's ids, so no lookup is
+//! needed. As in a fused venue, the ring is rewound after each batch, and the tables are resident
+//! before the engine uses them.
 
 use super::watch::Watch;
 use super::{CHUNK_OPS, Layer, Plan, Replaced, SPARE};
 use crate::flow::{Flow, Header, Kind, Op, SYMBOLS_MAX, Tape, Trade};
 use anyhow::{bail, ensure};
+use engine::partition::residency::Residency;
 use engine::{
     CommandBuffer, Commands, Conn, Engine, Event, GRANULE_BYTES, LOOK_AHEAD, Limits, SINK_FREE_MIN,
     Sink, Step,
@@ -22,6 +24,7 @@ use sbe_schemas::types::{
     SelfTrade, TimeInForce,
 };
 use std::ops::Range;
+use sys::populate;
 
 const BATCH_COMMANDS: u32 = 64;
 /// A replace can need two commands.
@@ -135,8 +138,9 @@ impl Layer for EngineLayer {
             let batches = self.write(script, chunk)?;
             for at in 0..batches {
                 self.apply(at, watch, tape)?;
+                self.ring.read(tape)?;
+                self.ring.rewind();
             }
-            self.ring.read(tape)?;
         }
         Ok(())
     }
@@ -179,6 +183,8 @@ impl EngineLayer {
             log,
         };
         layer.open(script)?;
+        Residency::request_all(&layer.engine, |range| assert!(populate::request(range)));
+        populate::await_requests();
         Ok(layer)
     }
 
@@ -583,6 +589,12 @@ impl Ring {
         let empty = Event::of(&j::BatchEnd { commands: 0.into() });
         let slots = vec![empty; RING_SLOTS];
         Self { slots, written: 0, read: 0, logons: 0, maker: None, feed_events: None }
+    }
+
+    /// Begins again at the first slot, which is still in the cache. All events must have been read.
+    fn rewind(&mut self) {
+        self.written = 0;
+        self.read = 0;
     }
 
     /// Reads the new events and records their trades.

@@ -205,6 +205,7 @@ fn measure<L: Layer>(args: &MatchArgs, flow: &Flow) -> anyhow::Result<MatchRepor
     progress.show("script");
     let script = L::script(flow, plan)?;
 
+    sys::populate::start(|| eprintln!("this kernel cannot populate memory: page faults are timed"));
     let before = memory::start();
     let mut peak = None;
     let mut run_ns = Vec::new();
