@@ -24,6 +24,7 @@ rate_search/      the saturation rate: the highest with a p99 of at most 10 ms; 
 sustained.py      latency of long open-loop runs at a fixed rate, beside their floor
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py
+bypass.py         the realistic flow over AF_XDP and io_uring
 throughput.py     closed-loop throughput
 threads.py        CPU time of the busiest threads
 builds.py         latency and CPU times of two builds on the realistic flow

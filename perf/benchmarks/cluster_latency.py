@@ -1,74 +1,68 @@
-"""Open-loop latency of three hosts at ordinary rates, beside Aeron Cluster and a floor that only forwards."""
+"""Open-loop latency of three hosts at ordinary rates, beside Aeron Cluster and a floor that only forwards.
 
-import json
+The turns are those of `cluster.py`.
+"""
+
 from collections.abc import Sequence
-from contextlib import ExitStack
+from functools import partial
 
-from . import cluster, rivals, tables, waiting
-from .bench import WARM_UP_S, Bench, Result
+from scripts.rig.programs import Command
+
+from . import cluster, rivals, rounds, tables, waiting
+from .bench import Bench, Result
 from .open_loop import Point
 
 RATES = (1000, 10_000)
-SECONDS = 10
+OWN = "portcullis, SBE"
+WITH_FIX = "portcullis, FIX"
+OLD = "portcullis, old build, SBE"
 FLOOR = "floor, FIX"
-FLOOR_OPTION = "--floor-replicated"
 PERCENTILES = ("p50", "p99")
 
-# The result of each cluster at one rate.
-Round = dict[str, Result]
+
+def generate_block(bench: Bench, rates: Sequence[int]) -> str:
+    return generate(rounds.shortened(bench, per_round=5, seconds=cluster.ROUND_S), rates)
 
 
-def generate(bench: Bench, rates: Sequence[int], seconds: float) -> str:
-    rounds: dict[int, list[Round]] = {rate: [] for rate in rates}
-    for _ in bench.each_round("cluster latency"):
-        aeron = measure_aeron(bench, rates, seconds) if rivals.has_java() else {}
-        for rate in rates:
-            rounds[rate].append(measure_own(bench, rate, seconds) | aeron.get(rate, {}))
-    rows = [row(name, rate, rounds[rate]) for rate in rates for name in rounds[rate][0]]
-    table = tables.table(["requests/s", "cluster", "p50 µs", "p99 µs", "p50 / floor", "p99 / floor"], rows)
-    banner = rounds[rates[0]][0]["portcullis, SBE"]["venue"]
+def generate(bench: Bench, rates: Sequence[int], old: Bench | None = None) -> str:
+    """`old` adds a row for its venue."""
+    with cluster.suspended_aeron(bench, f"{max(rates)}/s") as aeron:
+        results = {rate: measure(bench, rate, aeron, old) for rate in rates}
+    rows = [row(name, rate, results[rate]) for rate in rates for name in results[rate]]
+    header = ["requests/s", "cluster", "p50 µs", "p99 µs", *(f"{at} / {OWN}" for at in PERCENTILES)]
+    banner = results[rates[0]][OWN][0]["venue"]
     notes = tables.paragraph(
-        f"{bench.method()} of {seconds:g} s. All hosts and the client share {bench.cores} cores.",
+        rounds.method(bench),
+        f"All hosts and the client share {bench.cores} cores.",
         f"The idle strategy of portcullis's leader is `{waiting.of_venue(banner)}`.",
-        f"Aeron {rivals.version('aeron')} and its client poll, and cannot block." if rivals.has_java() else "",
+        f"Aeron {rivals.version('aeron')} and its client poll, and cannot block." if aeron else "",
     )
-    return f"{table}\n\n{notes}"
+    return f"{tables.table(header, rows)}\n\n{notes}"
 
 
-def measure_own(bench: Bench, rate: int, seconds: float) -> Round:
-    load = f"--hosts {cluster.MEMBERS} --sessions 1 --mix order-cancel --arrivals poisson --rate {rate}"
-    options = [*bench.new_venue("process"), *load.split()]
-    sbe = bench.load([*options, "--protocol", "sbe"], seconds=seconds)
-    fix = bench.load([*options, "--with-floor", FLOOR_OPTION], seconds=seconds)
-    return {"portcullis, SBE": sbe, "portcullis, FIX": fix, FLOOR: fix["floor"]}
+def measure(bench: Bench, rate: int, aeron: cluster.Aeron | None, old: Bench | None) -> cluster.Results:
+    flow = f"--hosts {cluster.MEMBERS} --sessions 1 --mix order-cancel --arrivals poisson --rate {rate}"
+
+    def load(build: Bench, options: Command, seed: int) -> Result:
+        return build.load([*build.new_venue("process"), *flow.split(), *options, "--seed", str(seed)])
+
+    loads = {
+        OWN: partial(load, bench, ["--protocol", "sbe"]),
+        WITH_FIX: partial(load, bench, ["--with-floor", "--floor-replicated"]),
+    }
+    if old:
+        loads[OLD] = partial(load, old, ["--protocol", "sbe"])
+    turns = {name: rounds.Turn([], each) for name, each in loads.items()}
+    turns |= aeron.turns(bench, f"{rate}/s") if aeron else {}
+    results = rounds.play(bench, f"cluster latency at {rate} requests/s", turns)
+    return results | {FLOOR: [result["floor"] for result in results[WITH_FIX]]}
 
 
-def measure_aeron(bench: Bench, rates: Sequence[int], seconds: float) -> dict[int, Round]:
-    """Its members poll, so they must end before anything else is measured."""
-    with ExitStack() as stack:
-        members, client = cluster.start_aeron(bench, stack)
-
-        def load(rate: int, warm_up_s: float, measured_s: float) -> Round:
-            results = {}
-            for idle in cluster.IDLE_STRATEGIES:
-                for member in members:
-                    member.ask(idle)
-                results[f"Aeron Cluster echo, {idle}"] = json.loads(client.ask(f"{rate}/s {warm_up_s} {measured_s}"))
-            return results
-
-        rivals.warm_up("Aeron Cluster", [child.pid for child in [*members, client]], lambda: load(max(RATES), 0, 0.5))
-        return {rate: load(rate, WARM_UP_S, seconds) for rate in rates}
-
-
-def row(name: str, rate: int, rounds: Sequence[Round]) -> list[str]:
-    def times_us(server: str, percentile: str) -> list[float]:
-        return tables.latencies_us([results[server] for results in rounds], percentile)
-
-    saturation = Point(rate, [results[name] for results in rounds]).saturation
-    has_ratio = name != FLOOR
+def row(name: str, rate: int, results: cluster.Results) -> list[str]:
+    point, own = Point(rate, results[name]), Point(rate, results[OWN])
     return [
         tables.whole(rate),
-        f"{name} ({saturation})" if saturation else name,
-        *(tables.with_range(times_us(name, at)) for at in PERCENTILES),
-        *(tables.ratio_range(times_us(name, at), times_us(FLOOR, at)) if has_ratio else "" for at in PERCENTILES),
+        f"{name} ({point.saturation})" if point.saturation else name,
+        *(tables.with_interval(tables.latencies_us(point.rounds, at)) for at in PERCENTILES),
+        *("" if name == OWN else point.ratio_cell(own, at, "latency") for at in PERCENTILES),
     ]

@@ -3,8 +3,10 @@
 import os
 from collections.abc import Iterable
 from contextlib import ExitStack
+from functools import partial
+from pathlib import Path
 
-from . import rivals, tables
+from . import rivals, rounds, tables
 from .bench import Bench
 from .processes import Child, fail, spawn
 
@@ -17,13 +19,22 @@ FLOWS = {
     "1 000 000 orders": "--seed 2 --live 1000000 --depth 200",
     "100 000 orders, 100 symbols": "--seed 3 --live 100000 --depth 20 --symbols 100",
 }
-PAGE_FLOWS = list(FLOWS)
-OPERATIONS = 2_000_000
+OPERATIONS = 1_000_000
 # Keys in the results, and the modes of perf/rival/exchange-core/Rival.java.
 PIPELINES = {"rival pipe": "yielding", "rival pipe, blocking": "blocking"}
 BOOK = {"rival book": "book"}
 # Grouping, risk checks, matching and results. The thread that submits commands is its client.
 PIPELINE_THREADS = 4
+# Like the engine's tables, its heap is in huge pages and resident before the timer starts.
+RESIDENT_HEAP = ["-XX:+AlwaysPreTouch", "-XX:+UseTransparentHugePages"]
+
+# Nanoseconds per operation, and the checksums of the trades and the final books.
+Replay = tuple[float, tuple[str, str]]
+
+
+def generate_block(bench: Bench) -> str:
+    short = rounds.shortened(bench, per_round=5, seconds=bench.seconds)
+    return report(short, measure(short, parts=False))
 
 
 def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool) -> Results:
@@ -33,57 +44,57 @@ def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool) -> Resul
     results: Results = {}
     for name in flows:
         flow = bench.flow(FLOWS[name], bench.scaled(OPERATIONS))
-        times = results[name] = {key: [] for key in [*layers, *modes]}
-        checksums = set()
+        turns = {layer: rounds.Turn([], partial(replay_own, bench, flow, layer)) for layer in layers}
         with ExitStack() as stack:
             if modes:
-                command = [*rivals.java("exchange-core", "6g"), "Rival", str(flow)]
+                command = [*rivals.java("exchange-core", "6g"), *RESIDENT_HEAP, "Rival", str(flow)]
                 rival = stack.enter_context(spawn("exchange-core", command))
-                # The pipelines share their code, so each replays the whole flow once to warm up the JIT.
-                for mode in [*modes.values(), *(BOOK.values() if parts else [])]:
-                    replay(rival, mode)
-            for _ in bench.each_round(f"engines, {name}"):
-                for layer in layers:
-                    funded = ["--funded"] if layer == "engine" else []
-                    ours = bench.measure("match", flow, "--layer", layer, *funded, "--reps", "1")
-                    times[layer].append(ours["ns_per_op_median"])
-                    checksums.add((ours["tape"], ours["book"]))
-                for key, mode in modes.items():
-                    ns, checksum = replay(rival, mode)
-                    times[key].append(ns)
-                    checksums.add(checksum)
-                if len(checksums) > 1:
-                    fail(
-                        f"the engines' trades differ on the flow of {name}: {sorted(checksums)}",
-                        "make perf/rival/exchange-core/Rival.java follow the rules in perf/micro/src/flow",
-                    )
+                # The pipelines share their code, so each replays the whole flow twice to warm up the JIT.
+                for mode in 2 * [*modes.values()]:
+                    replay_rival(rival, mode)
+                rounds.suspend([rival.pid])
+                turns |= {key: rounds.Turn([rival.pid], partial(replay_rival, rival, it)) for key, it in modes.items()}
+            replays = rounds.play(bench, f"engines, {name}", turns)
+        if len(checksums := {checksum for each in replays.values() for _, checksum in each}) > 1:
+            fail(
+                f"the engines' trades differ on the flow of {name}: {sorted(checksums)}",
+                "make perf/rival/exchange-core/Rival.java follow the rules in perf/micro/src/flow",
+            )
+        results[name] = {key: [ns for ns, _ in each] for key, each in replays.items()}
     return results
 
 
-def replay(rival: Child, mode: str) -> tuple[float, tuple[str, str]]:
-    """Nanoseconds per operation, and the checksums of the trades and the final books."""
+def replay_own(bench: Bench, flow: Path, layer: str, _seed: int) -> Replay:
+    funded = ["--funded"] if layer == "engine" else []
+    result = bench.measure("match", flow, "--layer", layer, *funded, "--reps", "1")
+    return result["ns_per_op_median"], (result["tape"], result["book"])
+
+
+def replay_rival(rival: Child, mode: str, _seed: int = 0) -> Replay:
     ns, tape, book = rival.ask(mode).split()
     return float(ns), (tape, book)
 
 
 def report(bench: Bench, results: Results) -> str:
+    method = rounds.method(bench, f"{tables.figure(bench.scaled(OPERATIONS))} operations")
     if not all(PIPELINES.keys() <= times.keys() for times in results.values()):
-        rows = ([name, tables.with_range(times["engine"])] for name, times in results.items())
-        return f"{tables.table(['flow', 'portcullis, ns/op'], rows)}\n\n{bench.method()}, with balances."
+        rows = ([name, tables.with_interval(times["engine"])] for name, times in results.items())
+        return f"{tables.table(['flow', 'portcullis, ns/op'], rows)}\n\n{method} The accounts have balances."
     cores = len(os.sched_getaffinity(0))  # --cores does not apply to the engines.
     threads = f"1 / {PIPELINE_THREADS}{tables.oversubscription_mark(PIPELINE_THREADS, cores)}"
 
     def row(name: str) -> list[str]:
         engine, *pipelines = (results[name][key] for key in ["engine", *PIPELINES])
         faster = [min(times) for times in zip(*pipelines, strict=True)]
-        return [name, threads, *map(tables.with_range, [engine, *pipelines]), tables.ratio_range(faster, engine)]
+        times = map(tables.with_interval, [engine, *pipelines])
+        return [name, threads, *times, tables.ratio_interval(faster, engine)]
 
     header = ["flow", "busy threads, portcullis / exchange-core", "portcullis, ns/op"]
     header += [*(f"exchange-core {mode}, ns/op" for mode in PIPELINES.values()), "throughput ratio"]
     table = tables.table(header, map(row, results))
     notes = tables.paragraph(
-        f"{bench.method()} of {tables.figure(bench.scaled(OPERATIONS))} operations, with balances on both sides.",
-        "In each round, the ratio compares portcullis with the faster wait strategy of",
+        method,
+        "The ratio compares portcullis with the faster wait strategy of",
         f"exchange-core {rivals.version('exchange-core')}.",
         tables.oversubscription_note(table, cores),
     )
@@ -94,7 +105,7 @@ def report_parts(results: Results) -> str:
     # Our layer `book` is left out: it resolves order IDs outside the timer, exchange-core's book inside it.
     keys = list(BOOK)
     rows = (
-        [name, *(tables.with_range(times[key]) if key in times else "" for key in keys)]
+        [name, *(tables.with_interval(times[key]) if key in times else "" for key in keys)]
         for name, times in results.items()
     )
     table = tables.table(["flow", "exchange-core's book"], rows)

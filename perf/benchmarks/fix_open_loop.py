@@ -5,16 +5,15 @@ others have no order book, so the requests are orders and their cancels. Each ha
 of its own. AF_XDP does not work on loopback, so that venue and its reference are each behind a veth pair.
 """
 
-import statistics
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
 from scripts.rig.programs import Command
 
-from . import curves, estimate, fix_servers, floor, open_loop, rounds, running_venue, tables, waiting, xdp
+from . import curves, fix_servers, floor, open_loop, rounds, running_venue, tables, waiting, xdp
 from .bench import Bench, Result
 from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
@@ -23,8 +22,6 @@ from .processes import progress, warn
 RATES = [10_000, 25_000]
 ROUNDS = 60
 ROUND_S = 0.2
-# Precedes each turn. It covers the timers that a server finds expired when it resumes.
-RESUME_S = 0.05
 WARM_UP_STEP_S = 0.3
 IMAGE = "images/fix-latency.svg"
 FLOW = ["--mix", "order-cancel"]
@@ -77,8 +74,7 @@ class Started:
 
 
 def generate_block(bench: Bench, loop: OpenLoop, page: Path) -> str:
-    """Each long round of the other blocks is 20 short ones here."""
-    short = replace(bench, rounds=bench.scaled(20 * bench.rounds), seconds=ROUND_S)
+    short = rounds.shortened(bench, per_round=20, seconds=ROUND_S)
     return generate(short, loop, select(list(ENTRANTS)), page=page)
 
 
@@ -139,7 +135,7 @@ def running(bench: Bench, loop: OpenLoop, entrant: Entrant, warm_up_rate: int) -
 
         def load(target: Command, rate: int, seed: int) -> Result:
             options = [*target, *loop.options(rate), *FLOW, "--seed", str(seed)]
-            return checked(bench.load(options, warm_up_s=RESUME_S, prefix=network.prefix))
+            return checked(bench.load(options, warm_up_s=rounds.RESUME_S, prefix=network.prefix))
 
         def warm_up(target: Command) -> None:
             bench.load([*target, *loop.options(warm_up_rate), *FLOW], seconds=WARM_UP_STEP_S, prefix=network.prefix)
@@ -182,25 +178,18 @@ def measure(bench: Bench, started: dict[Entrant, Started], rates: Sequence[int])
 def omit_disturbed_floors(bench: Bench, points: Points) -> None:
     """Judges the floor by its medians. A round cannot be repeated for one server, and a few bad ones move no median."""
     for rate in [rate for rate, each in points if each == FLOOR]:
-        typical = typical_round(points[rate, FLOOR].rounds)
-        venues = [typical_round(points[rate, VENUE].rounds)] if (rate, VENUE) in points else []
+        typical = floor.typical_round(points[rate, FLOOR].rounds)
+        venues = [floor.typical_round(points[rate, VENUE].rounds)] if (rate, VENUE) in points else []
         if evidence := floor.evidence(typical, floor.latency_flaws(typical, venues, [], "wire")):
             floor.omit(f"FIX servers at {rate} requests/s", bench, f"because the floor is disturbed: {evidence}")
             del points[rate, FLOOR]
-
-
-def typical_round(results: Sequence[Result]) -> Result:
-    """The median of each figure by which a floor is judged."""
-    wire = {key: statistics.median(result["wire"][key] for result in results) for key in ("p50_ns", "p99_ns")}
-    keys = ("venue_cpu_ns_per_request", "answered_per_s", "steal_ms")
-    return {"wire": wire} | {key: statistics.median(result[key] for result in results) for key in keys}
 
 
 def latency_table(points: Points) -> str:
     rows = []
     for (rate, each), point in points.items():
         times = [tables.latencies_us(point.rounds, at, measure) for measure, at in open_loop.LATENCIES.values()]
-        cells = [estimate.of_median(values).cell(tables.figure) for values in times]
+        cells = [tables.with_interval(values) for values in times]
         reference = points.get((rate, PHILADELPHIA_ON_VETH if each.is_behind_veth else PHILADELPHIA))
         ratios = ["", ""]
         if reference and reference is not point:

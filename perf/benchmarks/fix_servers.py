@@ -1,8 +1,11 @@
-"""portcullis beside other FIX servers, with the same client and the same orders and cancels."""
+"""portcullis beside other FIX servers, with the same client and the same orders and cancels, in a closed loop.
+
+The servers take turns in the shuffled rounds of `rounds.py`.
+"""
 
 import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import partial
 from tempfile import TemporaryDirectory
@@ -10,7 +13,7 @@ from tempfile import TemporaryDirectory
 from scripts.rig.ports import free_port
 from scripts.rig.programs import Command
 
-from . import floor, rivals, shadow, tables, waiting, xdp
+from . import floor, rivals, rounds, running_venue, tables, waiting, xdp
 from .bench import Bench, Cores, Result
 from .processes import fail, progress, run, spawn, warn
 
@@ -20,15 +23,9 @@ Round = dict[int, Result]
 Results = dict[str, list[Round]]
 
 DEPTH = 256
+ROUND_S = 0.3
+FLOW = ["--sessions", "1", "--mix", "order-cancel"]
 QUICKFIX_PACKAGES = "g++ libquickfix-dev"
-# Artio must survive being suspended between its turns. Aeron requires the last timeout to exceed the first.
-AERON_TIMEOUTS = [
-    "-Daeron.client.liveness.timeout=3600s",
-    "-Daeron.image.liveness.timeout=3600s",
-    "-Daeron.driver.timeout=3600000",
-    "-Daeron.archive.connect.timeout=3600s",
-    "-Daeron.publication.unblock.timeout=7200s",
-]
 BLOCKING_NOTE = (
     "A server that can only block is not pinned. Its latency with 1 in flight is left out, because it includes waking "
     "a CPU, which the others avoid."
@@ -60,7 +57,7 @@ class Rival:
 class Server:
     name: str
     survives: str
-    # portcullis has a durability level, and the load generator starts it. The others have a command.
+    # portcullis has a durability level. The others have a command.
     durability: str = ""
     command: Callable[[Launch], Command] | None = None
     # Its directory in perf/rival, if it runs in a JVM.
@@ -76,7 +73,7 @@ def philadelphia(launch: Launch) -> Command:
 def artio(launch: Launch, *options: str) -> Command:
     arguments = [launch.port, launch.data, f"{launch.shared_memory}/aeron", *options]
     # Like the other rivals, it does not validate messages against a dictionary.
-    properties = ["-Dfix.codecs.no_validation=true", *AERON_TIMEOUTS]
+    properties = ["-Dfix.codecs.no_validation=true", *rivals.AERON_TIMEOUTS]
     return [*rivals.java("artio", "512m"), *properties, "Acceptor", *arguments]
 
 
@@ -105,6 +102,7 @@ SERVERS = {
     "floor": Server("floor", "nothing", command=lambda at: [at.bench.perf, "answers", at.port, "--spin"]),
 }
 FLOOR = SERVERS["floor"]
+REFERENCE = SERVERS["philadelphia"]
 # For the page: each rival once, with the durability that is closest to `process`.
 PAGE_SERVERS = "portcullis portcullis-disk philadelphia artio-log quickfixj-files quickfix-files floor".split()
 
@@ -136,71 +134,87 @@ def select(keys: Sequence[str] | None) -> list[Server]:
 
 def generate(bench: Bench, cores: Cores) -> str:
     """Throughput only: the page has latency in fix_open_loop.py and latency.py."""
+    short = rounds.shortened(bench, per_round=10, seconds=ROUND_S)
     servers = installed(SERVERS[key] for key in PAGE_SERVERS)
-    results = measure(bench, cores, servers, with_latency=False)
-    measured = [server for server in servers if server.name in results]
-    return report(bench, measured, results)
+    return report(short, servers, measure(short, cores, servers, with_latency=False))
 
 
 def measure(
     bench: Bench, cores: Cores, servers: Sequence[Server], depth: int = DEPTH, *, with_latency: bool = True
 ) -> Results:
+    """Runs each server with `depth` requests in flight; for latency, also with 1 and 64."""
     waiting.require_separate(cores)
-    results: Results = {server.name: [] for server in servers}
-    for number in bench.each_round("FIX servers"):
+    seconds = dict.fromkeys((1, 64) if with_latency else (), bench.seconds / 2) | {depth: bench.seconds}
+    turns = {}
+    with ExitStack() as stack:
         for server in servers:
-            progress(f"FIX servers: round {number + 1} of {bench.rounds}, {server.name}")
-            results[server.name].append(measure_round(bench, cores, server, depth, with_latency))
+            progress(f"FIX servers: starting {server.name}")
+            turns[server.name] = stack.enter_context(prepared_turn(bench, cores, server, seconds))
+            rounds.suspend(turns[server.name].pids)
+        results = rounds.play(bench, "FIX servers", turns)
     if FLOOR in servers:
         venues = [results[server.name] for server in servers if server.durability]
-
-        def judge(index: int, runs: Round, seen: Sequence[Round]) -> str:
-            return disturbance(runs, [rounds[index] for rounds in venues], seen, depth)
-
-        # Repeats only the floor, which cannot favour the venue.
-        repeat = partial(measure_round, bench, cores, FLOOR, depth, with_latency)
-        if not floor.settle("FIX servers", results[FLOOR.name], bench, judge, repeat):
+        if evidence := disturbance(results[FLOOR.name], venues, depth):
+            floor.omit("FIX servers", bench, f"because the floor is disturbed: {evidence}")
             del results[FLOOR.name]
     return results
 
 
-def disturbance(runs: Round, venues: Sequence[Round], seen: Sequence[Round], depth: int) -> str:
-    """Judges the two runs of the floor that are divided by: latency with 1 in flight, and throughput."""
+def disturbance(its_rounds: Sequence[Round], venues: Sequence[Sequence[Round]], depth: int) -> str:
+    """Judges the floor by its medians: its latency with 1 in flight, and its throughput."""
 
-    def at(in_flight: int) -> tuple[Result, list[Result], list[Result]]:
-        return runs[in_flight], [each[in_flight] for each in venues], [each[in_flight] for each in seen]
+    def typical(played: Sequence[Round], in_flight: int) -> Result:
+        return floor.typical_round([each[in_flight] for each in played], "latency")
 
-    found = [(1, floor.latency_flaws(*at(1), "latency"))] if 1 in runs else []
-    found.append((depth, floor.throughput_flaws(*at(depth))))
-    texts = [(in_flight, floor.evidence(runs[in_flight], flaws)) for in_flight, flaws in found]
-    return "; ".join(f"with {in_flight} in flight, {text}" for in_flight, text in texts if text)
+    def judge(in_flight: int, find_flaws: Callable[[Result, list[Result], list[Result]], Iterator[str]]) -> str:
+        own = typical(its_rounds, in_flight)
+        text = floor.evidence(own, find_flaws(own, [typical(venue, in_flight) for venue in venues], []))
+        return text and f"with {in_flight} in flight, {text}"
+
+    latency = judge(1, partial(floor.latency_flaws, measure="latency")) if 1 in its_rounds[0] else ""
+    return "; ".join(filter(None, [latency, judge(depth, floor.throughput_flaws)]))
 
 
-def measure_round(bench: Bench, cores: Cores, server: Server, depth: int, with_latency: bool) -> Round:
-    """Starts a server anew, and runs it with `depth` requests in flight; for latency, also with 1 and 64."""
-    seconds = dict.fromkeys((1, 64) if with_latency else (), bench.seconds / 2) | {depth: bench.seconds}
+@contextmanager
+def prepared_turn(
+    bench: Bench, cores: Cores, server: Server, seconds: dict[int, float]
+) -> Iterator[rounds.Turn[Round]]:
+    """Starts a server and warms it up. `seconds`: the duration of each depth."""
     pinning = cores.options if server.polls else []
 
-    def load(target: Command, in_flight: int, duration_s: float) -> Result:
-        return bench.load([*target, *pinning, "--depth", str(in_flight)], seconds=duration_s)
+    def load(target: Command, in_flight: int) -> Result:
+        options = [*target, *FLOW, *pinning, "--depth", str(in_flight)]
+        return bench.load(options, seconds=seconds[in_flight], warm_up_s=rounds.RESUME_S)
 
-    def warm_up(target: Command) -> None:
-        load(target, depth, 0.3)
-        if with_latency:
-            load(target, 1, 0.05)
+    def play(target: Command) -> Round:
+        return {in_flight: load(target, in_flight) for in_flight in seconds}
 
-    if server.command is None:
-        venue = [*bench.new_venue(server.durability), "--set", waiting.POLL_SETTING, "--watch"]
-        runs = {each: load(venue, each, s) for each, s in seconds.items()}
-        waiting.require_polling(runs[depth]["venue"])
-        return runs
-    with running(bench, cores, server, warm_up) as rival:
-        return {each: load(rival.target, each, s) for each, s in seconds.items()}
+    if server.command:
+        with running(bench, cores, server, play) as rival:
+            yield rounds.Turn([rival.pid], lambda _: play(rival.target))
+        return
+
+    setup = running_venue.Setup(FLOW, [waiting.POLL_SETTING], cores, server.durability)
+    with running_venue.running(bench, setup) as venue:
+
+        def load_venue(in_flight: int) -> Result:
+            """Orders do not wait for the shadow engine, so the time that it needs afterwards lowers the rate."""
+            result = load(venue.target, in_flight)
+            load_s = rounds.RESUME_S + seconds[in_flight]
+            return result | {"answered_per_s": result["answered_per_s"] * load_s / (load_s + venue.catch_up_s())}
+
+        waiting.require_polling(venue.banner)
+        load_venue(max(seconds))
+        yield rounds.Turn(venue.pids, lambda _: {in_flight: load_venue(in_flight) for in_flight in seconds})
 
 
 @contextmanager
 def running(
-    bench: Bench, cores: Cores, server: Server, warm_up: Callable[[Command], None], network: xdp.Network = xdp.LOOPBACK
+    bench: Bench,
+    cores: Cores,
+    server: Server,
+    warm_up: Callable[[Command], object],
+    network: xdp.Network = xdp.LOOPBACK,
 ) -> Iterator[Rival]:
     """Starts, warms up and pins a server that has a command."""
     assert server.command
@@ -218,15 +232,19 @@ def running(
 
 
 def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int = DEPTH) -> str:
-    has_latency = all(1 in runs for rounds in results.values() for runs in rounds)
+    servers = [server for server in servers if server.name in results]
+    has_latency = all(1 in runs for played in results.values() for runs in played)
 
     def at(server: Server, in_flight: int) -> list[Result]:
         return [runs[in_flight] for runs in results[server.name]]
 
     def latencies(server: Server) -> list[str]:
-        single = (tables.with_range(tables.latencies_us(at(server, 1), each)) for each in ("p50", "p99"))
-        pipelined = tables.with_range(tables.latencies_us(at(server, 64), "p99"))
+        single = (tables.with_interval(tables.latencies_us(at(server, 1), each)) for each in ("p50", "p99"))
+        pipelined = tables.with_interval(tables.latencies_us(at(server, 64), "p99"))
         return [*(single if server.polls else ("", "")), pipelined]
+
+    def rate_ratio(server: Server, reference: Server) -> str:
+        return tables.ratio_interval(*(tables.rates(at(side, depth)) for side in (server, reference)))
 
     def row(server: Server) -> list[str]:
         full = at(server, depth)
@@ -237,27 +255,28 @@ def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int
             waiting.POLLING if server.polls else waiting.BLOCKING,
             f"{threads}{tables.oversubscription_mark(threads, bench.cores)}",
             *(latencies(server) if has_latency else ()),
-            tables.with_range(tables.rates(full)) + (shadow.mark(full) if server.command is None else ""),
-            tables.cpu_us(full),
+            tables.with_interval(tables.rates(full)),
+            rate_ratio(server, REFERENCE) if REFERENCE in servers and server != REFERENCE else "",
+            tables.with_interval((result["venue_cpu_ns_per_request"] / 1000 for result in full), tables.tenths),
         ]
 
     def against_floor(venue: Server) -> str:
-        rate = tables.ratio_range(*(tables.rates(at(side, depth)) for side in (venue, FLOOR)))
-        rate += shadow.mark(at(venue, depth))
-        p50 = tables.ratio_range(*(tables.latencies_us(at(side, 1), "p50") for side in (venue, FLOOR)))
+        rate = rate_ratio(venue, FLOOR)
+        p50 = tables.ratio_interval(*(tables.latencies_us(at(side, 1), "p50") for side in (venue, FLOOR)))
         return f"With `{venue.durability}`, the ratio to the floor is {rate} for throughput and {p50} for p50."
 
     header = ["server", "survives", "idle strategy", "busy threads"]
     header += ["p50 µs, 1 in flight", "p99 µs, 1 in flight", "p99 µs, 64 in flight"] if has_latency else []
-    table = tables.table([*header, f"requests/s, {depth} in flight", "CPU µs per request"], map(row, servers))
+    header += [f"requests/s, {depth} in flight", f"rate / {REFERENCE.name}", "CPU µs per request"]
+    table = tables.table(header, map(row, servers))
     notes = tables.paragraph(
-        f"{bench.method()} of {bench.seconds:g} s{', and half as long for latency' if has_latency else ''}.",
+        rounds.method(bench),
+        "The turns for latency are half as long." if has_latency else "",
         *(against_floor(server) for server in servers if server.durability and FLOOR in servers and has_latency),
         versions(servers),
         "The CPU time of a server that polls includes the polling.",
         BLOCKING_NOTE if has_latency and not all(server.polls for server in servers) else "",
         tables.oversubscription_note(table, bench.cores),
-        shadow.note(table),
     )
     return f"{table}\n\n{notes}"
 
@@ -272,13 +291,14 @@ def versions(servers: Sequence[Server]) -> str:
 def compare_codecs(bench: Bench) -> str:
     """Decoding an order and encoding a report, in portcullis and in QuickFIX C++."""
     codec = rivals.build_quickfix("codec")
-    ours, theirs = [], []
-    for _ in bench.each_round("codecs"):
-        ours.append(bench.measure("codec"))
-        theirs.append(json.loads(run([codec, rivals.DICTIONARY])))
+    turns = {
+        "ours": rounds.Turn([], lambda _: bench.measure("codec")),
+        "theirs": rounds.Turn([], lambda _: json.loads(run([codec, rivals.DICTIONARY]))),
+    }
+    ours, theirs = rounds.play(bench, "codecs", turns).values()
     times = {
         "portcullis": [[result[part]["median_ns"] for result in ours] for part in ("decode", "encode")],
         "QuickFIX C++": [[result[part] for result in theirs] for part in ("read_ns", "write_ns")],
     }
-    rows = ([name, *map(tables.with_range, parts)] for name, parts in times.items())
+    rows = ([name, *map(tables.with_interval, parts)] for name, parts in times.items())
     return tables.table(["codec", "decode and validate an order, ns", "encode a report, ns"], rows)

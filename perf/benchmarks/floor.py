@@ -4,6 +4,7 @@ The floor does no work, so its tail is the machine's. Each rule compares it with
 round or with the elapsed time, and none has a constant of the machine.
 """
 
+import statistics
 import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
@@ -23,6 +24,13 @@ FIX = "stop other work on these cores, use a host without steal time, or raise -
 OMITTED = "The floor is left out, because it was disturbed."
 
 Round = TypeVar("Round")
+
+
+def typical_round(results: Sequence[Result], measure: str = "wire") -> Result:
+    """The median of each figure by which a floor is judged."""
+    times = {key: statistics.median(result[measure][key] for result in results) for key in ("p50_ns", "p99_ns")}
+    keys = ("venue_cpu_ns_per_request", "answered_per_s", "steal_ms")
+    return {measure: times} | {key: statistics.median(result[key] for result in results) for key in keys}
 
 
 def has_long_tail(times: Result) -> bool:

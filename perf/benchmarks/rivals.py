@@ -39,6 +39,19 @@ JVM_OPTIONS = [
     # Compiler threads never exit, so `warm_up` can read their CPU time.
     "-XX:-UseDynamicNumberOfCompilerThreads",
 ]
+# Artio and Aeron Cluster must survive being suspended between their turns. Aeron requires the timeouts for unblocking
+# and for the start to exceed the others.
+AERON_TIMEOUTS = [
+    "-Daeron.client.liveness.timeout=3600s",
+    "-Daeron.image.liveness.timeout=3600s",
+    "-Daeron.driver.timeout=3600000",
+    "-Daeron.archive.connect.timeout=3600s",
+    "-Daeron.publication.connection.timeout=3600s",
+    "-Daeron.publication.unblock.timeout=7200s",
+    "-Daeron.cluster.leader.heartbeat.timeout=3600s",
+    "-Daeron.cluster.session.timeout=3600s",
+    "-Daeron.cluster.startup.canvass.timeout=7200s",
+]
 # A JVM is warm once its compiler threads have stayed below this share of a core for QUIET_S under load.
 COMPILER_SHARE_MAX = 0.1
 QUIET_S = 2.5

@@ -11,7 +11,7 @@ import random
 import signal
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Generic, TypeVar
 
 from .bench import Bench
@@ -20,6 +20,10 @@ Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 
 SHUFFLE_SEED = 1
+# The fewest with a confidence interval.
+ROUNDS_MIN = 6
+# Precedes each turn. It covers the timers that a server finds expired when it resumes.
+RESUME_S = 0.05
 
 
 @dataclass(frozen=True)
@@ -30,6 +34,11 @@ class Turn(Generic[Value]):
     pids: Sequence[int]
     # Gets the seed of the load, which is the same for all turns of a round.
     measure: Callable[[int], Value]
+
+
+def shortened(bench: Bench, *, per_round: int, seconds: float) -> Bench:
+    """For a block of the page: each long round of the other blocks is several short ones."""
+    return replace(bench, rounds=bench.scaled(per_round * bench.rounds, ROUNDS_MIN), seconds=seconds)
 
 
 def shuffled(keys: Sequence[Key]) -> Iterator[list[Key]]:
@@ -62,6 +71,7 @@ def resumed(pids: Sequence[int]) -> Iterator[None]:
     suspend(pids)
 
 
-def method(bench: Bench) -> str:
-    rounds = f"Medians of {bench.rounds} shuffled rounds of {bench.seconds:g} s on running servers"
+def method(bench: Bench, length: str = "") -> str:
+    """`length`: of a turn, unless it is the bench's duration."""
+    rounds = f"Medians of {bench.rounds} shuffled rounds of {length or f'{bench.seconds:g} s'}"
     return f"{rounds}, with their 95 % confidence intervals. Ratios are taken within each round."

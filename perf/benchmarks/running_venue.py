@@ -29,8 +29,9 @@ SUSPENSION_SETTINGS = ["venue.outage_ms=86400000", "host.stall_ms=60000"]
 # The shortest load after which the generator has written its configuration.
 TRIAL_LOAD = "--rate 1000 --warmup 0.05 --seconds 0.05 --json".split()
 POLL_INTERVAL_S = 0.01
+SHADOW_THREAD = "shadow engine"
 # The threads that can lag behind the log. They have caught up once they want less than IDLE_SHARE_MAX of a core.
-BACKGROUND_THREADS = ("shadow engine", "feed", "market-data", "snapshots")
+BACKGROUND_THREADS = (SHADOW_THREAD, "feed", "market-data", "snapshots")
 IDLE_SHARE_MAX = 0.2
 IDLE_INTERVAL_S = 0.02
 IDLE_TIMEOUT_S = 10
@@ -75,6 +76,12 @@ class Venue:
             if self.background_demand_ns() - before_ns < IDLE_SHARE_MAX * IDLE_INTERVAL_S * 1e9:
                 return
         warn(f"a venue is still busy {IDLE_TIMEOUT_S} s after its load; lower the rate")
+
+    def catch_up_s(self) -> float:
+        """Waits as `wait_until_idle`. Returns the CPU time that the leader's shadow engine has needed meanwhile."""
+        before_ns = cpu_ns_by_thread(self.pids[0])[SHADOW_THREAD]
+        self.wait_until_idle()
+        return (cpu_ns_by_thread(self.pids[0])[SHADOW_THREAD] - before_ns) / 1e9
 
     def background_demand_ns(self) -> int:
         hosts = [cpu_ns_by_thread(pid, with_waiting=True) for pid in self.pids]

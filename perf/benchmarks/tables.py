@@ -4,6 +4,7 @@ import statistics
 import textwrap
 from collections.abc import Callable, Iterable, Sequence
 
+from . import estimate
 from .bench import Result
 from .rivals import is_jit_compiler
 
@@ -75,6 +76,15 @@ def ratio_range(numerators: Iterable[float], denominators: Iterable[float]) -> s
     return with_range((above / below for above, below in zip(numerators, denominators, strict=True)), hundredths)
 
 
+def with_interval(values: Iterable[float], text: Callable[[float], str] = figure) -> str:
+    """The median of short rounds, then its confidence interval."""
+    return estimate.of_median(values).cell(text)
+
+
+def ratio_interval(numerators: Iterable[float], denominators: Iterable[float]) -> str:
+    return estimate.of_ratio(numerators, denominators).cell(hundredths)
+
+
 def rates(rounds: Sequence[Result]) -> list[float]:
     return [result["answered_per_s"] for result in rounds]
 
@@ -89,11 +99,6 @@ def rate(rounds: Sequence[Result]) -> float:
 
 def latency_us(rounds: Sequence[Result], percentile: str, measure: str = "latency") -> float:
     return statistics.median(latencies_us(rounds, percentile, measure))
-
-
-def rate_and_latency(rounds: Sequence[Result], rate_mark: str) -> list[str]:
-    """Cells for requests/s, p50 and p99."""
-    return [with_range(rates(rounds)) + rate_mark, *(with_range(latencies_us(rounds, at)) for at in ("p50", "p99"))]
 
 
 def cpu_us(rounds: Sequence[Result]) -> str:

@@ -97,7 +97,8 @@ def beside(its_floor: Result, run: Result | None = None) -> Result:
 
 
 def closed_loop() -> str:
-    return fix_servers.report(BENCH, PAIR, fix_servers.measure(BENCH, CORES, PAIR))
+    bench = replace(BENCH, rounds=6)
+    return fix_servers.report(bench, PAIR, fix_servers.measure(bench, CORES, PAIR))
 
 
 class Planted(unittest.TestCase):
@@ -108,6 +109,13 @@ class Planted(unittest.TestCase):
 
     def plant(self, *results: Result) -> None:
         self.load.side_effect = results
+
+    def plant_closed_loop(self, its_floor: Result, run: Result, idle: str = waiting.POLLING) -> None:
+        started = running_venue.Venue([], venue(idle=idle)["venue"], ["venue"], [])
+        self.start_venue = self.enterContext(patch.object(running_venue, "running", return_value=nullcontext(started)))
+        self.catch_up = self.enterContext(patch.object(running_venue.Venue, "catch_up_s", return_value=0))
+        self.enterContext(patch("os.kill"))
+        self.load.side_effect = lambda options, **_: run if "venue" in options else its_floor
 
     def assert_rejected(self, benchmark: Callable[[], object], *evidence: str) -> None:
         with self.assertRaises(SystemExit) as ended:
@@ -157,9 +165,6 @@ class DisturbedFloor(Planted):
         self.plant(beside(responder(14, 685)))
         self.assert_rejected(lambda: sustained.generate(replace(BENCH, repeat_until=0), LOOP, 60), "attempt 1 of 2")
 
-    def plant_closed_loop(self, its_floor: Result, run: Result) -> None:
-        self.plant(*[venue(run)] * 3, *[its_floor] * 6)
-
     def test_a_venue_that_beats_the_floors_latency_is_rejected_in_the_closed_loop(self) -> None:
         self.plant_closed_loop(responder(70, 126), responder(39, 140))
         self.assert_rejected(closed_loop, "with 1 in flight, its p50 of 70 µs is above the venue's 39 µs")
@@ -175,7 +180,7 @@ class DisturbedFloor(Planted):
 
     def test_a_quiet_closed_loop_gives_its_ratios(self) -> None:
         self.plant_closed_loop(responder(rate=800_000), responder(36, 104, rate=600_000))
-        self.assertIn("0.75 for throughput and 3.00 for p50", " ".join(closed_loop().split()))
+        self.assertIn("0.75 (0.75 to 0.75) for throughput and 3.00 (3.00 to 3.00)", " ".join(closed_loop().split()))
 
     def test_a_curve_marks_a_disturbed_floor(self) -> None:
         text = curves.table({"floor": [Point(10_000, [responder()]), Point(50_000, [responder(14, 622)])]})
@@ -192,25 +197,25 @@ class DisturbedFloor(Planted):
 
 class IdleStrategy(Planted):
     def test_a_venue_that_does_not_poll_is_rejected_in_the_closed_loop(self) -> None:
-        self.plant(*[venue(idle="spin 0, yield 60, then block")] * 4)
+        self.plant_closed_loop(responder(), responder(), idle="spin 0, yield 60, then block")
         self.assert_rejected(closed_loop, "waits with `spin 0, yield 60, then block`")
 
     def test_polling_on_the_core_of_the_client_is_rejected(self) -> None:
         self.assert_rejected(lambda: fix_servers.measure(BENCH, Cores(0, 0), PAIR), "would share core 0")
 
     def test_the_venue_and_the_floor_are_told_to_poll_and_face_the_same_pinned_client(self) -> None:
-        self.plant(*[venue()] * 3, *[responder()] * 3)
+        self.plant_closed_loop(responder(), responder(40, 900))
         self.assertEqual(closed_loop().count(f"| {waiting.POLLING} |"), 2)
         commands = [" ".join(map(str, call.args[0])) for call in self.load.call_args_list]
         self.assertTrue(all("--cores 1,0" in command for command in commands))
-        self.assertIn("--set host.waiting=poll", commands[0])
+        self.assertIn("host.waiting=poll", self.start_venue.call_args.args[1].settings)
         assert fix_servers.FLOOR.command
         self.assertIn("--spin", fix_servers.FLOOR.command(fix_servers.Launch(BENCH, "1", "", "")))
 
     def test_a_server_that_blocks_has_no_latency_with_one_in_flight(self) -> None:
         server = fix_servers.SERVERS["quickfixj"]
         text = fix_servers.report(BENCH, [server], {server.name: [dict.fromkeys((1, 64, 256), responder())]})
-        self.assertIn("| blocking | 1 |  |  | 57 |", text)
+        self.assertIn("| blocking | 1 |  |  | 57 (too few rounds) |", text)
 
 
 def two_speeds(seed: int) -> Iterator[float]:
@@ -370,9 +375,10 @@ class ShadowEngine(Planted):
         self.plant(beside(responder(), venue(responder(40, 900, seconds=60), lag=750_000)))
         self.assert_rejected(lambda: sustained.generate(BENCH, LOOP, 60), "shadow engine behind")
 
-    def test_a_closed_loop_is_marked(self) -> None:
-        self.plant(*[venue(lag=30_000)] * 3, *[responder()] * 3)
-        self.assertIn("| 50 000 ‡ |", closed_loop())
+    def test_its_catching_up_counts_against_a_burst(self) -> None:
+        self.plant_closed_loop(responder(), responder(40, 900))
+        self.catch_up.return_value = rounds.RESUME_S + BENCH.seconds
+        self.assertIn("| 25 000 (25 000 to 25 000) |", closed_loop())
 
     def test_the_other_closed_loops_are_watched_and_marked(self) -> None:
         self.enterContext(patch.object(Bench, "new_venue", return_value=[]))
@@ -385,7 +391,7 @@ class ShadowEngine(Planted):
             self.load.return_value = venue() | {"order": times(40, 900)}
             self.assertNotIn("‡", generate())
             self.load.return_value |= venue(lag=30_000)
-            self.assertIn("| 50 000 ‡ |", generate())
+            self.assertRegex(generate(), r"\| 50 000 (\(too few rounds\) )?‡ \|")
             self.assertIn("--watch", self.load.call_args.args[0])
 
     def test_a_figure_that_was_not_watched_is_rejected(self) -> None:
@@ -594,11 +600,11 @@ class Ranges(Planted):
 
     def test_engines_are_compared_within_each_round(self) -> None:
         yielding, blocking = engines.PIPELINES
-        rounds = {"engine": [400.0, 500, 400], yielding: [800.0, 900, 740], blocking: [900.0, 650, 990]}
+        rounds = {"engine": [400.0, 500, 400] * 2, yielding: [800.0, 900, 740] * 2, blocking: [900.0, 650, 990] * 2}
         self.assertIn("| 1.85 (1.30 to 2.00) |", engines.report(BENCH, {"flow": rounds}))
 
     def test_a_bad_round_shows_in_every_table_of_servers(self) -> None:
-        rounds = [venue(responder(p50_us, 900)) for p50_us in (40, 95, 38)]
+        rounds = [venue(responder(p50_us, 900)) for p50_us in (40, 95, 38) * 2]
         runs = [dict.fromkeys((1, 64, 256), result) for result in rounds]
         for text in (
             fix_servers.report(BENCH, PAIR[:1], {PAIR[0].name: runs}),

@@ -31,7 +31,7 @@ def require_separate(cores: Cores) -> None:
         fail(f"a server that polls would share core {cores.server} with the client", "give the script two cores")
 
 
-def pin(bench: Bench, cores: Cores, pid: int, work: Callable[[], None]) -> None:
+def pin(bench: Bench, cores: Cores, pid: int, work: Callable[[], object]) -> None:
     """Places a server's threads as `load --cores` places those of portcullis. The busiest during `work` is hot."""
     before = cpu_ns_by_thread_id(pid)
     work()

@@ -3,14 +3,17 @@
 Prints the block `cluster-latency` of `benchmark docs`. Without a JDK and Maven, Aeron Cluster is left out.
 """
 
-from .. import cluster_latency
-from ..bench import new_parser, open_bench, rates
+from .. import cluster, cluster_latency, running_venue
+from ..bench import add_against, new_parser, open_bench, rates
 
 
 def main() -> None:
-    parser = new_parser(__doc__, seconds=cluster_latency.SECONDS, has_attempts=False)
+    parser = new_parser(__doc__, seconds=cluster.ROUND_S, has_attempts=False)
+    parser.set_defaults(rounds=15)
+    add_against(parser, required=False)
     text = "requests/s (default: 1000,10000)"
     parser.add_argument("--rates", metavar="R,...", type=rates, default=cluster_latency.RATES, help=text)
     args = parser.parse_args()
     with open_bench(args, downloads=True) as bench:
-        print(cluster_latency.generate(bench, args.rates, args.seconds))
+        old = running_venue.with_server(bench, args.against) if args.against else None
+        print(cluster_latency.generate(bench, args.rates, old))

@@ -9,15 +9,15 @@ that their figures are older. With the default loads, --minutes is then 55.
 
 `curves`, `disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is
 `realistic-rate` with a lighter flow and no curve. These run only with --only, and are printed unless the page has a
-block for them. `availability` does not fit in a sitting, and needs --only too.
+block for them. `availability` and `bypass` do not fit in a sitting, and need --only too.
 Each measured block names the CPU of this machine.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
-`fix-open-loop` has 20 rounds of 0.2 s for each of --rounds.
+The comparisons with rivals, and `bypass`, have several short rounds for each of --rounds.
 Other rounds of latency last 10 s, or --seconds if that is longer.
 `readme`, `limits` and `standing` are derived from the other blocks, and run whenever one of their sources is measured.
 The plots go to images/ beside the page. The veth pairs of `curves` and `fix-open-loop` need root, ip and ethtool;
-without them, these use loopback and leave out xdp. `records` and `records-age` need PostgreSQL, and `web` needs
-haproxy. `stores` needs redis-server, a JDK, Maven, and a recorder with its default features.
+without them, these use loopback and leave out xdp, and `bypass` fails. `records` and `records-age` need PostgreSQL, and
+`web` needs haproxy. `stores` needs redis-server, a JDK, Maven, and a recorder with its default features.
 `benchmark rival --help` lists what the comparisons need.
 """
 
@@ -34,6 +34,7 @@ from pathlib import Path
 
 from .. import (
     accounts,
+    bypass,
     cluster,
     cluster_latency,
     components,
@@ -119,7 +120,7 @@ def for_latency(bench: Bench) -> Bench:
 
 
 def replicated_latency(bench: Bench, args: Namespace) -> str:
-    return cluster_latency.generate(bench, args.rates or cluster_latency.RATES, bench.latency_seconds)
+    return cluster_latency.generate_block(bench, args.rates or cluster_latency.RATES)
 
 
 def rate_plan(bench: Bench, args: Namespace, flow: str) -> Plan:
@@ -139,8 +140,9 @@ BLOCKS = {
     "cluster-latency": Block(450, replicated_latency),
     "realistic-rate": Block(450, lambda it, args: rate_block.generate(it, rate_plan(it, args, "realistic"), args.page)),
     "fix-open-loop": Block(335, lambda it, args: fix_open_loop.generate_block(it, loop(it, args), args.page)),
+    bypass.BLOCK: Block(270, lambda bench, args: bypass.generate(bench, rate_plan(bench, args, "realistic"))),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
-    "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
+    "engines": Block(150, lambda bench, _: engines.generate_block(bench)),
     "latency": Block(110, lambda bench, args: latency.generate(bench, cores(bench, args))),
     "curves": Block(110, lambda bench, args: curves.generate(for_latency(bench), loop(bench, args), args.page)),
     "partitions": Block(60, lambda bench, _: components.partitions(bench)),
@@ -153,7 +155,7 @@ BLOCKS = {
     "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     availability.BLOCK: Block(500, lambda bench, _: availability.generate(bench)),
-    "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
+    "cluster": Block(115, lambda bench, _: cluster.generate_block(bench)),
     "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
     "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
     "sustained-rate": Block(350, lambda bench, args: rate_report.generate(bench, rate_plan(bench, args, "market"))),
@@ -164,7 +166,7 @@ NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", stores
 # The first has the CPU in its table, and the second is not measured on this machine.
 WITHOUT_CPU_NOTE = {"machine", "instructions"}
 UNPUBLISHED = {"cluster", "curves", "disk", "sustained", "sustained-rate"}
-OUTSIDE_SITTING = {*UNPUBLISHED, availability.BLOCK}
+OUTSIDE_SITTING = {*UNPUBLISHED, availability.BLOCK, bypass.BLOCK}
 
 
 def page_of(name: str, main: Path) -> Path | None:

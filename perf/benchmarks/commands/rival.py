@@ -1,4 +1,4 @@
-"""Compares portcullis with other open-source systems, in one run on one machine.
+"""Compares portcullis with other open-source systems, in short shuffled rounds on one machine.
 
   engine    the matching engine beside exchange-core, with balances on both sides
   fix       FIX servers with the same client: Philadelphia, Artio, QuickFIX/J and QuickFIX C++
@@ -23,7 +23,8 @@ SECTIONS = ("engine", "fix", "cluster")
 
 
 def main() -> None:
-    parser = new_parser(__doc__, seconds=3)
+    parser = new_parser(__doc__, seconds=0.5, has_attempts=False)
+    parser.set_defaults(rounds=15)
     add = parser.add_argument
     add("--only", metavar="SECTION,...", type=subset_of(SECTIONS), default=SECTIONS, help=", ".join(SECTIONS))
     add("--servers", metavar="NAME,...", type=subset_of(fix_servers.SERVERS), help=", ".join(fix_servers.SERVERS))

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from ..bench import LATENCY_ROUND_S, Bench
-from .search import ATTEMPTS, Bracket, Case, Plan, announce, round_rate
+from .search import ATTEMPTS, Bracket, Case, Plan, announce, attempt, round_rate
 from .verdict import ShortTrial
 
 RATES = [1000 * k for k in (5, 10, 20, 30, 40, 50, 60, 80, 100, 130, 160, 200, 250, 320, 400, 500, 640, 800, 1000)]
@@ -18,6 +18,8 @@ FAILURES_MAX = 2
 LOW_P99_NS_MAX = 1_000_000
 # Runs near the low limit differ too much for a finer search.
 PRECISION_PERCENT = 15
+# The factor between successive rates of a search, until one has held and one has failed.
+STEP = 1.44
 SNAPSHOT_KEY = "host.snapshot_commands"
 
 
@@ -53,6 +55,17 @@ class Curve:
             bracket.add(self._judge(round_rate(math.sqrt(bracket.held.rate * bracket.failed.rate))))
         return bracket
 
+    def search_from(self, rate: int, precision_percent: float) -> int:
+        """The highest rate within 10 ms, without a sweep; 0: none has held."""
+        bracket = Bracket()
+        while rate not in self.runs and not bracket.is_within(precision_percent):
+            bracket.add(attempt(rate, 0, lambda rate, _: self._run(rate)))
+            if bracket.held and bracket.failed:
+                rate = round_rate(math.sqrt(bracket.held.rate * bracket.failed.rate))
+            else:
+                rate = round_rate(rate * STEP if bracket.held else rate / STEP)
+        return bracket.rate
+
     def _judge(self, rate: int) -> ShortTrial:
         """By the low limit. A run of the sweep counts as the first attempt."""
         trial = with_low_limit(self.runs[rate][-1] if rate in self.runs else self._run(rate))
@@ -81,7 +94,8 @@ def prepare(bench: Bench, plan: Plan, case: Case) -> Curve:
     seconds = seconds_of(plan)
 
     def run_trial(rate: int) -> ShortTrial:
-        trial = ShortTrial(rate, seconds, bench.load([*venue, *plan.load_options(rate)], seconds=seconds))
+        result = bench.load([*venue, *plan.load_options(rate)], seconds=seconds, prefix=plan.network.prefix)
+        trial = ShortTrial(rate, seconds, result)
         announce(f"{plan.flow} flow, {', '.join(case)}, curve", trial)
         return trial
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from scripts.rig.programs import Command
 
-from .. import tables, throughput
+from .. import tables, throughput, xdp
 from ..bench import Bench, Cores
 from ..open_loop import REALISTIC_SESSIONS, SESSIONS
 from ..processes import fail, warn
@@ -66,6 +66,8 @@ class Plan:
     searches: int = 3
     # 0: every request is sent when it is due.
     tick_us: int = 1000
+    transport: str = "auto"
+    network: xdp.Network = xdp.LOOPBACK
 
     def load_options(self, rate: int) -> Command:
         options = ["--mix", self.flow, "--funded", "--book", str(self.book)]
@@ -82,6 +84,7 @@ class Plan:
     def venue_options(self, bench: Bench, case: Case) -> Command:
         protocol, durability = case
         options = [*bench.new_venue(durability), "--protocol", protocol.lower(), "--placement", self.placement]
+        options += ["--transport", self.transport, *self.network.options]
         for setting in self.all_settings():
             options += ["--set", setting]
         return [*options, *(self.cores.options if self.cores else ())]
@@ -125,7 +128,7 @@ def measure(bench: Bench, plan: Plan) -> dict[Case, list[Bracket]]:
 def measure_case(bench: Bench, plan: Plan, title: str, venue: Command) -> list[Bracket]:
     def run_trial(rate: int, seconds: float) -> Trial:
         with lag.sampling(bench.scratch) as samples:
-            result = bench.load([*venue, *plan.load_options(rate)], seconds=seconds)
+            result = bench.load([*venue, *plan.load_options(rate)], seconds=seconds, prefix=plan.network.prefix)
         if not samples:
             fail("the shadow engine's lag could not be sampled", f"see the messages above, or adapt {lag.__file__}")
         trial = Trial(rate, seconds, result, samples)
@@ -134,7 +137,7 @@ def measure_case(bench: Bench, plan: Plan, title: str, venue: Command) -> list[B
 
     if plan.first_rate:
         return repeat_search(plan, plan.first_rate, run_trial)
-    estimate = bench.load([*venue, *throughput.WORKLOAD.split()], seconds=ESTIMATE_S)
+    estimate = bench.load([*venue, *throughput.WORKLOAD.split()], seconds=ESTIMATE_S, prefix=plan.network.prefix)
     return repeat_search(plan, round_rate(FLOWS[plan.flow].estimate_share * estimate["answered_per_s"]), run_trial)
 
 

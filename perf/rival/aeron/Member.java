@@ -141,7 +141,6 @@ public final class Member implements ClusteredService {
                 .logChannel("aeron:udp?term-length=4m")
                 .replicationChannel(ANY_PORT)
                 .idleStrategySupplier(SelectableIdleStrategy::new)
-                .sessionTimeoutNs(TimeUnit.SECONDS.toNanos(60))
                 .errorHandler(System.err::println));
         ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                 .aeronDirectoryName(aeron)

@@ -155,6 +155,8 @@ impl Venue {
             // Fixed, because AF_XDP has no kernel that would choose them.
             config.replace("fix.listen", SocketAddr::new(*address, 9001).to_string())?;
             config.replace("sbe.listen", SocketAddr::new(*address, 9002).to_string())?;
+            config
+                .replace("fix_market_data.listen", SocketAddr::new(*address, 9003).to_string())?;
             metrics = metrics.map(|_| SocketAddr::new(*address, 9006));
             hosts.namespace = Some(name.clone());
         }
