@@ -147,7 +147,7 @@ fn a_mistake_in_a_control_is_an_error_with_its_cause() {
         ("price ACME 0", "has prices from 0.01"),
         ("market ACME --volatility 1000", "from 0 to 100"),
         ("advance 2020-01-01T00:00:00Z", "cannot go back"),
-        ("bust 999999", "does not exist"),
+        ("bust 999999", "there is no trade 999999"),
     ] {
         fails(command_line, cause);
     }

@@ -175,13 +175,9 @@ fn a_follower_that_was_restored_from_a_backup_rejoins_as_a_new_member() {
 
 #[test]
 fn a_successor_has_in_memory_what_a_host_lacks_and_one_that_is_far_behind_reads_the_log() {
-    let behind_by = |steps| {
-        let plan =
-            |seed| Plan { steps: 3500, ..quiet_with(Incident::BehindAtFailover(steps), seed) };
-        run(plan, 10).caught_up
-    };
-    assert_eq!(behind_by(40), 0);
-    assert_ne!(behind_by(600), 0);
+    for incident in [Incident::BehindAtFailover, Incident::FarBehindAtFailover] {
+        run(|seed| quiet_with(incident, seed), cases(10));
+    }
 }
 
 #[test]

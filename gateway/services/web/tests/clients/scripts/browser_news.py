@@ -156,7 +156,7 @@ def a_double_click_cancels_one_order_and_a_cancel_from_elsewhere_is_announced(pa
         page.mouse.up(click_count=count)
         expect(rows(page, "Open orders")).to_have_count(1)
     expect_toast(page, re.compile("^Order cancelled: "))
-    administer("POST", "cancel", {"scope": "account", "target": "1/CLIENT1"})
+    administer("POST", "mass-action", {"action": "cancel", "scope": "account", "target": "1/CLIENT1"})
     expect_toast(page, re.compile("^Order cancelled by the exchange or from elsewhere: "))
 
 

@@ -2,6 +2,7 @@
 
 use super::{HOSTS, MS, Planted, World};
 use crate::cluster::host::{KEPT_BYTES, Life, copy, data};
+use std::sync::atomic::Ordering;
 use storage::membership::StoredVote;
 use storage::membership::clocks::Offset;
 use storage::membership::status::{Fault, MembershipRequest};
@@ -33,9 +34,11 @@ pub enum Incident {
     WrongRemoval,
     /// A follower's log is restored from a backup. It must rejoin as a new member.
     RestoredBackup,
-    /// A follower hears nothing for so many steps. Then the leader stops, and the follower is needed
-    /// for the quorum.
-    BehindAtFailover(u64),
+    /// A follower receives nothing. Then the leader stops, and that follower is needed for the quorum. The
+    /// successor must have in memory what it lacks.
+    BehindAtFailover,
+    /// The same after a longer time, so the follower must read old batches or get a copy.
+    FarBehindAtFailover,
 }
 
 /// What an incident remembers between its steps.
@@ -120,24 +123,36 @@ impl World {
                 )
                 .map_err(|error| error.to_string())?;
             }
-            (Incident::BehindAtFailover(steps), _) => self.fail_over_with_laggard(steps, step)?,
+            (Incident::BehindAtFailover | Incident::FarBehindAtFailover, _) => {
+                self.fail_over_with_laggard(incident, step)?;
+            }
             _ => {}
         }
         Ok(())
     }
 
-    fn fail_over_with_laggard(&mut self, lag_steps: u64, step: u64) -> Result<(), String> {
+    fn fail_over_with_laggard(&mut self, incident: Incident, step: u64) -> Result<(), String> {
+        let is_far = incident == Incident::FarBehindAtFailover;
+        let lag_steps = if is_far { 250 } else { 40 };
         let [leader, laggard, successor] = [0, 1, 2].map(|n| (self.incident.leader + n) % HOSTS);
-        let kept_bytes = self.life(successor).partition.log().bytes_in_memory();
-        if step == 0 && kept_bytes > KEPT_BYTES / 2 {
+        if step == 0
+            && let kept_bytes = self.life(successor).partition.log().bytes_in_memory()
+            && kept_bytes > KEPT_BYTES / 2
+        {
             return Err(format!("a follower keeps {kept_bytes} bytes that nobody needs"));
         }
+        let reads = self.used.load(Ordering::Relaxed) + self.ended.copied;
         match step.checked_sub(lag_steps) {
-            None => self.hosts[laggard].resumes = self.now + 2,
+            None => self.network.cuts.push((leader as u64 + 1, laggard as u64 + 1)),
             Some(0) => self.hosts[leader].resumes = self.now + 1500,
             Some(50) => self.incident.answered = self.truth.answered,
             Some(1400) if self.truth.answered == self.incident.answered => {
                 return Err("the two remaining hosts commit nothing".into());
+            }
+            Some(1400) if is_far != (reads > 0) => {
+                return Err(format!(
+                    "the follower has made {reads} reads of old batches or copies"
+                ));
             }
             Some(_) => {}
         }
