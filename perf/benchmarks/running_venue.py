@@ -49,6 +49,7 @@ class Setup:
     placement: str = "auto"
     transport: str = "auto"
     hosts: int = 1
+    protocol: str = "fix"
     network: xdp.Network = xdp.LOOPBACK
 
     @property
@@ -122,7 +123,8 @@ def running(bench: Bench, setup: Setup) -> Iterator[Venue]:
         if setup.hosts > 1:
             view: Command = [bench.portcullis, "operate", "--json", "cluster", "--data", directory / "host1"]
             wait_for(lambda: count_voters(json.loads(run(view))) == setup.hosts)
-        target = ["--connect", leader["fix"]["listen"], "--prefix", config.SESSION, "--pid", str(hosts[0].pid)]
+        target = ["--connect", leader[setup.protocol]["listen"], "--protocol", setup.protocol]
+        target += ["--prefix", config.SESSION, "--pid", str(hosts[0].pid)]
         subscriber = ["--market-data", leader["fix_market_data"]["listen"]]
         yield Venue([host.pid for host in hosts], banner, target, subscriber)
 
@@ -131,7 +133,8 @@ def generated_configurations(bench: Bench, setup: Setup) -> list[config.Table]:
     """The file of each host, as `load --start` writes it. Its passwords are cheap to check: every round logs on."""
     settings = [word for setting in [*SUSPENSION_SETTINGS, *setup.settings] for word in ("--set", setting)]
     pinning = setup.cores.options if setup.cores else []
-    options = [*bench.new_venue(setup.durability), "--hosts", str(setup.hosts), *setup.flow, *pinning, *settings]
+    shape = ["--hosts", str(setup.hosts), "--protocol", setup.protocol]
+    options = [*bench.new_venue(setup.durability), *shape, *setup.flow, *pinning, *settings]
     texts: list[str] = []
     with spawn("the generator", [*bench.taskset, bench.perf, "load", *options, *TRIAL_LOAD]) as generator:
         directory = bench.scratch / f"portcullis-perf-{generator.pid}"
