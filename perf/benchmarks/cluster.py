@@ -1,8 +1,8 @@
 """Three portcullis nodes beside a three-member Aeron Cluster that only echoes.
 
 Both respond once a quorum has written the request to the page cache, and exchange messages of the
-same lengths with one client. They take turns in the shuffled rounds of `rounds.py`: Aeron Cluster is warm, and portcullis
-is a new cluster in each turn.
+same lengths with one client. They take turns in the shuffled rounds of `rounds.py`: Aeron Cluster is warm,
+and portcullis is a new cluster in each turn.
 """
 
 import json
