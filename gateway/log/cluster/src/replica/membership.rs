@@ -43,6 +43,7 @@ impl<D: Disk> Replica<D> {
             chain: (end.next_seq - 1, end.chain),
             starts: state.starts.clone(),
             unfit: self.fitness.unfit,
+            rules: self.rules,
             ..Status::default()
         };
         status.choose_line_b(!matches!(self.phase, Phase::Live) || self.behind.is_some());

@@ -49,6 +49,9 @@ pub struct Status {
     /// Why this host does not want to lead.
     #[serde(default)]
     pub unfit: Option<Unfit>,
+    /// The rules under which its log continues. Other hosts are not told.
+    #[serde(skip)]
+    pub rules: u16,
     /// Set while it has no data: the host that it has agreed may found the cluster, or an empty name.
     #[serde(default)]
     pub founder: Option<String>,
@@ -134,6 +137,9 @@ impl Status {
             }
             (Some(member), _) if member.name != other.name => {
                 format!("it has the data directory of {}", member.name)
+            }
+            (None, _) if other.rules < self.rules => {
+                format!("its program does not know this cluster's rules {}; upgrade it", self.rules)
             }
             (None, Some((own, its))) => format!("it has {its}, and this cluster {own}"),
             _ if other.has_forgotten(*self.starts.get(&other.id)?) => {
@@ -318,6 +324,16 @@ impl Shared {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_new_host_must_know_the_rules_of_the_log() {
+        let objection = |rules| {
+            let hello = Hello { id: 2, rules: 21, ..Hello::default() };
+            Status { rules, ..Status::default() }.objection_to(&hello)
+        };
+        assert_eq!(objection(21), None);
+        assert!(objection(22).unwrap().contains("rules 22; upgrade it"));
+    }
 
     #[test]
     fn a_host_before_the_last_release_is_refused_with_the_fix() {
