@@ -98,7 +98,7 @@ class ModelHost(Planted):
         yield self.samples
         self.samples = []
 
-    def run_load(self, options: Command, seconds: float) -> Result:
+    def run_load(self, options: Command, seconds: float, **_: object) -> Result:
         rate = int(str(options[options.index("--rate") + 1]))
         self.assertEqual("host.snapshot_commands=0" in options, seconds == 10)
         self.runs.append((rate, seconds))

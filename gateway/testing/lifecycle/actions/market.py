@@ -2,8 +2,9 @@
 
 from actions.registry import action
 from actions.trading import MID, PRICE_STEP, accepted, bid, cancels, cross, rejected
+from checks.support import rejection_is_found
 from clients.commands import cancel_order, market, mass_action
-from expect import same
+from expect import eventually, same
 from model.amounts import decimal
 from model.trading import Order
 from scripts.rig.failure import require
@@ -33,7 +34,9 @@ def halt_and_resume(world: World) -> None:
     for instrument in (symbol, "*"):
         world.execute(market("phase", instrument=instrument, phase="halted"))
     world.execute(market("resume", instrument=symbol))
-    rejected(world, bid(world, world.member().sbe, symbol), "Halted")
+    terms = bid(world, world.member().sbe, symbol)
+    rejected(world, terms, "Halted")
+    eventually(lambda: rejection_is_found(world, terms, "Halted"))
     world.execute(market("resume", instrument="*"))
     accepted(world, bid(world, world.member().sbe, symbol))
 

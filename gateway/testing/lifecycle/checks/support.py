@@ -5,6 +5,7 @@ from urllib.parse import urlencode
 from checks.registry import check
 from expect import same
 from model.amounts import units
+from model.trading import Terms
 from scripts.rig.failure import require
 from scripts.rig.venue import Json
 from world import World
@@ -25,6 +26,16 @@ def newest_order(world: World) -> None:
         rows = [row for row in _items(world, "orders", search=order_id) if row["matched"] == "order_id"]
         found = [(int(row["order_id"]), units(row["price"]), units(row["filled"])) for row in rows]
         same("the order found by its id", found, [(order_id, order.terms.price, order.filled)])
+
+
+def rejection_is_found(world: World, terms: Terms, reason: str) -> None:
+    """In whichever partition has recorded it."""
+    found = set()
+    for number in world.rig.partitions:
+        with world.rig.select(number):
+            rows = _items(world, "rejected-orders", search=terms.cl_ord_id)
+        found |= {(row["symbol"], units(row["quantity"]), reason in row["reason"]) for row in rows}
+    same(f"the rejected order {terms.cl_ord_id}", found, {(terms.symbol, terms.qty, True)})
 
 
 @check(may_lag=True, per_partition=True)

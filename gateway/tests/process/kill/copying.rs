@@ -87,7 +87,8 @@ fn write_batches(data: &Path) {
             break;
         }
         journal.release();
-        if batch % 8 == 7 {
+        // With more batches in a turn, the log would be in a burst, and nothing would be prepared.
+        if batch % 3 == 1 {
             pages.turn().unwrap();
         }
         if batch == 7 {
