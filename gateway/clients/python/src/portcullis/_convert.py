@@ -12,6 +12,7 @@ import re
 from collections.abc import Sequence
 from decimal import Decimal
 from enum import IntEnum
+from functools import lru_cache
 from typing import TypeVar
 
 E = TypeVar("E", bound=IntEnum)
@@ -20,6 +21,7 @@ T = TypeVar("T")
 PLACES = 8
 FIXED_MAX = 2**63 - 1
 FIXED_DIGITS_MAX = len(str(FIXED_MAX))
+ONE: int = 10**PLACES
 NO_PRICE = -(2**63)
 DECIMAL_TEXT = re.compile(r"[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d{1,9})?", re.ASCII)
 
@@ -41,23 +43,33 @@ def to_fixed(value: Decimal | int | str, name: str) -> int:
         raise TypeError(f"{name} must be a Decimal, int or str, not {type(value).__name__}")
     if isinstance(value, str) and not DECIMAL_TEXT.fullmatch(value):
         raise ValueError(f"{name} is not a decimal number: {value!r}")
-    sign, digits, exponent = Decimal(value).as_tuple()
-    if not isinstance(exponent, int):
-        raise ValueError(f"{name} must be finite, not {value}")
-    significant = "".join(map(str, digits)).rstrip("0")
-    if not significant:
-        return 0
-    zeros = exponent + len(digits) - len(significant) + PLACES
-    if zeros < 0:
-        raise ValueError(f"{name} has more than {PLACES} decimal places: {value}")
-    if len(significant) + zeros > FIXED_DIGITS_MAX or (fixed := int(significant + "0" * zeros)) > FIXED_MAX:
+    fixed = value * ONE if isinstance(value, int) else scale(value, name)
+    if fixed is None or not -FIXED_MAX <= fixed <= FIXED_MAX:
         raise ValueError(f"{name} is out of range: its magnitude must not exceed {from_fixed(FIXED_MAX)}")
-    return -fixed if sign else fixed
+    return fixed
 
 
+def scale(value: Decimal | str, name: str) -> int | None:
+    """In units of 10^-8. None: a whole number that is far too large, and that could take gigabytes as an `int`."""
+    number = Decimal(value)
+    if not number.is_finite():
+        raise ValueError(f"{name} must be finite, not {value}")
+    if not number:
+        return 0
+    magnitude = number.adjusted()
+    if magnitude > FIXED_DIGITS_MAX and int(number.as_tuple().exponent) >= 0:
+        return None
+    if magnitude >= -PLACES:
+        numerator, denominator = number.as_integer_ratio()
+        if ONE % denominator == 0:
+            return numerator * (ONE // denominator)
+    raise ValueError(f"{name} has more than {PLACES} decimal places: {value}")
+
+
+@lru_cache(maxsize=4096)
 def from_fixed(value: int) -> Decimal:
     """The decimal without trailing zeros after its point."""
-    whole, fraction = divmod(abs(value), 10**PLACES)
+    whole, fraction = divmod(abs(value), ONE)
     return Decimal(f"{'-' if value < 0 else ''}{whole}.{fraction:0{PLACES}}".rstrip("0"))
 
 
@@ -89,7 +101,7 @@ def to_unsigned(value: int, bits: int, name: str) -> int:
 
 def to_member(kind: type[E], value: int) -> E:
     """A value from the report of a newer venue may have no name. An argument must have one."""
-    member = kind(unwrap_integer(value))
+    member = value if isinstance(value, kind) else kind(unwrap_integer(value))
     if member.name not in kind.__members__:
         raise ValueError(f"{value!r} is not a valid {kind.__name__}")
     return member
