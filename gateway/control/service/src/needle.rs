@@ -15,7 +15,7 @@ const NAMES: [&str; 4] = ["display_name", "account", "session", "fee_plan"];
 /// Those that can equal a word. A part of their few values would match most entities.
 const CHOICES: [&str; 3] = ["role", "protocol", "status"];
 
-/// What a list displays of an entity that lacks a field.
+/// Words that a list can display although the stored entity does not contain them.
 const IMPLIED: [&str; 5] = ["active", "read", "and", "trade", "hmac"];
 
 /// The words of a search, in lower case.
@@ -42,12 +42,11 @@ impl Needle {
             }
             text.push('\n');
         }
-        if let Some(firm) = row.get("firm").filter(|firm| !firm.is_null()) {
-            let account = row.get("account").and_then(Value::as_str).unwrap_or_default();
+        if let (Some(firm), Some(Value::String(account))) = (row.get("firm"), row.get("account")) {
             text += &format!("{firm}/{account}");
         }
         let text = text.to_lowercase();
-        // Only a whole word matches these, because "connected" is a part of its opposite.
+        // These are kept out of `text`, where a search for "connected" would find its opposite.
         let is_label = |word: &str| match word {
             "disconnected" => row.get("connected") == Some(&Value::Bool(false)),
             "member" => row.get("firm").is_some_and(Value::is_number),

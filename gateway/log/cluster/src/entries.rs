@@ -26,7 +26,7 @@ use sys::populate;
 /// A huge page.
 const CHUNK_BYTES_MAX: usize = 2 << 20;
 const SLOTS_MIN: usize = 256;
-/// Batches that every host has may fill one of so many parts of the memory for slow hosts.
+/// Of the batches that every host has, `kept_bytes` divided by this are kept: 1 MiB of 64.
 const SHARED_PARTS: usize = 64;
 
 /// A batch with its number.

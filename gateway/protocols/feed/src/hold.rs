@@ -1,7 +1,7 @@
 //! Decides whether the feed's packets wait for the next turn of a fused hot thread.
 //!
-//! Sending them takes a fifth of a turn. While further requests wait, those are served first, so
-//! that their client works while the packets are sent.
+//! While further requests wait, they are served first. Their client can then work on the responses
+//! while the packets are sent.
 
 /// Longest time between the end of a packet's turn and its sending.
 const HOLD_NS_MAX: u64 = 100_000;
@@ -16,8 +16,8 @@ pub struct Hold {
 }
 
 impl Hold {
-    /// A turn has served `requests` between `begun` and `now`, and further ones wait. Returns whether
-    /// its packets wait too.
+    /// A turn has served `requests` between `begun` and `now`, and further ones wait. Returns
+    /// whether its packets wait too.
     pub fn begin(&mut self, requests: usize, begun: u64, now: u64) -> bool {
         self.request_ns = now.saturating_sub(begun) / requests.max(1) as u64;
         now < *self.deadline.get_or_insert(now + HOLD_NS_MAX)

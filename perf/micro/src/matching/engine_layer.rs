@@ -3,9 +3,9 @@
 //! Sessions, 64 by default, each with its own account and firm, send commands as a gateway writes
 //! them, in batches of 64. An order belongs to the session `account % sessions`. That session also
 //! cancels or replaces it, by OrigClOrdID (41). Reports and feed messages go to a ring of slots.
-//! Trades are read from the reports between batches. ClOrdIDs contain the flow's ids, so no lookup is
-//! needed. As in a fused venue, the ring is rewound after each batch, and the tables are resident
-//! before the engine uses them.
+//! Trades are read from the reports between batches. ClOrdIDs contain the flow's ids, so no lookup
+//! is needed. As in a fused venue, the ring is rewound after each batch, and the tables are
+//! resident before the engine uses them.
 
 use super::watch::Watch;
 use super::{CHUNK_OPS, Layer, Plan, Replaced, SPARE};

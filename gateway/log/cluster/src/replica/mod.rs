@@ -7,10 +7,17 @@
 //! Messages of other hosts come and go through a [`Network`], which tests simulate. The journal is
 //! written as on a single host.
 //!
-//! Here are entries; `messages.rs` has the network, `membership.rs` who takes part, `elections.rs`
-//! the time, `loading.rs` the start, `forgetting.rs` what stays in memory, `catching_up.rs` a host
-//! that was away, `history.rs` the checks of its log, `fitness.rs` and `slow_disk.rs` whether it may
-//! lead, `patience.rs` a lossy network, and `requests.rs` what the operator requests.
+//! This file has the entries. The others:
+//!
+//! | file | has |
+//! | --- | --- |
+//! | `messages.rs` | the network |
+//! | `membership.rs`, `requests.rs` | the members, and the operator's requests |
+//! | `elections.rs`, `patience.rs` | election timeouts, also under packet loss |
+//! | `fitness.rs`, `slow_disk.rs` | whether this host may lead |
+//! | `loading.rs`, `catching_up.rs` | the start, and a host that is far behind |
+//! | `forgetting.rs` | which batches stay in memory |
+//! | `history.rs` | the checks for a diverged log |
 
 mod catching_up;
 pub mod contact;

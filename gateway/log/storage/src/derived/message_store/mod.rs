@@ -38,7 +38,7 @@ use zerocopy::{FromZeros, IntoBytes};
 /// Generations of a session's sequence numbers that are kept: the current one and the one before.
 pub const GENERATIONS_KEPT: u32 = 2;
 
-/// Few stored reports are longer.
+/// Bytes that are prefetched for the next stored report. Few are longer.
 const USUAL_BYTES: usize = 128;
 
 /// Identifies a message store: a session and a generation of its sequence numbers.
@@ -149,8 +149,8 @@ impl<D: Disk> MessageStores<D> {
         }
     }
 
-    /// Prefetches what [`Self::put`] will use for the reports among these events. With many sessions,
-    /// the end of each store has left the cache since its last report.
+    /// Prefetches what [`Self::put`] will use for the reports among these events. With many
+    /// sessions, the end of each store has left the cache since its last report.
     pub(super) fn look_ahead(&self, events: &[Event]) {
         let runs = || {
             let reports = events.iter().filter(|event| event.kind() == Some(EventKind::Report));

@@ -34,8 +34,8 @@ pub enum Incident {
     WrongRemoval,
     /// A follower's log is restored from a backup. It must rejoin as a new member.
     RestoredBackup,
-    /// A follower receives nothing. Then the leader stops, and that follower is needed for the quorum. The
-    /// successor must have in memory what it lacks.
+    /// A follower receives nothing. Then the leader stops, and that follower is needed for the
+    /// quorum. The successor must have in memory what it lacks.
     BehindAtFailover,
     /// The same after a longer time, so the follower must read old batches or get a copy.
     FarBehindAtFailover,
