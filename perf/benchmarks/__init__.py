@@ -33,6 +33,8 @@ components.py     partitions, failover, engine, subscriber, worst cases and reco
 instructions.py   the recorded instruction counts
 accounts.py       memory and time as accounts and instruments grow
 fan_out/          market data with many subscribers
+interfaces/       CPU time of every interface at two sizes, and in two builds
+client_programs.py  the programs that send orders through the C and Rust libraries
 web.py            the web gateway; uses http_loop.py
 http_floor.py     an HTTP server that does no work
 availability/     REST requests while the leader and a web gateway are killed

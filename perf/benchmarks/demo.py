@@ -33,19 +33,15 @@ class Venue:
         return int(json.loads(replayed)["seq"])
 
 
-def configuration(programs: Path, fix: int, stream: int, settings: dict[str, str], instruments: int = 0) -> str:
-    """The demo's configuration with these ports. Each further instrument has an asset of its own.
+def configuration(programs: Path, fix: int, stream: int, settings: dict[str, str]) -> str:
+    """The demo's configuration with these ports.
 
     `settings` replaces the values of keys in the demo's configuration, in TOML syntax.
     """
     text = demo_configuration(programs / "portcullis")
     text = re.sub(r"127\.0\.0\.1:900[23]\b", "127.0.0.1:0", text).replace("127.0.0.1:9001", f"127.0.0.1:{fix}")
-    limits = dict.fromkeys(("instruments_max", "assets_max"), str(64 + instruments)) if instruments else {}
-    text = with_settings(text, limits | settings)
+    text = with_settings(text, settings)
     text += f'\n[log_stream]\nlisten = "127.0.0.1:{stream}"\nkey = "{KEY}"\n'
-    for n in range(instruments):
-        text += f'[[instrument]]\nsymbol = "C{n}-USD"\nbase = "C{n}"\nquote = "USD"\n'
-        text += 'tick = "1"\nlot = "1"\nquantity_max = "100"\nprice_max = "1000"\n'
     return text
 
 
@@ -53,12 +49,11 @@ def start_venue(
     programs: Path,
     servers: Servers,
     settings: dict[str, str],
-    instruments: int = 0,
     edit: Callable[[str], str] | None = None,
 ) -> Venue:
     """Continues the log in the directory `venue`, if there is one. `edit` changes the configuration's text."""
     fix, stream, metrics = free_ports(3)
-    text = configuration(programs, fix, stream, settings, instruments)
+    text = configuration(programs, fix, stream, settings)
     text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{metrics}"')
     process = servers.start_venue(programs / "portcullis", edit(text) if edit else text)
     return Venue(process, fix, stream, metrics)

@@ -8,7 +8,7 @@ import json
 import time
 from contextlib import closing
 
-from scripts.rig.fix import Fields, FixClient, timestamp
+from scripts.rig.fix import Fields, FixClient, Message, timestamp
 
 from . import demo
 from .bench import Bench
@@ -27,26 +27,30 @@ SETTINGS = {"snapshot_commands": "0", "durability": '"process"'}
 class Member(FixClient):
     """A FIX session of the demo venue. Its messages have the time of the venue's clock."""
 
-    def __init__(self, address: str, comp_id: str, time_ns: int) -> None:
+    def __init__(self, address: str, comp_id: str, time_ns: int, *, resets: bool = False) -> None:
         super().__init__(comp_id)
         host, port = address.split(":")
         self.connect(host, int(port), RESPONSE_TIMEOUT_S)
-        self.send("A", {52: timestamp(time_ns // 10**9), 98: 0, 108: 3600, 553: comp_id, 554: comp_id.lower()})
+        credentials: Fields = {553: comp_id, 554: comp_id.lower()}
+        further: Fields = {141: "Y"} if resets else {}
+        self.send("A", {52: timestamp(time_ns // 10**9), 98: 0, 108: 3600, **further, **credentials})
         self.expect(35, "A", 1)
 
-    def send_order(self, symbol: str, side: int, time_ns: int) -> None:
+    def send_order(self, symbol: str, side: int, time_ns: int, price: int = 100) -> None:
         now = timestamp(time_ns // 10**9)
-        terms: Fields = {55: symbol, 54: side, 38: "0.01", 40: 2, 44: 100, 59: 1, 60: now}
+        terms: Fields = {55: symbol, 54: side, 38: "0.01", 40: 2, 44: price, 59: 1, 60: now}
         self.send("D", {52: now, 11: f"past{self.next_number - 1}", **terms})
 
-    def expect(self, tag: int, value: str, count: int) -> None:
-        """Reads until this many messages have had the field."""
+    def expect(self, tag: int, value: str, count: int) -> Message:
+        """Reads until this many messages have had the field, and returns the last."""
+        message: Message = {}
         while count:
             message = self.receive()
             if message[35] in ("3", "j") or message.get(150) == "8":
                 fail(f"{self.comp_id} expected {tag}={value}, and got {message}", "see the venue's messages")
             if message.get(tag) == value:
                 count -= 1
+        return message
 
 
 def trades_per_day(bench: Bench) -> int:

@@ -215,6 +215,11 @@ def wait_for(attempt: Callable[[], object], *needed: Process) -> None:
         fail(str(failure), "see its messages below")
 
 
+def cpu_ns(pid: int) -> int:
+    """CPU time of a process so far, including its ended threads. The clock's id is that of clock_getcpuclockid(3)."""
+    return time.clock_gettime_ns(~pid << 3 | 2)
+
+
 def cpu_ns_by_thread_id(pid: int) -> dict[int, int]:
     """CPU time of each thread of a process so far."""
     times: dict[int, int] = {}

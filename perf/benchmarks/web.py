@@ -1,14 +1,12 @@
-"""portcullis-web beside a venue on this machine: orders, subscribers, instruments and mixed requests."""
+"""portcullis-web beside a venue on this machine: orders, subscribers, following the log and mixed requests."""
 
 import contextlib
 import hmac
 import itertools
-import json
 import operator
 import selectors
 import socket
 import statistics
-import threading
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -17,16 +15,16 @@ from typing import NoReturn
 from scripts.rig.http import http_get
 from scripts.rig.ports import free_port
 from scripts.rig.process import Process
+from scripts.rig.programs import Command
 
 from . import demo, history, http_floor, realistic_log, shadow, tables
 from .bench import ROOT, Bench
 from .http_loop import Request, run_open_loop
 from .postgres import Postgres
-from .processes import Servers, allow_all_files, fail, wait_for
+from .processes import Servers, allow_all_files, cpu_ns, fail, wait_for
 
 RECV_WINDOW_MS_MAX = 60_000
 ORDER = f"symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow={RECV_WINDOW_MS_MAX}"
-ORDERS = 10_000
 # Orders are signed in advance, this many at a time.
 SIGNED_ORDERS = 2500
 # One key may send at most 10 000 orders a second.
@@ -60,7 +58,7 @@ class Web:
         return connection
 
     def cpu_us(self) -> float:
-        return self.process.cpu_s() * 1e6
+        return cpu_ns(self.process.pid) / 1000
 
     def catch_up(self) -> int:
         """Waits until it has applied the venue's log, and returns its position."""
@@ -91,13 +89,13 @@ def expect(connection: socket.socket, text: bytes) -> None:
 
 
 @contextlib.contextmanager
-def started(bench: Bench, durability: str, instruments: int = 0, has_records: bool = False) -> Iterator[Web]:
-    """The demo venue with further instruments, and a web gateway."""
+def started(bench: Bench, durability: str, has_records: bool = False) -> Iterator[Web]:
+    """The demo venue and a web gateway."""
     allow_all_files()
     with Servers() as servers:
         if has_records:
             history.write(bench, servers)
-        venue = demo.start_venue(bench.programs, servers, {"durability": f'"{durability}"'}, instruments)
+        venue = demo.start_venue(bench.programs, servers, {"durability": f'"{durability}"'})
         url = None
         if has_records:
             postgres = Postgres(servers)
@@ -107,10 +105,10 @@ def started(bench: Bench, durability: str, instruments: int = 0, has_records: bo
         yield start_gateway(bench, servers, venue, url)
 
 
-def start_gateway(bench: Bench, servers: Servers, venue: demo.Venue, records_url: str | None) -> Web:
-    keys = (ROOT / "docs/examples/web-accounts.toml").read_text()
+def start_gateway(bench: Bench, servers: Servers, venue: demo.Venue, records_url: str | None, *further: str) -> Web:
+    keys = (ROOT / "docs/examples/web-accounts.toml").read_text().replace('"portcullis-data"', '"venue"')
     (servers.directory / "keys.toml").write_text(keys.replace("127.0.0.1:9001", f"127.0.0.1:{venue.fix}"))
-    options = [f"--from=127.0.0.1:{venue.stream}", f"--key={demo.KEY}", "--accounts=keys.toml"]
+    options = [f"--from=127.0.0.1:{venue.stream}", f"--key={demo.KEY}", "--accounts=keys.toml", *further]
     if records_url:
         options += [f"--records={records_url}", "--weight-limit=1000000000", "--history-orders=100"]
     port = free_port()
@@ -215,6 +213,15 @@ def subscribers(bench: Bench, durability: str) -> str:
     return tables.table(["subscribers", "resident MiB", MESSAGE_CPU], [row])
 
 
+def follow_cpu_us(bench: Bench, web: Web, options: Command, seconds: float) -> float:
+    """Runs the generator with `options`. Returns the instance's CPU time for each command of the log."""
+    first = web.catch_up()
+    before = web.cpu_us()
+    bench.load([*options, "--rate", str(bench.scaled(FOLLOWED_PER_S)), "--tick-us", "1000"], seconds=seconds)
+    commands = web.catch_up() - first
+    return (web.cpu_us() - before) / commands
+
+
 def following(bench: Bench, durability: str) -> str:
     """An instance without clients applies the realistic flow, while the venue processes it."""
     rate = bench.scaled(FOLLOWED_PER_S)
@@ -223,11 +230,8 @@ def following(bench: Bench, durability: str) -> str:
         with Servers() as servers:
             venue, options = realistic_log.start_venue(bench, servers, durability)
             web = start_gateway(bench, servers, venue, None)
-            first = web.catch_up()
-            before = web.cpu_us()
-            bench.load([*options, "--rate", str(rate), "--tick-us", "1000"], seconds=bench.scaled(FOLLOWED_SECONDS))
-            commands = web.catch_up() - first
-            rounds.append([web.process.resident_mib(), (web.cpu_us() - before) / commands])
+            cpu_us = follow_cpu_us(bench, web, options, bench.scaled(FOLLOWED_SECONDS))
+            rounds.append([web.process.resident_mib(), cpu_us])
     row = [tables.whole(rate), *tables.columns(rounds, tables.tenths)]
     return tables.table(["realistic flow, requests/s", "resident MiB", COMMAND_CPU], [row])
 
@@ -237,30 +241,6 @@ def generate(bench: Bench) -> str:
     note = "In the last table, an instance without clients follows the venue's log."
     method = f"{bench.method()}, with orders for at least {bench.latency_seconds:g} s."
     return "\n\n".join([*parts, tables.paragraph(method, note, realistic_log.NOTE)])
-
-
-def read_all(connection: socket.socket) -> None:
-    with contextlib.suppress(OSError):
-        while connection.recv(1 << 20):
-            pass
-
-
-def instruments(bench: Bench, durability: str) -> str:
-    rows = []
-    for further in [0, 10_000]:
-        with started(bench, durability, further) as web, web.upgrade("/ws-api/v3") as stream:
-            now = time.time_ns() // 10**6
-            params = {"apiKey": "CLIENT1", "timestamp": now, "signature": sign(f"apiKey=CLIENT1&timestamp={now}")}
-            request = json.dumps({"id": 1, "method": "userDataStream.subscribe.signature", "params": params})
-            stream.sendall(b"\x81\xfe" + len(request).to_bytes(2) + bytes(4) + request.encode())
-            while b"subscriptionId" not in (response := stream.recv(4096)):
-                if not response or b"error" in response:
-                    reject(response)
-            threading.Thread(target=read_all, args=[stream], daemon=True).start()
-            before = web.cpu_us()
-            round_trips(web.port, 16, ORDERS)
-            rows.append([tables.whole(further), tables.figure((web.cpu_us() - before) / ORDERS)])
-    return tables.table(["further instruments", "CPU µs per order"], rows)
 
 
 def signed(

@@ -77,7 +77,7 @@ check loom                 slow     computing job env RUSTFLAGS="--cfg loom" car
 check alert-rules          full     computing job_with promtool promtool test rules docs/examples/alerts_test.yml
 check inhibit-rules        full     computing job scripts/tools/test-inhibit-rules
 check benchmark-rules      full     computing job python3 -B -m unittest \
-    perf.benchmarks.test_{rules,rate,quick,fan_out,availability,faults}
+    perf.benchmarks.test_{rules,rate,quick,fan_out,availability,faults,interfaces}
 check test-runner          slow     computing job python3 -B -m unittest scripts.tools.test_runner
 check instructions-growth  full     computing job_with valgrind scripts/instructions-growth
 check instructions         full     computing instructions_job

@@ -16,6 +16,7 @@ COMMANDS = {
     "goals": "latency and throughput against their goals, in about two minutes",
     "growth": "the engine and whole processes, as orders, instruments and accounts grow",
     "hosts": "open loops from a client host against one venue host or three",
+    "interfaces": "CPU time and growth of every route, command, tool, store and client library; compares two builds",
     "quick": "start here: the latency of two loads beside their floors, in about 90 s",
     "realistic": "latency of the realistic flow, pinned and unpinned; compares two builds",
     "records": "the recorder and its databases; compares layouts or releases",

@@ -15,11 +15,10 @@ from scripts.rig.programs import Command
 
 from .. import demo
 from ..bench import ROOT, TARGET, Bench, add_bin, add_rounds, core_pair, open_bench, plain_parser, within
+from ..client_programs import LIBRARY, RUST_CLIENT, compile_c_client
 from ..processes import Servers, fail, require, run
 from ..tables import paragraph, ratio_range, table, with_range
 
-LIBRARY = "libportcullis_client.so"
-RUST_CLIENT = "examples/round_trip"
 WARM_UP_ORDERS = 1000
 # No rate limit may reject an order.
 SETTINGS = {"durability": '"process"', "rate_soft": "1000000", "rate_hard": "2000000"}
@@ -45,7 +44,7 @@ def main() -> None:
 
     with open_bench(args, needed=["portcullis", RUST_CLIENT]) as bench, Servers() as servers:
         cores = args.cores or bench.default_cores
-        programs = {"Rust": bench.programs / RUST_CLIENT, "C": compile_c_client(bench, library)}
+        programs = {"Rust": bench.programs / RUST_CLIENT, "C": compile_c_client(ROOT, library, bench.scratch)}
         address = start_venue(bench, servers, cores.server)
 
         def median_us(language: str, orders: int) -> float:
@@ -72,15 +71,6 @@ def build() -> Path:
     run([*cargo, "--release", "--package=venue-client", "--example=round_trip"])
     run([*cargo, "--profile=library", "--package=c-client"])
     return TARGET / "library" / LIBRARY
-
-
-def compile_c_client(bench: Bench, library: Path) -> Path:
-    prefix = bench.scratch / "prefix"
-    program = bench.scratch / "round_trip"
-    run([ROOT / "scripts/install-c-client", library, prefix])
-    options = [f"-I{prefix}/include", f"-L{prefix}/lib", f"-Wl,-rpath,{prefix}/lib", "-lportcullis_client"]
-    run(["cc", "-O2", ROOT / "docs/examples/c/round_trip.c", *options, "-o", program])
-    return program
 
 
 def start_venue(bench: Bench, servers: Servers, core: int) -> str:

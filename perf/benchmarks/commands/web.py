@@ -1,4 +1,4 @@
-"""Measures portcullis-web beside a venue on this machine: orders, subscribers, instruments and mixed requests.
+"""Measures portcullis-web beside a venue on this machine: orders, subscribers, following the log and mixed requests.
 
 `following` is the CPU time with which an instance without clients applies the realistic flow.
 --rounds applies to it, to `orders` and to `subscribers`. `mixed` needs PostgreSQL.
@@ -11,7 +11,6 @@ PARTS = {
     "orders": web.orders,
     "subscribers": web.subscribers,
     "following": web.following,
-    "instruments": web.instruments,
     "mixed": web.mixed,
 }
 # The programs that only one part needs.
