@@ -8,7 +8,8 @@
   idle                   CPU time and wake-ups without any client
 
 The large state has 1248 pairs, 10 000 accounts, a member with 5000 filled and 5000 open orders, and 2000 subscribers.
-The large log has about 250 000 commands. Rows that take seconds have a third of the rounds.
+The large log has about 250 000 commands.
+A run of all rows gives one round to those that take seconds. With --only they get three, and short turns are longer.
 
 --against gives another build the same calls in the same rounds, prints new / old, and lists the read routes whose
 responses differ. A build's client libraries come from the repository that contains its directory.

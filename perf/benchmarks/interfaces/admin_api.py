@@ -138,7 +138,9 @@ def recorded_order_id(exchange: Exchange) -> str:
 
 stable = partial(query, is_deterministic=True)
 READS = [
-    *map(stable, [*IDS, *SETTINGS, "accounts?search=C7", "export"]),
+    *map(stable, [*IDS, *SETTINGS, "accounts?search=C7"]),
+    replace(stable("export"), is_long=True),
+    replace(query("audit"), is_long=True),
     *(stable(f"{collection}/{{id}}", entity) for collection, entity in IDS.items()),
     *(stable(f"state/{table}") for table in TABLES),
     stable("ledger/{id}", "first"),
@@ -146,7 +148,7 @@ READS = [
     query("trades/{id}", last_trade_id),
     query("requests/{id}", "first"),
     query("messages/{id}", "CLIENT6"),
-    *map(query, ["audit", "audit/recent", "drift", "status"]),
+    *map(query, ["audit/recent", "drift", "status"]),
     replace(query("openapi.json"), operation=None),
 ]
 WRITES = [

@@ -17,7 +17,7 @@ from .exchange import Exchange
 from .row import CALL_US, Figures, Row, installed, program
 
 # Of each turn. A native program also logs on within its time.
-PYTHON_ORDERS, NATIVE_ORDERS = 300, 2000
+PYTHON_ORDERS, NATIVE_ORDERS = 200, 1000
 
 
 def sbe_address(exchange: Exchange) -> str:
@@ -42,8 +42,8 @@ def call_python(name: str, exchange: Exchange, calls: int) -> Figures:
     return {CALL_US: float(exchange.once(start_python).ask(f"{name} {calls}"))}
 
 
-def python_orders(exchange: Exchange, _calls: int) -> Figures:
-    return call_python("order", exchange, exchange.site.bench.scaled(PYTHON_ORDERS))
+def python_orders(name: str, exchange: Exchange, _calls: int) -> Figures:
+    return call_python(name, exchange, exchange.site.bench.scaled(PYTHON_ORDERS))
 
 
 def compile_c(exchange: Exchange) -> Path:
@@ -65,9 +65,10 @@ def native_orders(find: Callable[[Exchange], Path], exchange: Exchange, _calls: 
 HAS_LIBRARY = Build.describe_missing_library
 HAS_COMPILER = installed("cc")
 ROWS = [
-    Row("client Python order", python_orders, requirements=[HAS_LIBRARY]),
+    Row("client Python order", partial(python_orders, "burst"), requirements=[HAS_LIBRARY]),
+    Row("client Python round trip", partial(python_orders, "round-trip"), requirements=[HAS_LIBRARY]),
     Row("client Python book(10)", partial(call_python, "book(10)"), 200, [HAS_LIBRARY]),
     Row("client Python book()", partial(call_python, "book()"), 200, [HAS_LIBRARY]),
-    Row("client C order", partial(native_orders, compile_c), requirements=[HAS_LIBRARY, HAS_COMPILER]),
-    Row("client Rust order", partial(native_orders, find_rust), requirements=[program(RUST_CLIENT)]),
+    Row("client C round trip", partial(native_orders, compile_c), requirements=[HAS_LIBRARY, HAS_COMPILER]),
+    Row("client Rust round trip", partial(native_orders, find_rust), requirements=[program(RUST_CLIENT)]),
 ]

@@ -7,7 +7,7 @@ lose its venue; they are idle then. A row that fails for any subject has no figu
 import subprocess
 import sys
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -24,10 +24,22 @@ from .build import Build
 from .row import Figures, Group, Row, Site, Subject
 
 NEW, OLD = "new", "old"
-TURN_S = 0.02
-LONG_ROUNDS_DIVISOR = 3
-TRIAL_CALLS = 3
+FIRST_CALLS, CALIBRATION_TURNS = 3, 2
 REASON_CHARS_MAX = 400
+
+
+@dataclass(frozen=True)
+class Effort:
+    """How long a row is measured."""
+
+    # Of a row whose calls are short.
+    turn_s: float
+    # Divides the rounds of a long row.
+    long_rounds_divisor: int
+
+
+# A run of all rows must be short, and chosen rows can be more precise.
+ALL_ROWS, CHOSEN_ROWS = Effort(0.012, 6), Effort(0.06, 2)
 
 
 class Variant(NamedTuple):
@@ -41,6 +53,7 @@ class Results:
 
     # The figures of every round.
     rounds: dict[str, dict[Variant, list[Figures]]] = field(default_factory=dict)
+    elapsed_s: dict[str, float] = field(default_factory=dict)
     failures: dict[str, str] = field(default_factory=dict)
     left_out: dict[str, str] = field(default_factory=dict)
     # The first difference between the builds' responses. Empty: they agree.
@@ -52,6 +65,7 @@ class Comparison:
         self.bench = bench
         self.builds = builds
         self.has_chosen_rows = has_chosen_rows
+        self.effort = CHOSEN_ROWS if has_chosen_rows else ALL_ROWS
         self.results = Results()
 
     def run(self, group: Group[Subject]) -> None:
@@ -73,9 +87,11 @@ class Comparison:
                 with self.recording_failure(row.name):
                     self.compare_bodies(row, self.offering(row, subjects))
             for row in rows:
+                row_begun = time.monotonic()
                 with self.recording_failure(row.name):
                     if offering := self.offering(row, subjects):
                         self.measure(row, offering)
+                self.results.elapsed_s[row.name] = time.monotonic() - row_begun
         print(f"{group.name}: {len(rows)} rows in {time.monotonic() - begun:.0f} s", file=sys.stderr)
 
     def admit(self, row: Row[Subject]) -> bool:
@@ -110,17 +126,26 @@ class Comparison:
         calls = {variant.size: row.calls_max for variant in subjects}
         for variant in [] if row.is_long else subjects:
             take_turn(variant, 1)
-            if row.calls_max > TRIAL_CALLS:
-                begun = time.monotonic()
-                take_turn(variant, TRIAL_CALLS)
-                fitting = round(TURN_S * TRIAL_CALLS / (time.monotonic() - begun))
-                calls[variant.size] = min(calls[variant.size], max(fitting, 1))
+            if row.calls_max > FIRST_CALLS:
+                calls[variant.size] = self.fit_calls(partial(take_turn, variant), calls[variant.size])
 
         bench = self.bench
         if row.is_long:
-            bench = replace(bench, rounds=max(bench.rounds // LONG_ROUNDS_DIVISOR, 1))
+            bench = replace(bench, rounds=max(bench.rounds // self.effort.long_rounds_divisor, 1))
         turns = {variant: rounds.Turn((), partial(take_turn, variant, calls[variant.size])) for variant in subjects}
         self.results.rounds[row.name] = rounds.play(bench, row.name, turns)
+
+    def fit_calls(self, take_turn: Callable[[int], object], calls_max: int) -> int:
+        """The calls that fill a turn. A turn also has fixed costs, so the first estimate is too low."""
+        calls = min(FIRST_CALLS, calls_max)
+        for _ in range(CALIBRATION_TURNS):
+            if calls == 1:
+                break
+            begun = time.monotonic()
+            take_turn(calls)
+            fitting = round(calls * self.effort.turn_s / (time.monotonic() - begun))
+            calls = min(max(fitting, 1), calls_max)
+        return calls
 
     @contextmanager
     def recording_variant(self, variant: Variant) -> Iterator[None]:

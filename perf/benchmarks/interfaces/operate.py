@@ -33,6 +33,7 @@ READS = [
     *(f"show {table}" for table in "instruments sessions firms fees accounts balances positions orders".split()),
     *(f"show {table}" for table in "holds approvals links transfers".split()),
 ]
+LONG_READS = {"audit", "export"}
 # NAME stands for an unused name.
 CREATE_ACCOUNT = "create account 6/NAME"
 WRITES = [
@@ -113,7 +114,7 @@ def scrape(exchange: Exchange, _calls: int) -> Figures:
     return {CALL_US: meter.servers_cpu_us(lambda: http_get(exchange.venue.metrics, "/metrics"), exchange.venue.process)}
 
 
-READ_ROWS = [*(row(line, is_long=line == "export") for line in READS), Row("venue GET /metrics", scrape)]
+READ_ROWS = [*(row(line, is_long=line in LONG_READS) for line in READS), Row("venue GET /metrics", scrape)]
 PLAN_ROW = Row("plan create account", plan_account)
 WRITE_ROWS = [
     row("apply of an export", lambda exchange: ["apply", exchange.once(write_export)], is_long=True),

@@ -29,14 +29,35 @@ def feed() -> Any:
     return joined
 
 
-def order() -> None:
-    """An immediate-or-cancel bid that finds no seller, with both of its reports."""
-    immediate = portcullis.TimeInForce.IMMEDIATE_OR_CANCEL
-    session().new_order("ACME", portcullis.Side.BUY, quantity=5, price="1.25", time_in_force=immediate)
-    for kind in (portcullis.ReportKind.NEW, portcullis.ReportKind.CANCELED):
+def expect(kind: Any, count: int = 1) -> None:
+    for _ in range(count):
         report = session().poll(TIMEOUT_S)
         if not report or report.kind != kind:
             sys.exit(f"expected a report of the kind {kind.name}, and got {report}")
+
+
+def bid(time_in_force: Any, *, flush: bool = True) -> Any:
+    """It finds no seller."""
+    return session().new_order("ACME", portcullis.Side.BUY, 5, "1.25", time_in_force=time_in_force, flush=flush)
+
+
+def burst(count: int) -> int:
+    """Sends resting orders together, and then reads their reports. Cancelling them is not timed."""
+    before_ns = time.process_time_ns()
+    orders = [bid(portcullis.TimeInForce.GOOD_TILL_CANCEL, flush=False) for _ in range(count)]
+    session().flush()
+    expect(portcullis.ReportKind.NEW, count)
+    cpu_ns = time.process_time_ns() - before_ns
+    for order in orders:
+        session().cancel(order)
+    expect(portcullis.ReportKind.CANCELED, count)
+    return cpu_ns
+
+
+def round_trip() -> None:
+    bid(portcullis.TimeInForce.IMMEDIATE_OR_CANCEL)
+    expect(portcullis.ReportKind.NEW)
+    expect(portcullis.ReportKind.CANCELED)
 
 
 def book(depth: int | None) -> None:
@@ -44,16 +65,26 @@ def book(depth: int | None) -> None:
         sys.exit("the book is not live")
 
 
-CALLS: dict[str, Callable[[], None]] = {"order": order, "book(10)": partial(book, 10), "book()": partial(book, None)}
+def repeat(call: Callable[[], None], count: int) -> int:
+    before_ns = time.process_time_ns()
+    for _ in range(count):
+        call()
+    return time.process_time_ns() - before_ns
+
+
+# Each makes a number of calls, and returns their CPU time in nanoseconds.
+CALLS: dict[str, Callable[[int], int]] = {
+    "burst": burst,
+    "round-trip": partial(repeat, round_trip),
+    "book(10)": partial(repeat, partial(book, 10)),
+    "book()": partial(repeat, partial(book, None)),
+}
 
 
 def main() -> None:
     for line in sys.stdin:
         name, count = line.split()
-        before_ns = time.process_time_ns()
-        for _ in range(int(count)):
-            CALLS[name]()
-        print((time.process_time_ns() - before_ns) / 1000 / int(count), flush=True)
+        print(CALLS[name](int(count)) / 1000 / int(count), flush=True)
 
 
 if __name__ == "__main__":

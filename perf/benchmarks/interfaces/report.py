@@ -87,7 +87,7 @@ def notes(results: Results) -> Iterator[str]:
 
 def as_json(results: Results) -> dict[str, Any]:
     def describe(line: Line) -> dict[str, Any]:
-        row: dict[str, Any] = {"name": line.name, "unit": line.unit}
+        row: dict[str, Any] = {"name": line.name, "unit": line.unit, "elapsed_s": results.elapsed_s[line.name]}
         for variant, values in line.rounds.items():
             build = row.setdefault(variant.build, {"growth": line.growth(variant.build)})
             build[variant.size] = {"median": line.median(variant), "rounds": values}

@@ -14,7 +14,7 @@ from . import meter
 from .exchange import TOKEN, Exchange
 from .row import CALL_US, RECORDER, WEB, Figures, Row
 
-CALLS_MAX = 200
+CALLS_MAX = 500
 
 
 @dataclass(frozen=True)
@@ -31,11 +31,13 @@ class Route:
     is_deterministic: bool = False
     includes_venue: bool = False
     needs_records: bool = False
+    is_long: bool = False
 
     def row(self) -> Row[Exchange]:
         requirements = [WEB, RECORDER] if self.needs_records else [WEB]
         read_body = self.read_body if self.is_deterministic else None
-        return Row(self.name, self.measure, self.calls_max, requirements, self.is_offered, read_body=read_body)
+        calls_max = 1 if self.is_long else self.calls_max
+        return Row(self.name, self.measure, calls_max, requirements, self.is_offered, self.is_long, read_body=read_body)
 
     def is_offered(self, exchange: Exchange) -> bool:
         return self.operation is None or self.operation in exchange.once(read_operations)
