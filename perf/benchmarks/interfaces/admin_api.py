@@ -19,7 +19,7 @@ COMMANDS_MAX = 4
 # An entity of each collection.
 IDS = {
     "instruments": "ACME",
-    "assets": "ETH",
+    "assets": "A0",
     "firms": "6",
     "accounts": "6/C0",
     "sessions": "CLIENT4",

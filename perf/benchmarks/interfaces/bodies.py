@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from itertools import zip_longest
 
 TIME = "<time>"
+INDEX = re.compile(r"\[\d+\]")
 ISO_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d[\d:.]*Z")
 # A number counts as a time if it is this close to now, in seconds or a thousandth, millionth or billionth of them.
 NEAR_S = 2 * 86_400
@@ -14,12 +15,16 @@ VALUE_CHARS_MAX = 60
 
 
 def describe_difference(new: bytes, old: bytes) -> str:
-    """The first value that differs. Empty if there is none."""
+    """The first difference in each field, so that an intended one hides no other. Empty if there is none."""
     new_values, old_values = (dict(flatten(json.loads(body), "$")) for body in (new, old))
+    by_field: dict[str, str] = {}
     for path in new_values | old_values:
         new_value, old_value = (values.get(path, "absent") for values in (new_values, old_values))
         if new_value != old_value:
-            return f"{path} is {new_value[:VALUE_CHARS_MAX]}, and was {old_value[:VALUE_CHARS_MAX]}"
+            text = f"{path} is {new_value[:VALUE_CHARS_MAX]}, and was {old_value[:VALUE_CHARS_MAX]}"
+            by_field.setdefault(INDEX.sub("", path), text)
+    if by_field:
+        return "; ".join(by_field.values())
     moved = (path for path, old_path in zip_longest(new_values, old_values) if path != old_path)
     return next((f"{path} has moved" for path in moved), "")
 

@@ -21,7 +21,7 @@ from ..bench import Bench
 from ..processes import Servers, progress
 from . import bodies
 from .build import Build
-from .row import Figures, Group, Row, Site, Subject
+from .row import Figures, Group, Row, Site, Subject, Unsupported
 
 NEW, OLD = "new", "old"
 FIRST_CALLS, CALIBRATION_TURNS = 3, 2
@@ -56,7 +56,7 @@ class Results:
     elapsed_s: dict[str, float] = field(default_factory=dict)
     failures: dict[str, str] = field(default_factory=dict)
     left_out: dict[str, str] = field(default_factory=dict)
-    # The first difference between the builds' responses. Empty: they agree.
+    # How the builds' responses differ. Empty: they agree.
     differences: dict[str, str] = field(default_factory=dict)
 
 
@@ -64,12 +64,14 @@ class Comparison:
     def __init__(self, bench: Bench, builds: Mapping[str, Build], *, has_chosen_rows: bool) -> None:
         self.bench = bench
         self.builds = builds
+        benches = [replace(bench, programs=build.programs) for build in builds.values()]
+        self.generator = next((it for it in benches if it.perf.is_file()), bench)
         self.has_chosen_rows = has_chosen_rows
         self.effort = CHOSEN_ROWS if has_chosen_rows else ALL_ROWS
         self.results = Results()
 
     def run(self, group: Group[Subject]) -> None:
-        rows = [row for row in group.rows if self.admit(row)]
+        rows = [row for row in group.rows if self.admit(group, row)]
         if not rows:
             return
         begun = time.monotonic()
@@ -79,7 +81,7 @@ class Comparison:
                 for name, build in self.builds.items():
                     progress(f"starting the {group.name}: {name}, {size}")
                     bench = replace(self.bench, programs=build.programs)
-                    site = Site(build, bench, self.bench, stack.enter_context(Servers()), size)
+                    site = Site(build, bench, self.generator, stack.enter_context(Servers()), size)
                     with printing_output(site.servers):
                         subjects[Variant(name, size)] = group.start(site)
             # Before any row has changed the state.
@@ -94,8 +96,10 @@ class Comparison:
                 self.results.elapsed_s[row.name] = time.monotonic() - row_begun
         print(f"{group.name}: {len(rows)} rows in {time.monotonic() - begun:.0f} s", file=sys.stderr)
 
-    def admit(self, row: Row[Subject]) -> bool:
+    def admit(self, group: Group[Subject], row: Row[Subject]) -> bool:
         reasons = [missing(build) for missing in row.requirements for build in self.builds.values()]
+        if group.needs_generator and not self.generator.perf.is_file():
+            reasons.append("no build has portcullis-perf")
         if row.optional_because and not self.has_chosen_rows:
             reasons.append(f"{row.optional_because}; choose it with --only")
         if reason := next(filter(None, reasons), ""):
@@ -115,7 +119,7 @@ class Comparison:
         for size in dict.fromkeys(variant.size for variant in subjects):
             new, old = (row.read_body(subjects[Variant(build, size)]) for build in (NEW, OLD))
             found.append(bodies.describe_difference(new, old))
-        self.results.differences[row.name] = next(filter(None, found), "")
+        self.results.differences[row.name] = max(found, key=len)
 
     def measure(self, row: Row[Subject], subjects: Mapping[Variant, Subject]) -> None:
         def take_turn(variant: Variant, calls: int, _seed: int = 0) -> Figures:
@@ -160,6 +164,8 @@ class Comparison:
         try:
             with as_failure():
                 yield
+        except Unsupported as reason:
+            self.results.left_out[name] = str(reason)
         except Failure as failure:
             self.results.failures[name] = " ".join(str(failure).split())[:REASON_CHARS_MAX]
 

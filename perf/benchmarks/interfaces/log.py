@@ -16,7 +16,20 @@ from ..postgres import Postgres
 from ..processes import Servers, cpu_ns
 from ..web import Web, follow_cpu_us, start_gateway
 from . import meter
-from .row import CALL_US, COMMAND_US, POSTGRES, RECORDER, WEB, Figures, Group, Requirement, Row, Site, installed
+from .row import (
+    CALL_US,
+    COMMAND_US,
+    POSTGRES,
+    RECORDER,
+    WEB,
+    Figures,
+    Group,
+    Requirement,
+    Row,
+    Site,
+    Unsupported,
+    installed,
+)
 
 # Of the large log. Filling and emptying the book takes `BOOK_COMMANDS` of them.
 COMMANDS = 250_000
@@ -81,6 +94,10 @@ def record(store: str, log: Log, _calls: int = 1) -> Figures:
             # The tools read the latest recording.
             servers, log.recordings[store] = log.recordings.get(store, Servers()), servers
         return figures
+    except SystemExit:
+        if "this build does not support its kind" in servers.output():
+            raise Unsupported(f"{log.site.build.programs} has a recorder without the feature `stores`") from None
+        raise
     finally:
         servers.close()
 
@@ -154,4 +171,4 @@ ROWS = [
     # It lengthens the log.
     row("log web gateway following", follow, WEB),
 ]
-GROUP = Group("log", Log, ROWS)
+GROUP = Group("log", Log, ROWS, needs_generator=True)

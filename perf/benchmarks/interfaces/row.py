@@ -24,6 +24,10 @@ USUAL, LARGE = "usual", "large"
 DIVISORS = {USUAL: 10, LARGE: 1}
 
 
+class Unsupported(Exception):
+    """Leaves a row out, for a requirement that shows only when a program runs."""
+
+
 @dataclass(frozen=True)
 class Row(Generic[Subject]):
     name: str
@@ -49,7 +53,7 @@ class Site:
     build: Build
     # Has the build's programs.
     bench: Bench
-    # Has the programs of --bin, so that all builds face the same load generator.
+    # Has the load generator, which is the same for all builds.
     generator: Bench
     servers: Servers
     size: str
@@ -67,6 +71,7 @@ class Group(Generic[Subject]):
     start: Callable[[Site], Subject]
     rows: Sequence[Row[Subject]]
     sizes: Sequence[str] = tuple(DIVISORS)
+    needs_generator: bool = False
 
 
 def program(name: str) -> Requirement:

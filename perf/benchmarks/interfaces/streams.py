@@ -78,5 +78,5 @@ def stream_message(exchange: Exchange, _calls: int) -> Figures:
 ROWS = [
     Row("ws ping", api_ping, calls_max=200, requirements=[WEB]),
     Row("ws order with a user stream", order_with_user_stream, requirements=[WEB]),
-    Row("stream message", stream_message, requirements=[WEB]),
+    Row("stream message", stream_message, requirements=[WEB], is_long=True),
 ]
