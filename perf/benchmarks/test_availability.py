@@ -3,17 +3,20 @@
 Run by `scripts/test benchmark-rules`.
 """
 
+import json
 import os
 import socket
 import socketserver
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import unittest
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from pathlib import Path
 from unittest.mock import patch
 
 from . import http_floor
@@ -227,7 +230,7 @@ def with_capacity(capacity: int) -> Callable[[int], Step]:
 
 class Searches(unittest.TestCase):
     def test_the_result_is_just_below_the_capacity(self) -> None:
-        for capacity in (200, 500, 1300, 3500, 19_000):
+        for capacity in (200, 500, 1300, 3500, 19_000, 45_000):
             steps = search.search(with_capacity(capacity), 500)
             self.assertLessEqual(search.highest_held_rate(steps), capacity)
             self.assertGreater(search.highest_held_rate(steps), 0.93 * capacity)
@@ -246,7 +249,25 @@ class Searches(unittest.TestCase):
         self.assertEqual(search.choose_next_rate([good, stalled, Step(1000, 1, 5)]), 2000)
 
     def test_one_failed_request_is_a_miss(self) -> None:
-        self.assertFalse(Step(500, 1, 5, failures=["503"]).holds())
+        self.assertFalse(Step(500, 1, 5, failed=1).holds())
+
+    def test_a_step_has_the_result_of_the_generator(self) -> None:
+        latencies = {"p50_ms": 1, "p99_ms": 5, "p99_without_lag_ms": 4}
+        failure = "504: <h1>Gateway Time-out</h1>\nNo response\n"
+        result = {**latencies, "requests": 1500, "failed": 2, "first_failure": failure, "generator_cpu_share": 0.25}
+        with tempfile.TemporaryDirectory() as directory, patch.object(search, "IDLE_SAMPLES_MAX", 0):
+            generator = Path(directory, "generator")
+            generator.write_text(f"#!/bin/sh\ncat <<'END'\n{json.dumps(result)}\nEND\n")
+            generator.chmod(0o755)
+            step = search.measure_step(generator, 0, 500, 3)
+        row = "| 500 | 1.0 | 5.0 | 4.0 | 25 | 2, such as 504: Gateway Time-out No response |"
+        self.assertEqual(search.render_steps([step]).splitlines()[-1], row)
+
+    def test_the_cpu_time_is_that_of_the_highest_step_that_holds(self) -> None:
+        held = Step(1000, 1, 5, generator_cpu_share=0.02, requests=8000, cpu_s_by_group={"hosts": 0.4, "haproxy": 0.8})
+        self.assertIs(search.highest_held_step([Step(500, 1, 5), held, Step(2000, 500, 900)]), held)
+        rows = ["| hosts | 50 |", "| haproxy | 100 |", "| whole deployment | 150 |", "| generator, not included | 20 |"]
+        self.assertEqual(search.render_step_cpu_time(held).splitlines()[-4:], rows)
 
     def test_a_late_or_saturated_generator_is_named_as_the_limit(self) -> None:
         late = Step(500, 50, 200, p99_without_lag_ms=20)

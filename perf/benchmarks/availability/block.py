@@ -1,17 +1,23 @@
-"""The table of the page: a run with both kills and a search for the highest rate, for each source of the history."""
+"""The table of the page: a run with both kills and a search for the highest rate, for each source of the history.
+
+Its last row has only the search, on one host.
+"""
 
 from dataclasses import dataclass
+from pathlib import Path
 
 from .. import http_floor, tables
 from ..bench import Bench, is_in_memory
 from ..processes import Servers, allow_all_files, fail, timed_progress
-from . import audit, report, search
+from . import audit, one_host, report, search
 from .cpu_time import CpuMeter
 from .deployment import Deployment
 from .load import Generator, Run
 
 BLOCK = "availability"
 RATE = 500
+# The first step of the search on one host.
+ONE_HOST_RATE = 2000
 RUN_S = 120
 STEP_S = 8
 FLOOR_S = 20
@@ -20,6 +26,7 @@ RATIO = "p99 / floor"
 DEFAULT_HISTORY = "Default: these queries are served from memory"
 # The titles of the rows, with their `--history-orders`.
 CASES = {DEFAULT_HISTORY: None, "`--history-orders 100`: they go to PostgreSQL": 100}
+ONE_HOST = "Default, with `--one-host`"
 
 
 @dataclass(frozen=True)
@@ -41,12 +48,10 @@ def play_with_kills(deployment: Deployment, rate: int, seconds: float) -> Killed
     return KilledRun(run, meter.read_cpu_s_by_group())
 
 
-def search_rate(deployment: Deployment, first_rate: int, step_s: float) -> list[search.Step]:
-    generator = Generator(deployment.proxy.http)
-
+def search_rate(generator: Path, port: int, first_rate: int, step_s: int) -> list[search.Step]:
     def measure(rate: int) -> search.Step:
         with timed_progress(f"{rate} requests/s", step_s):
-            return search.measure_step(generator, rate, step_s)
+            return search.measure_step(generator, port, rate, step_s)
 
     return search.search(measure, first_rate)
 
@@ -81,7 +86,18 @@ def measure_kills(bench: Bench, history_orders: int | None, seconds: int) -> lis
 def measure_highest_rate(bench: Bench, history_orders: int | None) -> str:
     with Servers() as servers:
         deployment = Deployment(servers, bench.programs, history_orders)
-        return tables.whole(search.highest_held_rate(search_rate(deployment, RATE, bench.scaled(STEP_S, 3))))
+        steps = search_rate(bench.perf, deployment.proxy.http, RATE, bench.scaled(STEP_S, 3))
+    return tables.whole(search.highest_held_rate(steps))
+
+
+def measure_one_host(bench: Bench) -> search.Step:
+    """Returns the highest step that holds."""
+    with Servers() as servers:
+        gateway = one_host.start(servers, bench.programs)
+        steps = search_rate(bench.perf, gateway.http, ONE_HOST_RATE, bench.scaled(STEP_S, 3))
+    if not (highest := search.highest_held_step(steps)):
+        fail("no rate holds on one host", "see `benchmark availability --one-host`")
+    return highest
 
 
 def generate(bench: Bench) -> str:
@@ -91,7 +107,10 @@ def generate(bench: Bench) -> str:
         [title, *measure_kills(bench, history_orders, seconds), measure_highest_rate(bench, history_orders)]
         for title, history_orders in CASES.items()
     ]
+    step = measure_one_host(bench)
+    rows.append([ONE_HOST, "", "", "", tables.whole(step.rate)])
+    cpu_us = tables.figure(1e6 * sum(step.cpu_s_by_group.values()) / step.requests)
     highest = f"highest rate with p99 below {report.P99_MS_MAX} ms, requests/s"
     table = tables.table([HISTORY, P99, RATIO, "CPU time for a request, µs", highest], rows)
     note = f"Single runs of {seconds} s. At {RATE} requests/s, no request fails, and no order is lost or doubled."
-    return f"{table}\n\n{note}"
+    return f"{table}\n\n{note}\nAt its highest rate, the last row takes {cpu_us} µs of CPU time for a request."

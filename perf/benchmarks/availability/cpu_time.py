@@ -53,8 +53,10 @@ class CpuMeter:
         return inject
 
     def read_cpu_s_by_group(self) -> dict[str, float]:
+        """Leaves out the groups that the deployment lacks."""
         self.sample()
-        cpu_s = dict.fromkeys(GROUPS.values(), 0.0)
+        names = {server.name for server in self.latest.values()}
+        cpu_s = {group: 0.0 for name, group in GROUPS.items() if name in names}
         for pid, server in self.latest.items():
             before_s = self.first[pid].cpu_s if pid in self.first else 0
             cpu_s[GROUPS[server.name]] += server.cpu_s - before_s

@@ -6,13 +6,14 @@ import os
 import re
 import signal
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from scripts.rig.cluster import cluster_table, has_three_current_voters
 from scripts.rig.configuration import hash_password, with_settings
-from scripts.rig.haproxy import haproxy_configuration
+from scripts.rig.haproxy import EXAMPLE, haproxy_configuration
 from scripts.rig.http import http_get
 from scripts.rig.ports import free_port, free_ports, is_listening
 from scripts.rig.process import Process
@@ -66,6 +67,7 @@ class Deployment:
 
     `history_orders` replaces the web gateway's default. With a small number, the history comes from the database.
     `machines` is loopback by default. The `founder` starts the cluster, and so is its first leader.
+    `haproxy_example` has the addresses of the manual's example, which is the default.
     """
 
     def __init__(
@@ -76,6 +78,7 @@ class Deployment:
         *,
         machines: Machines | None = None,
         founder: str = HOST_NAMES[0],
+        haproxy_example: Path = EXAMPLE,
     ) -> None:
         haproxy = require_daemon("haproxy")
         pgbouncer = require_daemon("pgbouncer")
@@ -100,7 +103,7 @@ class Deployment:
 
         self.recorder = self.start_recorder()
         self.gateways = [self.start_gateway(name) for name in GATEWAY_NAMES]
-        self.proxy = self.start_proxy(haproxy)
+        self.proxy = self.start_proxy(haproxy, haproxy_example)
 
     def kill_leader(self) -> str:
         wait_for(self.find_leader)
@@ -186,29 +189,24 @@ class Deployment:
         port = free_port()
         address = self.machines.address(session)
         hosts = [f"{host.address}:{host.fix}" for host in self.members]
-        text = f'[venue]\nhosts = {hosts}\nsession = "{session}"\npassword = "text:{SECRET}"\n'
-        for key in KEYS:
-            text += f'[[key]]\nkey = "{key}"\nsession = "{key}"\nsecret = "text:{SECRET}"\n'
+        command = gateway_command(self.servers, self.programs, session, hosts, self.streams)
         options = [
             f"--listen={address}:{port}",
-            f"--from={','.join(self.streams)}",
-            f"--key={demo.KEY}",
-            f"--accounts={self.write(f'{session}.toml', text)}",
             f"--records={self.pooler_url('postgres')}",
             f"--trusted-proxies={self.services_address}",
-            "--weight-limit=1000000000",
         ]
         if self.history_orders is not None:
             options.append(f"--history-orders={self.history_orders}")
         with self.machines.enter(session):
-            process = self.start(self.programs / "portcullis-web", *options)
+            process = self.start(*command, *options)
         return wait_until_ready(Server(session, process, port, address))
 
-    def start_proxy(self, program: str) -> Server:
+    def start_proxy(self, program: str, example: Path) -> Server:
         port = free_port()
         gateways = [f"{gateway.address}:{gateway.http}" for gateway in self.gateways]
-        # A query takes two connections.
-        file = self.write("haproxy.cfg", haproxy_configuration(port, *gateways, connections_max=2 * CONNECTIONS_MAX))
+        # A query of history takes two connections.
+        text = haproxy_configuration(port, *gateways, connections_max=2 * CONNECTIONS_MAX, example=example)
+        file = self.write("haproxy.cfg", text)
         return wait_until_ready(Server("haproxy", self.start(program, "-f", file), port))
 
     def start(self, *command: str | Path) -> Process:
@@ -219,6 +217,24 @@ class Deployment:
         file.write_text(text)
         file.chmod(0o644)  # PgBouncer runs as another user.
         return file
+
+
+def gateway_command(
+    servers: Servers, programs: Path, session: str, fix_addresses: list[str], streams: Sequence[str]
+) -> Command:
+    """Lacks `--listen`. Writes the file with the API keys of the mix."""
+    text = f'[venue]\nhosts = {fix_addresses}\nsession = "{session}"\npassword = "text:{SECRET}"\n'
+    for key in KEYS:
+        text += f'[[key]]\nkey = "{key}"\nsession = "{key}"\nsecret = "text:{SECRET}"\n'
+    accounts = servers.directory / f"{session}.toml"
+    accounts.write_text(text)
+    return [
+        programs / "portcullis-web",
+        f"--from={','.join(streams)}",
+        f"--key={demo.KEY}",
+        f"--accounts={accounts}",
+        "--weight-limit=1000000000",
+    ]
 
 
 def wait_until_ready(server: Server) -> Server:

@@ -2,7 +2,7 @@
 
 import math
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from .. import tables
 from .audit import Evidence
@@ -27,11 +27,11 @@ def render_load(run: Run) -> str:
     return "\n\n".join(parts)
 
 
-def render_cpu_time(run: Run, cpu_s_by_group: dict[str, float]) -> str:
-    totals_s = {"whole deployment": sum(cpu_s_by_group.values()), "generator, not included": run.generator_cpu_s}
+def render_cpu_time(requests: int, cpu_s_by_group: Mapping[str, float], generator_cpu_s: float) -> str:
+    totals_s = {"whole deployment": sum(cpu_s_by_group.values()), "generator, not included": generator_cpu_s}
     rows = []
-    for name, cpu_s in (cpu_s_by_group | totals_s).items():
-        rows.append([name, tables.whole(1e6 * cpu_s / len(run.outcomes))])
+    for name, cpu_s in {**cpu_s_by_group, **totals_s}.items():
+        rows.append([name, tables.whole(1e6 * cpu_s / requests)])
     return tables.table(["processes", "CPU time for a request, µs"], rows)
 
 

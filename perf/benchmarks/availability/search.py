@@ -1,19 +1,25 @@
 """Finds the highest rate with a p99 below the target and no failed request, in a bounded number of short steps.
 
 The rate doubles until a step misses, and then the interval is halved. All steps use one deployment, without faults.
+Their generator is `portcullis-perf rest`, because that of load.py would saturate a core first.
 """
 
+import json
+import re
 import time
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
 
 from .. import tables
+from ..processes import run
 from .cpu_time import CpuMeter
-from .load import Generator, Run
-from .report import P99_MS_MAX, percentile_ms
+from .mix import SECRET
+from .report import P99_MS_MAX, render_cpu_time
 
 RATE_MIN = 10
-RATE_MAX = 20_000
+# Half of the requests go to the venue, whose `rate_soft` is 50 000.
+RATE_MAX = 100_000
 STEPS_MAX = 14
 # The search ends once the lowest missed rate is within this share of the highest rate that held.
 RESOLUTION = 0.07
@@ -32,11 +38,14 @@ class Step:
     p99_ms: float
     # Counted from the time at which the generator got round to each request.
     p99_without_lag_ms: float = 0
-    failures: Sequence[str] = ()
+    failed: int = 0
+    first_failure: str | None = None
     generator_cpu_share: float = 0
+    requests: int = 0
+    cpu_s_by_group: Mapping[str, float] = field(default_factory=dict)
 
     def holds(self) -> bool:
-        return self.p99_ms < P99_MS_MAX and not self.failures
+        return self.p99_ms < P99_MS_MAX and not self.failed
 
     def may_have_stalled(self) -> bool:
         """One pause of the machine can set the p99 of a short step. Overload also raises the median."""
@@ -45,7 +54,7 @@ class Step:
     def is_limited_by_generator(self, stolen_share: float) -> bool:
         if self.generator_cpu_share >= SATURATED_SHARE * (1 - stolen_share):
             return True
-        return not self.failures and self.p99_without_lag_ms < P99_MS_MAX <= self.p99_ms
+        return not self.failed and self.p99_without_lag_ms < P99_MS_MAX <= self.p99_ms
 
 
 def search(measure: Callable[[int], Step], first_rate: int) -> list[Step]:
@@ -76,6 +85,10 @@ def highest_held_rate(steps: Sequence[Step]) -> int:
     return max((step.rate for step in steps if step.holds()), default=0)
 
 
+def highest_held_step(steps: Sequence[Step]) -> Step | None:
+    return max(filter(Step.holds, steps), key=lambda step: step.rate, default=None)
+
+
 def lowest_miss(steps: Sequence[Step]) -> Step | None:
     """The last attempt at the lowest rate that has never held."""
     held = highest_held_rate(steps)
@@ -83,9 +96,23 @@ def lowest_miss(steps: Sequence[Step]) -> Step | None:
     return min(misses, key=lambda step: step.rate, default=None)
 
 
-def measure_step(generator: Generator, rate: int, seconds: float) -> Step:
+def measure_step(generator: Path, port: int, rate: int, seconds: int) -> Step:
+    """`generator` is the program `portcullis-perf`."""
     wait_until_idle()
-    return summarize(rate, generator.play(rate, seconds, []))
+    options = [f"--connect=127.0.0.1:{port}", f"--secret={SECRET}", f"--rate={rate}", f"--seconds={seconds}"]
+    meter = CpuMeter()
+    result = json.loads(run([generator, "rest", *options]))
+    return Step(
+        rate,
+        p50_ms=result["p50_ms"],
+        p99_ms=result["p99_ms"],
+        p99_without_lag_ms=result["p99_without_lag_ms"],
+        failed=result["failed"],
+        first_failure=result["first_failure"],
+        generator_cpu_share=result["generator_cpu_share"],
+        requests=result["requests"],
+        cpu_s_by_group=meter.read_cpu_s_by_group(),
+    )
 
 
 def wait_until_idle() -> None:
@@ -96,26 +123,24 @@ def wait_until_idle() -> None:
             return
 
 
-def summarize(rate: int, run: Run) -> Step:
-    latencies_s = [outcome.latency_s for outcome in run.outcomes]
-    return Step(
-        rate,
-        p50_ms=percentile_ms(latencies_s, 50),
-        p99_ms=percentile_ms(latencies_s, 99),
-        p99_without_lag_ms=percentile_ms((it.latency_s - it.send_lag_s for it in run.outcomes), 99),
-        failures=[outcome.failure for outcome in run.outcomes if outcome.failure],
-        generator_cpu_share=run.generator_cpu_share,
-    )
-
-
 def render_steps(steps: Sequence[Step]) -> str:
     header = ["requests/s", "p50 ms", "p99 ms", "p99 ms without the generator's lag", "generator % of a core", "failed"]
     rows = []
     for step in steps:
         latencies_ms = map(tables.tenths, [step.p50_ms, step.p99_ms, step.p99_without_lag_ms])
-        failed = f"{len(step.failures)}, such as {step.failures[0]}" if step.failures else "0"
+        failed = f"{step.failed}, such as {in_one_line(step.first_failure)}" if step.first_failure else "0"
         rows.append([tables.whole(step.rate), *latencies_ms, f"{100 * step.generator_cpu_share:.0f}", failed])
     return tables.table(header, rows)
+
+
+def in_one_line(failure: str) -> str:
+    """haproxy's errors are pages of HTML."""
+    return " ".join(re.sub(r"<.*?>", " ", failure).split())
+
+
+def render_step_cpu_time(step: Step) -> str:
+    generator_cpu_s = step.generator_cpu_share * step.requests / step.rate
+    return f"At {step.rate} requests/s:\n\n{render_cpu_time(step.requests, step.cpu_s_by_group, generator_cpu_s)}"
 
 
 def render_result(steps: Sequence[Step], stolen_share: float) -> str:

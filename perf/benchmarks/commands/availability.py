@@ -5,13 +5,21 @@ Kills the leader after a third of the run, and a web gateway after two thirds. T
 pgbouncer and postgresql, and writes to $TMPDIR. docs/performance-services.md has the method.
 
 --highest-rate kills nothing. It searches for the highest rate with a p99 below 100 ms and no failed request, in about
-two minutes. The exit status is 1 if it finds none.
+two minutes, and prints the CPU time for a request at that rate. The exit status is 1 if it finds none. Its generator
+is `portcullis-perf rest`.
+
+--one-host makes the same search on one host with `process` and one web gateway. It needs no other package.
 """
 
 import argparse
+import math
+import os
 import sys
+from pathlib import Path
 
-from ..availability import audit, block, report, search
+from scripts.rig.haproxy import EXAMPLE
+
+from ..availability import audit, block, one_host, report, search
 from ..availability.cpu_time import read_cpu_name
 from ..availability.deployment import Deployment
 from ..availability.load import TIMEOUT_S
@@ -19,7 +27,9 @@ from ..availability.steal import SHARE_MAX, steal_cores
 from ..bench import Bench, add_bin, open_bench, plain_parser, within
 from ..processes import Servers, allow_all_files
 
-PROGRAMS = ("portcullis", "portcullis-web", "portcullis-records")
+ONE_HOST_PROGRAMS = ("portcullis", "portcullis-web")
+PROGRAMS = (*ONE_HOST_PROGRAMS, "portcullis-records")
+GENERATOR = "portcullis-perf"
 RUN_S = 300
 # More than a load can last beyond its schedule, with the wait before a step of the search.
 OVERRUN_S_MAX = 3 * TIMEOUT_S
@@ -28,14 +38,29 @@ OVERRUN_S_MAX = 3 * TIMEOUT_S
 def main() -> None:
     args = parse_arguments()
     allow_all_files()
-    with open_bench(args, needed=PROGRAMS) as bench, Servers() as servers:
-        block.require_disk(servers)
+    with open_bench(args, needed=list_needed_programs(args)) as bench, Servers() as servers:
         if args.log:
             servers.callback(lambda: print(servers.output(), end="", file=args.log, flush=True))
-        deployment = Deployment(servers, bench.programs, args.history_orders)
-        measure = find_highest_rate if args.highest_rate else run_with_kills
-        has_passed = measure(args, bench, deployment)
+        has_passed = measure(args, bench, servers)
     sys.exit(0 if has_passed else 1)
+
+
+def list_needed_programs(args: argparse.Namespace) -> list[str]:
+    programs = list(ONE_HOST_PROGRAMS if args.one_host else PROGRAMS)
+    if args.highest_rate and not args.generator:
+        programs.append(GENERATOR)
+    return programs
+
+
+def measure(args: argparse.Namespace, bench: Bench, servers: Servers) -> bool:
+    """Returns whether the benchmark has passed."""
+    if args.one_host:
+        return find_highest_rate(args, bench, one_host.start(servers, bench.programs).http)
+    block.require_disk(servers)
+    deployment = Deployment(servers, bench.programs, args.history_orders, haproxy_example=args.haproxy or EXAMPLE)
+    if args.highest_rate:
+        return find_highest_rate(args, bench, deployment.proxy.http)
+    return run_with_kills(args, bench, deployment)
 
 
 def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deployment) -> bool:
@@ -45,7 +70,7 @@ def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deploymen
     run = killed.run
     print(f"{args.rate} requests/s for {args.seconds:g} s {describe_setup(args, bench)}:\n\n{report.render_load(run)}")
     print(f"PgBouncer passed on {deployment.count_pooled_queries()} queries.\n")
-    print(report.render_cpu_time(run, killed.cpu_s_by_group), end="\n\n", flush=True)
+    print(report.render_cpu_time(len(run.outcomes), killed.cpu_s_by_group, run.generator_cpu_s), end="\n\n", flush=True)
 
     evidence = audit.collect_evidence(deployment)
     violations = audit.find_violations(run.outcomes, evidence)
@@ -56,36 +81,65 @@ def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deploymen
     return all(targets.values())
 
 
-def find_highest_rate(args: argparse.Namespace, bench: Bench, deployment: Deployment) -> bool:
+def find_highest_rate(args: argparse.Namespace, bench: Bench, port: int) -> bool:
     """Returns whether any rate holds."""
-    with steal_cores(bench.allowed_cores, args.steal, search.STEPS_MAX * (args.seconds + OVERRUN_S_MAX)):
-        steps = block.search_rate(deployment, args.rate, args.seconds)
-    print(f"Steps of {args.seconds:g} s {describe_setup(args, bench)}:\n\n{search.render_steps(steps)}\n")
+    step_s = math.ceil(args.seconds)  # The generator takes whole seconds.
+    with steal_cores(bench.allowed_cores, args.steal, search.STEPS_MAX * (step_s + OVERRUN_S_MAX)):
+        steps = block.search_rate(args.generator or bench.perf, port, args.rate, step_s)
+    print(f"Steps of {step_s} s {describe_setup(args, bench)}:\n\n{search.render_steps(steps)}\n")
+    if highest := search.highest_held_step(steps):
+        print(search.render_step_cpu_time(highest), end="\n\n")
     print(search.render_result(steps, args.steal))
-    return search.highest_held_rate(steps) > 0
+    return highest is not None
 
 
 def describe_setup(args: argparse.Namespace, bench: Bench) -> str:
     stolen = f", {100 * args.steal:g} % of each taken" if args.steal else ""
     history = "the default history" if args.history_orders is None else f"--history-orders {args.history_orders}"
-    return f"on {bench.cores} cores ({read_cpu_name()}{stolen}), with {history}"
+    deployment = "one host and one web gateway" if args.one_host else history
+    return f"on {bench.cores} cores ({read_cpu_name()}{stolen}), with {deployment}"
+
+
+def generator_in(directory: str) -> Path:
+    program = Path(directory, GENERATOR).resolve()
+    if not os.access(program, os.X_OK):
+        raise argparse.ArgumentTypeError(f"{directory} has no program {GENERATOR}")
+    return program
+
+
+def existing_file(text: str) -> Path:
+    if not Path(text).is_file():
+        raise argparse.ArgumentTypeError(f"{text} is not a file")
+    return Path(text).resolve()
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = plain_parser(__doc__)
     add = parser.add_argument
-    text = "requests/s, or those of the search's first step (default: %(default)s)"
-    add("--rate", metavar="R", type=within(int, search.RATE_MIN, search.RATE_MAX), default=500, help=text)
+    text = f"requests/s, or those of the first step (default: {block.RATE}; with --one-host, {block.ONE_HOST_RATE})"
+    add("--rate", metavar="R", type=within(int, search.RATE_MIN, search.RATE_MAX), help=text)
     text = f"duration of the run (default: {RUN_S}), or of each step of the search (default: {block.STEP_S})"
     add("--seconds", metavar="S", type=within(float, 3, 1800), default=None, help=text)
     add("--highest-rate", action="store_true", help="search for the highest rate, without kills")
+    add("--one-host", action="store_true", help="search for the highest rate of one host and one web gateway")
     text = "pass this option to the web gateways; with 100, the history comes from PostgreSQL"
     add("--history-orders", metavar="N", type=within(int, 100, 100_000_000), help=text)
     text = "take this share of each core away with real-time processes, such as 0.5; needs root"
     add("--steal", metavar="SHARE", type=within(float, 0, SHARE_MAX), default=0, help=text)
     add("--log", metavar="FILE", type=argparse.FileType("w"), help="save the output of all servers")
     add_bin(parser)
+    text = f"take the search's {GENERATOR} from DIR, to measure a release whose own has no `rest`"
+    add("--generator", metavar="DIR", type=generator_in, help=text)
+    text = "use this copy of docs/examples/haproxy.cfg, such as that of another release"
+    add("--haproxy", metavar="FILE", type=existing_file, help=text)
     args = parser.parse_args()
+    args.highest_rate |= args.one_host
+    if args.one_host and (args.haproxy or args.history_orders):
+        parser.error("--one-host starts neither haproxy nor a database: leave out --haproxy and --history-orders")
+    if args.generator and not args.highest_rate:
+        parser.error("--generator needs --highest-rate or --one-host")
+    if args.rate is None:
+        args.rate = block.ONE_HOST_RATE if args.one_host else block.RATE
     if args.seconds is None:
         args.seconds = block.STEP_S if args.highest_rate else RUN_S
     return args

@@ -154,7 +154,7 @@ BLOCKS = {
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
     "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
-    availability.BLOCK: Block(500, lambda bench, _: availability.generate(bench)),
+    availability.BLOCK: Block(620, lambda bench, _: availability.generate(bench)),
     "cluster": Block(115, lambda bench, _: cluster.generate_block(bench)),
     "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
     "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
