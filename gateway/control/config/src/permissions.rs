@@ -150,17 +150,9 @@ impl Config {
         if keys.instruments.is_none() && keys.groups.is_none() {
             return Ok(None);
         }
-        let mut listed = vec![
-            false;
-            index
-                .instruments
-                .values()
-                .chain(index.groups.values().flatten())
-                .max()
-                .map_or(0, |last| last + 1)
-        ];
+        let mut listed = vec![false; index.instrument_count()];
         for symbol in keys.instruments.iter().flatten() {
-            let at = *index.instruments.get(symbol.as_str()).ok_or_else(|| {
+            let at = index.instrument(symbol).ok_or_else(|| {
                 let fix = "use symbols of [[instrument]] tables, or remove the key to permit all \
                            instruments";
                 let key = format!("{}.instruments", keys.table);
@@ -169,11 +161,12 @@ impl Config {
             listed[at] = true;
         }
         for group in keys.groups.iter().flatten() {
-            let Some(members) = index.groups.get(group.as_str()) else {
+            let members = index.members_of(group);
+            if members.is_empty() {
                 let fix = "use a group that an [[instrument]] lists under groups";
                 let key = format!("{}.instrument_groups", keys.table);
                 return Err(self.error(key, format!("no instrument is in {group}"), fix));
-            };
+            }
             members.iter().for_each(|at| listed[*at] = true);
         }
         Ok(Some(listed))

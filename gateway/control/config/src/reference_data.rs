@@ -44,7 +44,7 @@ impl Config {
         let mut all = Vec::new();
         let mut check = |checked: Result<(), ConfigError>| all.extend(checked.err());
         for (n, instrument) in self.instrument.iter().enumerate() {
-            check(match index.instruments[instrument.symbol.as_str()] < n {
+            check(match index.position_of(&instrument.symbol) < n {
                 true => twice(format!("instrument[{n}].symbol"), &instrument.symbol),
                 false => self
                     .define_instrument(n, instrument)
@@ -482,7 +482,7 @@ impl Config {
     ) -> Result<Vec<j::Transfer>, ConfigError> {
         let transfer = |(asset, amount): (&String, &String)| {
             let key = AccountKey(n, ["deposit.", asset]);
-            if !index.assets.contains(asset.as_str()) {
+            if !index.has_asset(asset) {
                 let fix = "use the base or quote of an instrument";
                 return Err(self.error(key.to_string(), "no instrument has this asset", fix));
             }
@@ -557,10 +557,10 @@ impl Config {
             (Some(symbol), None) => {
                 let fix = "use the symbol of an [[instrument]], or remove the key for all \
                            instruments";
-                let at = index.instruments.get(symbol.as_str()).ok_or_else(|| {
+                let at = index.instrument(symbol).ok_or_else(|| {
                     self.error(key, format!("no [[instrument]] has the symbol {symbol}"), fix)
                 })?;
-                Ok(*at as u32 + 1)
+                Ok(at as u32 + 1)
             }
         }
     }

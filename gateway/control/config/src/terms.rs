@@ -176,7 +176,7 @@ impl Config {
         let removed = before.keys().filter(|symbol| !after.contains_key(*symbol));
         let define = |symbol: &String| {
             let key = format!("{table}.position_limits.{symbol}");
-            if !index.instruments.contains_key(symbol.as_str()) {
+            if index.instrument(symbol).is_none() {
                 return Err(self.error(key, "there is no such instrument", "use a symbol"));
             }
             let max = match after.get(symbol) {

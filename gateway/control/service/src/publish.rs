@@ -159,7 +159,7 @@ impl Fixed {
         let numbered = symbols.filter_map(|symbol| {
             Some((symbol, *store.names.instruments.get(symbol)? as usize - 1))
         });
-        let index = TableIndex { instruments: numbered.collect(), ..TableIndex::default() };
+        let index = TableIndex::of_positions(numbered.collect());
         Ok((settings.calendar()?, settings.define_schedule(&index)?))
     }
 }

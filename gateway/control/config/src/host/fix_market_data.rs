@@ -94,8 +94,8 @@ impl Config {
         }
         let index = TableIndex::of(self);
         for (symbol, address) in &table.elsewhere {
-            let is_here = index.instruments.get(symbol.as_str()).is_some_and(|at| {
-                let home = self.instrument[*at].partition.unwrap_or(1);
+            let is_here = index.instrument(symbol).is_some_and(|at| {
+                let home = self.instrument[at].partition.unwrap_or(1);
                 self.venue.partitions.is_none() || u32::from(home) == self.venue.partition
             });
             let fits = is_name(symbol) && symbol.len() <= 16 && is_name(address);

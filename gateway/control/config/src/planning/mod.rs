@@ -29,6 +29,7 @@ pub mod file;
 mod former_names;
 pub mod funding;
 mod import;
+mod instrument_index;
 pub(crate) mod lists;
 pub(crate) mod member_index;
 pub mod memory;

@@ -2,6 +2,7 @@
 //!
 //! It follows an engine by version, so an update costs as much as what changed.
 
+use super::instrument_index::InstrumentIndex;
 use super::member_index::MemberIndex;
 use crate::{Config, Instrument, LimitsTable, Venue};
 use admin::entity::status_of;
@@ -158,6 +159,7 @@ pub struct Store {
     pub(super) former_assets: BTreeMap<String, String>,
     pub names: Names,
     pub instruments: BTreeMap<String, Instrument>,
+    pub(super) instrument_index: InstrumentIndex,
     /// Firm and CompID of each session.
     members: BTreeSet<(u32, String)>,
     /// The same for drop copy sessions that are not closed.
@@ -252,7 +254,13 @@ impl Store {
         {
             self.baseline.remove(&key);
         } else if let Some(Key { kind: Kind::Instrument, id }) = Key::from_catalog(catalog_key) {
-            self.instruments.remove(&id);
+            self.remove_instrument(&id);
+        }
+    }
+
+    fn remove_instrument(&mut self, symbol: &str) {
+        if let Some(instrument) = self.instruments.remove(symbol) {
+            self.instrument_index.remove(&instrument);
         }
     }
 
@@ -278,7 +286,10 @@ impl Store {
 
     fn index(&mut self, key: Key, old: Option<Entry>, new: &Fields) {
         if key.kind == Kind::Instrument {
-            self.instruments.insert(key.id.clone(), typed(key.kind, new));
+            self.remove_instrument(&key.id);
+            let instrument = typed(key.kind, new);
+            self.instrument_index.add(&instrument);
+            self.instruments.insert(key.id.clone(), instrument);
         } else if key.kind == Kind::Session {
             let member = |fields: &Fields| (firm_of(fields), key.id.clone());
             if let Some(old) = old.map(|old| member(&fields(old.value()))) {

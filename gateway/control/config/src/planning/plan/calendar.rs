@@ -28,7 +28,7 @@ impl Planner<'_> {
         let lines = self.settings.define_schedule(&self.index)?;
         let mut wanted = BTreeSet::new();
         for (group, name) in (0..).zip(self.settings.scheduled_groups()) {
-            let members = self.index.groups.get(name).map_or(&[][..], Vec::as_slice);
+            let members = self.index.members_of(name);
             if members.is_empty() {
                 self.plan.warnings.push(format!("no instrument is in the group {name} yet"));
             }
@@ -59,7 +59,7 @@ impl Planner<'_> {
         let earlier = lines_before(edit);
         let mut phases = BTreeMap::new();
         for table in self.listed_instruments() {
-            let at = self.index.instruments[&*table.symbol];
+            let at = self.index.position_of(&table.symbol);
             let follows_default = at < self.engine.instruments().len()
                 && self.engine.admin().phase_facts(Some(at)).scheduled == Some(Phase::Continuous)
                 && table.phase.known() == Phase::Continuous

@@ -52,7 +52,7 @@ impl Planner<'_> {
 
     /// The instruments that are not closed after the edits.
     pub(super) fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> {
-        self.instruments.values().copied().filter(|it| it.status != Some(Status::Closed))
+        self.instruments.all().filter(|it| it.status != Some(Status::Closed))
     }
 
     /// With assets, an order that needs no balance can sell what nobody has.

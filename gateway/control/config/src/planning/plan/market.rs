@@ -93,7 +93,7 @@ impl Planner<'_> {
     }
 
     pub(super) fn plan_venue(&mut self) -> Checked {
-        let archived = self.instruments.values().filter(|it| it.archived == Some(true)).count();
+        let archived = self.instruments.all().filter(|it| it.archived == Some(true)).count();
         self.push(&self.settings.define_venue_with(archived as u32)?)
     }
 
@@ -123,7 +123,7 @@ impl Planner<'_> {
     pub(super) fn plan_instrument(&mut self, edit: &Edit) -> Checked {
         let symbol = edit.key.id.as_str();
         let status = status_of(&edit.after);
-        let table = self.instruments[symbol];
+        let table = self.instruments.known(symbol);
         let is_archived = table.archived == Some(true);
         // Only an export lists one that is archived already.
         let is_rebuilt =
@@ -165,7 +165,7 @@ impl Planner<'_> {
                 define.quantity_max = Decimal8::new(0);
             }
         }
-        let at = self.index.instruments[symbol];
+        let at = self.index.position_of(symbol);
         let known = self.engine.instruments().get(at);
         let instrument = (at as u32 + 1).into();
         let was_delisted = known.is_some_and(|known| known.quantity_max == 0);
@@ -284,7 +284,7 @@ impl Planner<'_> {
         let symbol = edit.key.id.as_str();
         let is_active = status_of(&edit.after) == Status::Active;
         if is_active {
-            let table = self.instruments[symbol];
+            let table = self.instruments.known(symbol);
             let own = table.phase.known();
             let scheduled = self.scheduled_phase(table);
             let is_named =
@@ -306,6 +306,15 @@ impl Planner<'_> {
         Ok(())
     }
 
+    /// An asset from before the edits that has this name, in any case.
+    fn asset_spelled_like(&self, name: &str) -> Option<&str> {
+        let spellings = self.asset_spellings.get_or_init(|| {
+            let stored = self.store.range(Kind::Asset, "");
+            stored.map(|(name, _)| (name.to_ascii_uppercase(), name)).collect()
+        });
+        spellings.get(&name.to_ascii_uppercase()).copied()
+    }
+
     pub(super) fn plan_asset(&mut self, edit: &Edit) -> Checked {
         let name = &edit.key.id;
         let status = status_of(&edit.after);
@@ -314,7 +323,7 @@ impl Planner<'_> {
         self.check_not_former(name)?;
         if edit.before.is_none()
             && self.origin.is_request()
-            && let Some(known) = self.asset_spellings.get(&name.to_ascii_uppercase())
+            && let Some(known) = self.asset_spelled_like(name)
         {
             return self.error(
                 &edit.key,
@@ -323,7 +332,7 @@ impl Planner<'_> {
             );
         }
         if status == Status::Closed {
-            let mut listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
+            let mut listed = self.instruments.all().filter(|i| i.status != Some(Status::Closed));
             if let Some(user) =
                 listed.find(|i| i.base.iter().chain(&i.quote).any(|asset| asset == name))
             {

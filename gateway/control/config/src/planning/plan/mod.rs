@@ -29,6 +29,7 @@ use super::draft::{Draft, Edit, Origin};
 use super::export::omit_unwritten;
 use super::former_names::FileSymbols;
 use super::import::Place;
+use super::instrument_index::Instruments;
 use super::memory::Growth;
 use super::phases::Scheduled;
 use super::reopening::Reopening;
@@ -52,7 +53,7 @@ use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, EntityKind, EntityStatus, MassActionScope, MassActionType};
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Baseline entries in one commit.
@@ -125,14 +126,9 @@ impl Plan {
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
-            instruments: store
-                .instruments
-                .values()
-                .chain(&instruments)
-                .map(|i| (i.symbol.as_str(), i))
-                .collect(),
-            index: TableIndex::default(),
-            asset_spellings: BTreeMap::new(),
+            instruments: Instruments::new(store, &instruments),
+            index: TableIndex::over(store),
+            asset_spellings: OnceCell::new(),
             deposit_gates: BTreeMap::new(),
             balances: BTreeSet::new(),
             now,
@@ -234,10 +230,10 @@ struct Planner<'a> {
     /// The tables of a host's file that differ from `store.baseline`.
     baseline: BTreeMap<&'a Key, &'a Document>,
     edits: BTreeMap<&'a Key, &'a Edit>,
-    instruments: BTreeMap<&'a str, &'a Instrument>,
+    instruments: Instruments<'a>,
     index: TableIndex<'a>,
     /// The assets before, by their name in capitals.
-    asset_spellings: BTreeMap<String, &'a str>,
+    asset_spellings: OnceCell<BTreeMap<String, &'a str>>,
     /// By asset, without an account: an import has millions of deposits in a few assets.
     deposit_gates: BTreeMap<String, Gate>,
     /// Account and asset of the balances that are set.
@@ -258,21 +254,16 @@ impl<'a> Planner<'a> {
     /// New instruments get their numbers in the order of `edits`.
     fn build_index(&mut self, edits: &'a [Edit]) {
         let known = &self.store.names.instruments;
-        let symbols =
-            edits.iter().filter(|edit| edit.key.kind == Kind::Instrument).map(|edit| &edit.key.id);
-        let new = symbols.filter(|symbol| !known.contains_key(*symbol)).zip(known.len()..);
-        for (symbol, at) in
-            known.iter().map(|(symbol, number)| (symbol, *number as usize - 1)).chain(new)
-        {
-            if let Some(instrument) = self.instruments.get(symbol.as_str()) {
+        let mut new_positions = known.len()..;
+        for edit in edits.iter().filter(|edit| edit.key.kind == Kind::Instrument) {
+            let at = known.get(&edit.key.id).map(|number| *number as usize - 1);
+            let at = at.or_else(|| new_positions.next()).expect("the range has no end");
+            if let Some(instrument) = self.instruments.get(&edit.key.id) {
                 self.index.add_instrument(at, instrument);
             }
         }
         let assets = edits.iter().filter(|edit| edit.key.kind == Kind::Asset);
         self.index.assets.extend(assets.map(|edit| edit.key.id.as_str()));
-        self.index.assets.extend(self.store.range(Kind::Asset, "").map(|(name, _)| name));
-        let stored = self.store.range(Kind::Asset, "");
-        self.asset_spellings.extend(stored.map(|(name, _)| (name.to_ascii_uppercase(), name)));
         for (firm, comp_id) in &self.store.drop_copies {
             if !self.edits.contains_key(&Key::new(Kind::Session, comp_id)) {
                 self.index.drop_copies.insert(*firm, comp_id);
@@ -296,7 +287,10 @@ impl<'a> Planner<'a> {
             settings.iter().for_each(|edit| self.store_edit(edit));
             self.end_step();
         }
-        if instruments.iter().any(|edit| self.instruments[&*edit.key.id].archived == Some(true)) {
+        if instruments
+            .iter()
+            .any(|edit| self.instruments.known(&edit.key.id).archived == Some(true))
+        {
             let planned = self.plan_venue();
             self.report(planned);
         }

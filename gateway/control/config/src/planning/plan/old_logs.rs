@@ -32,8 +32,8 @@ impl Planner<'_> {
     pub(super) fn close_unlisted(&mut self) {
         let closed = j::StatusSet { status: EntityStatus::Closed.into(), ..Message::ZERO };
         for (number, known) in (1u32..).zip(self.engine.instruments()) {
-            if !self.instruments.is_empty()
-                && !self.instruments.contains_key(name_of(&known.symbol).as_str())
+            if self.instruments.all().next().is_some()
+                && self.instruments.get(&name_of(&known.symbol)).is_none()
             {
                 let mut set = j::StatusSet { kind: EntityKind::Instrument.into(), ..closed };
                 set.name[..known.symbol.len()].copy_from_slice(&known.symbol);

@@ -31,7 +31,7 @@ impl Planner<'_> {
             return self.error(key, "cannot move to another partition in this way", &fix);
         }
         self.check_all_partitions_can_follow(key)?;
-        let at = self.index.instruments[symbol.as_str()];
+        let at = self.index.position_of(symbol);
         let is_closed = |fields| status_of(fields) == Status::Closed;
         let mut names = after.keys().chain(before.iter().flat_map(|fields| fields.keys()));
         if !before.iter().chain([after]).all(is_closed) {
@@ -116,7 +116,7 @@ impl Planner<'_> {
         self.push(&j::InstrumentMove { instrument, partition, ..Message::ZERO })?;
         // The new home has known it only as closed. It opens once it is active and has arrived.
         if partition_of(self.engine).is_some_and(|(own, _)| own == partition) {
-            let table = self.instruments[edit.key.id.as_str()];
+            let table = self.instruments.known(&edit.key.id);
             let phase = self.scheduled.phase(Some(table)).unwrap_or(table.phase.known());
             self.push(&phase_update(at, phase, true))?;
         }
