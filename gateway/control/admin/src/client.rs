@@ -4,7 +4,7 @@
 
 use crate::request::Request;
 use crate::response::{Outcome, Response};
-use app::operator::{POLL_INTERVAL, SOCKET};
+use app::operator::SOCKET;
 use sbe_schemas::types::AdminResult;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -28,6 +28,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(30);
 
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 const RESTART_TIMEOUT: Duration = Duration::from_secs(1);
+const CONNECT_RETRY: Duration = Duration::from_millis(20);
 const LOCAL_RESPONSE_BYTES_MAX: u64 = 1 << 30;
 
 /// Why there is no response.
@@ -102,7 +103,7 @@ fn connect_socket(path: &Path) -> io::Result<LocalStream> {
                 if error.kind() == io::ErrorKind::ConnectionRefused
                     && started.elapsed() < with_slack(RESTART_TIMEOUT) =>
             {
-                std::thread::sleep(POLL_INTERVAL);
+                std::thread::sleep(CONNECT_RETRY);
             }
             connected => return connected,
         }

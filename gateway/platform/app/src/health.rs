@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::mpsc::{Receiver, sync_channel};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 /// Longest life of a connection: Prometheus's default scrape timeout.
@@ -40,8 +40,14 @@ impl HealthResponse {
 
 /// An HTTP server. Dropping it closes its port and its connections.
 pub struct HealthListener {
-    requests: Mutex<Receiver<(RequestId, String)>>,
+    requests: Mutex<Requests>,
     server: Server,
+}
+
+struct Requests {
+    /// It has ended a wait.
+    first: Option<(RequestId, String)>,
+    queued: Receiver<(RequestId, String)>,
 }
 
 impl HealthListener {
@@ -54,7 +60,7 @@ impl HealthListener {
         address: SocketAddr,
         immediate: impl Fn(&str) -> Option<HealthResponse> + Send + 'static,
     ) -> io::Result<(Self, SocketAddr)> {
-        let (queue, requests) = sync_channel(QUEUED_MAX);
+        let (queue, queued) = sync_channel(QUEUED_MAX);
         let route = move |id, request: anyhow::Result<Request>| {
             // No path takes a body.
             let Some(Request { path, .. }) = request.ok().filter(|it| it.body.is_empty()) else {
@@ -71,13 +77,26 @@ impl HealthListener {
         let listener = Listener::open(address)?;
         let bound = listener.address;
         let server = listener.serve("health", TIMEOUT, route)?;
-        Ok((Self { requests: Mutex::new(requests), server }, bound))
+        Ok((Self { requests: Mutex::new(Requests { first: None, queued }), server }, bound))
+    }
+
+    /// Returns when a request waits for [`Self::respond`], and at the latest after `timeout`.
+    pub fn await_request(&self, timeout: Duration) {
+        let Requests { first, queued } = &mut *self.requests();
+        if first.is_none() {
+            *first = queued.recv_timeout(timeout).ok();
+        }
+    }
+
+    fn requests(&self) -> MutexGuard<'_, Requests> {
+        self.requests.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Responds to the waiting requests, with one call of `respond_to` for each distinct path.
     pub fn respond(&self, respond_to: impl Fn(&str) -> HealthResponse) {
-        let requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
-        let waiting: Vec<_> = requests.try_iter().take(QUEUED_MAX).collect();
+        let Requests { first, queued } = &mut *self.requests();
+        let waiting: Vec<_> =
+            first.take().into_iter().chain(queued.try_iter()).take(QUEUED_MAX).collect();
         let mut responses = BTreeMap::new();
         for (id, path) in waiting {
             let response = responses.entry(path).or_insert_with_key(|path| respond_to(path));

@@ -8,8 +8,6 @@ use sys::timeouts::with_slack;
 
 /// Name of the Unix socket in the data directory.
 pub const SOCKET: &str = "operator.sock";
-/// How often the venue polls the socket.
-pub const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// How long the venue waits for a command's result.
 pub const COMMAND_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longest response: a list of 10 000 orders.
@@ -21,7 +19,7 @@ const RESPONSE_BYTES_MAX: u64 = 16 << 20;
 /// The venue cannot be reached.
 pub fn request(data: &Path, command: &str) -> anyhow::Result<serde_json::Value> {
     let path = data.join(SOCKET);
-    let mut stream = LocalStream::connect(&path, with_slack(COMMAND_TIMEOUT) + POLL_INTERVAL).with_context(|| {
+    let mut stream = LocalStream::connect(&path, with_slack(COMMAND_TIMEOUT)).with_context(|| {
         format!(
             "{}: no venue listens on this socket. Check that it runs, and that --data is its data \
              directory",

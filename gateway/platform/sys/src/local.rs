@@ -34,9 +34,9 @@ impl LocalListener {
         Ok(Self(listener))
     }
 
-    /// Waits until a connection arrives, at most for `timeout`.
-    pub fn wait(&self, timeout: Duration) {
-        let _ = poll::wait(&mut [poll::readable(&self.0)], Some(timeout));
+    /// Waits until a connection arrives, at most for `timeout`. Returns whether one has.
+    pub fn wait(&self, timeout: Duration) -> bool {
+        poll::wait(&mut [poll::readable(&self.0)], Some(timeout)).is_ok_and(|ready| ready > 0)
     }
 
     /// The next connection, with `timeout` for each line. `None`: none has arrived, or it was closed.

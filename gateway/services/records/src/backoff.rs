@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 const FIRST: Duration = Duration::from_millis(100);
 /// Interval at which a pause checks for a stop.
-const POLL: Duration = Duration::from_millis(20);
+const POLL: Duration = Duration::from_millis(100);
 
 pub(crate) struct Backoff {
     builder: ExponentialBuilder,
@@ -37,7 +37,7 @@ impl Backoff {
 pub(crate) fn pause(time: Duration, stop: &AtomicBool) {
     let until = Instant::now() + time;
     while !stop.load(Ordering::Relaxed) && Instant::now() < until {
-        std::thread::sleep(POLL);
+        std::thread::sleep(POLL.min(until.saturating_duration_since(Instant::now())));
     }
 }
 

@@ -23,6 +23,8 @@ use sys::threads::thread::spawn;
 use sys::timeouts::with_slack;
 
 const POLL: Duration = Duration::from_millis(20);
+/// Interval at which the stores are checked, unless a health check comes first.
+const SUPERVISION_INTERVAL: Duration = Duration::from_millis(100);
 const VIEWS_INTERVAL: Duration = Duration::from_millis(500);
 /// Time for a store's last write. What is abandoned is written after the next start.
 const STOP_GRACE: Duration = Duration::from_secs(3);
@@ -72,8 +74,10 @@ pub fn run(config: &Config, stop: &Arc<AtomicBool>) -> anyhow::Result<()> {
         if let Some(listener) = &listener {
             let is_retained = all.iter().all(|it| it.log.venue.retains_log());
             listener.respond(|path| health::respond(path, &statuses, is_retained));
+            listener.await_request(SUPERVISION_INTERVAL);
+        } else {
+            std::thread::sleep(SUPERVISION_INTERVAL);
         }
-        std::thread::sleep(POLL);
     }
     let since = Instant::now();
     all.iter().flat_map(|it| &it.stores).for_each(|store| await_end(store, since));

@@ -5,12 +5,13 @@
 use admin::Response;
 use admin::client::REQUEST_BYTES_MAX;
 use anyhow::Context;
-use app::operator::{COMMAND_TIMEOUT, POLL_INTERVAL, SOCKET};
+use app::operator::{COMMAND_TIMEOUT, SOCKET};
 use sbe_schemas::types::AdminResult;
 use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 use sys::local::LocalListener;
 use sys::threads::pulse::Pulse;
 use sys::threads::thread::spawn;
@@ -18,6 +19,9 @@ use sys::timeouts::with_slack;
 
 /// Further connections wait in the kernel's backlog.
 const CONNECTIONS_MAX: usize = 32;
+const ACCEPT_RETRY: Duration = Duration::from_millis(1);
+/// Interval at which the thread checks for a stop.
+const STOP_INTERVAL: Duration = Duration::from_millis(100);
 
 /// # Errors
 /// The socket cannot be created there.
@@ -37,12 +41,14 @@ pub(crate) fn serve(
     let pulse = Pulse::start();
     while !stop.load(Ordering::Acquire) {
         pulse.beat();
-        listener.wait(POLL_INTERVAL);
+        if !listener.wait(STOP_INTERVAL) {
+            continue;
+        }
         let has_room = Arc::strong_count(&respond) <= CONNECTIONS_MAX;
         let Some(mut stream) =
             has_room.then(|| listener.accept(with_slack(COMMAND_TIMEOUT))).flatten()
         else {
-            std::thread::sleep(POLL_INTERVAL / 20);
+            std::thread::sleep(ACCEPT_RETRY);
             continue;
         };
         let respond = Arc::clone(&respond);

@@ -13,8 +13,8 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 use sys::threads::thread::spawn;
 
-/// Interval at which the metrics thread checks for scrapes.
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
+/// Interval at which the metrics thread checks for a stop.
+const STOP_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Serves until `ends` is set. `stop` is set earlier, when the shutdown begins.
 ///
@@ -44,7 +44,7 @@ pub(crate) fn serve_ready(
                 is_ok: true,
                 text: exporter.text(readiness.obstacle().is_none()),
             });
-            std::thread::sleep(POLL_INTERVAL);
+            listener.await_request(STOP_INTERVAL);
         }
     })))
 }

@@ -28,6 +28,9 @@ const THREAD_NAME: &str = "shadow engine";
 /// Longest interval at which the shadow engine polls for batches while it is not behind. On a core
 /// shared with hot threads, fewer and longer turns delay fewer orders.
 const SLEEP_MAX: Duration = Duration::from_millis(10);
+/// The interval once the log has stood still for [`IDLE_AFTER_NS`]. A query or a resend ends it.
+const IDLE_SLEEP: Duration = Duration::from_millis(50);
+const IDLE_AFTER_NS: u64 = 1_000_000_000;
 /// Shortest interval, while many orders arrive. Not on a host that follows, where no client waits.
 /// And not with `disk`: there a hot thread yields while the device writes, and would more often
 /// have to wait until a turn is over.
@@ -92,6 +95,7 @@ pub(super) fn spawn_shadow_engine(
         bursts: Bursts::default(),
         lag_meter: LagMeter::default(),
         pause: SLEEP_MAX,
+        last_work_ns: monotonic_ns(),
         retention_due: 0,
         is_behind: false,
         has_replayed: false,
@@ -146,6 +150,7 @@ struct Turns {
     bursts: Bursts,
     lag_meter: LagMeter,
     pause: Duration,
+    last_work_ns: u64,
     retention_due: u64,
     is_behind: bool,
     has_replayed: bool,
@@ -196,6 +201,9 @@ impl Turns {
         self.share.on_other_time(thread_cpu_ns() - begun_cpu_ns);
         self.settings.lag.on_turn(&mut self.lag_meter);
         self.is_behind = done.is_behind();
+        if !done.is_nothing() {
+            self.last_work_ns = monotonic_ns();
+        }
         if !self.has_replayed && !self.is_behind {
             self.has_replayed = true;
             self.apply_retention();
@@ -210,9 +218,15 @@ impl Turns {
         let delays_orders = self.feed.is_some() && self.settings.durability != Durability::Disk;
         let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
         self.pause = pause_after(self.pause, done.commands as u32).max(pause_min);
-        let is_sending = self.feed.as_ref().is_some_and(SnapshotFeed::is_sending);
         let begun_ns = monotonic_ns();
-        self.sleeper.wait(if is_sending { self.pause.min(BURST_SLEEP) } else { self.pause });
+        let idle_end_ns = begun_ns + IDLE_SLEEP.as_nanos() as u64;
+        let sleep = match &self.feed {
+            Some(feed) if feed.is_sending() => self.pause.min(BURST_SLEEP),
+            Some(feed) if feed.sender.is_cycle_due(idle_end_ns) => self.pause,
+            _ if begun_ns - self.last_work_ns > IDLE_AFTER_NS => IDLE_SLEEP,
+            _ => self.pause,
+        };
+        self.sleeper.wait(sleep);
         self.share.on_other_time(monotonic_ns() - begun_ns);
     }
 

@@ -40,6 +40,12 @@ impl<D: Disk> JournalReaders<D> {
         Self { disk, layout, durability, committed }
     }
 
+    /// Returns when command `seq` is committed, and at the latest after `timeout`.
+    pub fn await_commit(&self, seq: u64, timeout: Duration) {
+        let CommitPoint { next_seq, moved, .. } = &*self.committed;
+        moved.wait(timeout, || next_seq.load(Ordering::Acquire) > seq);
+    }
+
     /// A reader whose first batch is the one at `tail`.
     pub fn at(&self, tail: Tail) -> JournalReader<D> {
         // Reads the segments in the same mode in which they are written. With direct writes, a

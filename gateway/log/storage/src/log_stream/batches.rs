@@ -7,6 +7,7 @@ use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use engine::Engine;
 use engine::log::{BATCH_ALIGN, BatchRef, RULES_VERSION, Rules, Tail};
 use std::hash::{BuildHasher, RandomState};
+use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
 /// Shortest and longest pause before the next attempt to connect.
@@ -43,6 +44,8 @@ pub enum Next<'a> {
 pub struct Batches {
     start: StartAt,
     subscription: Option<Subscription>,
+    /// Since the start.
+    connections: u64,
     watch: HostWatch,
     /// Position after the last batch.
     tail: Option<Tail>,
@@ -58,6 +61,7 @@ impl Batches {
         Self {
             start,
             subscription: None,
+            connections: 0,
             watch: HostWatch::new(source),
             tail: None,
             committed: None,
@@ -91,6 +95,53 @@ impl Batches {
         wait: Duration,
         take: impl FnOnce(Next<'_>),
     ) -> Result<Update, StreamError> {
+        self.leave_bad_host();
+        let result = match &self.subscription {
+            Some(_) => self.receive(Some(wait), take),
+            None => self.connect(wait, take),
+        };
+        result.or_else(|error| self.on_error(error))
+    }
+
+    /// The same for a caller that waits for [`Self::socket`] itself. This neither waits nor
+    /// connects, and only [`Self::next`] gives up a silent host.
+    ///
+    /// # Errors
+    /// See [`Self::next`].
+    #[doc(hidden)]
+    pub fn poll(&mut self, take: impl FnOnce(Next<'_>)) -> Result<Update, StreamError> {
+        self.leave_bad_host();
+        self.receive(None, take).or_else(|error| self.on_error(error))
+    }
+
+    /// A socket that is readable when [`Self::poll`] has work, until the connection changes.
+    ///
+    /// # Errors
+    /// There is no connection, or no descriptor.
+    #[doc(hidden)]
+    pub fn socket(&self) -> std::io::Result<TcpStream> {
+        self.subscription.as_ref().ok_or(std::io::ErrorKind::NotConnected)?.duplicate_socket()
+    }
+
+    /// The number of the current connection; `None`: there is none.
+    #[doc(hidden)]
+    pub fn connection(&self) -> Option<u64> {
+        self.subscription.as_ref().map(|_| self.connections)
+    }
+
+    /// Whether the last call was a [`Self::poll`] that found nothing on its connection.
+    #[doc(hidden)]
+    pub fn is_drained(&self) -> bool {
+        self.subscription.as_ref().is_some_and(Subscription::is_drained)
+    }
+
+    /// The time since the host was last heard; `None`: there is no connection.
+    #[doc(hidden)]
+    pub fn silence(&self) -> Option<Duration> {
+        self.subscription.as_ref().map(Subscription::silence)
+    }
+
+    fn leave_bad_host(&mut self) {
         if self.watch.must_leave()
             && let Some(subscription) = self.subscription.take()
         {
@@ -99,11 +150,6 @@ impl Batches {
                 subscription.host()
             );
         }
-        let result = match &self.subscription {
-            Some(_) => self.receive(wait, take),
-            None => self.connect(wait, take),
-        };
-        result.or_else(|error| self.on_error(error))
     }
 
     /// Connects, unless it is too early for the next attempt.
@@ -131,6 +177,7 @@ impl Batches {
         self.watch.on_connected(&mut subscription);
         self.committed = None;
         self.subscription = Some(subscription);
+        self.connections += 1;
         self.retry = Retry::new();
         self.denied_since = None;
         Ok(update)
@@ -138,7 +185,7 @@ impl Batches {
 
     fn receive(
         &mut self,
-        wait: Duration,
+        wait: Option<Duration>,
         take: impl FnOnce(Next<'_>),
     ) -> Result<Update, StreamError> {
         let (Some(subscription), Some(tail)) = (&mut self.subscription, &mut self.tail) else {
@@ -149,7 +196,11 @@ impl Batches {
         if segment_bytes < BATCH_ALIGN as u64 {
             return Err(StreamError::damaged(&host, "its log has no valid segment size"));
         }
-        match subscription.next(wait)? {
+        let message = match wait {
+            Some(wait) => subscription.next(wait)?,
+            None => subscription.poll()?,
+        };
+        match message {
             Some(Message::Batch(batch)) => {
                 let placed = tail.placed(batch.encoded_bytes(), segment_bytes);
                 if !placed.continues(&batch) {

@@ -13,7 +13,7 @@ use crate::derived::snapshot_interval::SnapshotInterval;
 use crate::derived::snapshots::Snapshots;
 use crate::feed_epoch::feed_epoch;
 use crate::journal::{self, Durability, JournalReader, JournalReaders};
-use crate::log_stream::messages::{File, Message, StartAt};
+use crate::log_stream::messages::{Delivery, File, Message, StartAt};
 use crate::log_stream::mirror::Mirror;
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use crate::lost_end::LossMarks;
@@ -186,7 +186,7 @@ impl LogCopy {
     /// # Errors
     /// [`StreamError`], or the directory cannot be written.
     pub fn resume(&self, data: &Path, source: &Source) -> anyhow::Result<Subscription> {
-        self.mirror.resume(data, source)
+        self.mirror.resume(data, source, Delivery::Prompt)
     }
 
     /// Last command that is in the copy.

@@ -58,6 +58,19 @@ pub(super) struct SentRequest {
     /// The follower knows [`Kind::Hole`].
     #[serde(default)]
     pub(super) holes: bool,
+    #[serde(default)]
+    pub(super) delivery: Delivery,
+}
+
+/// How soon a follower wants each batch.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Delivery {
+    /// At once.
+    #[default]
+    Prompt,
+    /// Under load, the batches of some milliseconds come together, which costs both ends less.
+    Gathered,
 }
 
 /// The number of zeros for which a message stands; `None`: it is no hole.

@@ -8,7 +8,9 @@ use crate::journal::{Begin, CopyError, Durability, Journal, JournalReaders, Layo
 use crate::log_stream::copy::{
     begin_receiving, discard_unfinished, finish_receiving, receive_file,
 };
-use crate::log_stream::messages::{Committed, Message, Rejection, Request, StartAt, VERSION};
+use crate::log_stream::messages::{
+    Committed, Delivery, Message, Rejection, Request, StartAt, VERSION,
+};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use anyhow::{Context, bail, ensure};
 use engine::Log;
@@ -80,12 +82,17 @@ impl Mirror {
     ///
     /// # Errors
     /// [`StreamError`], or the directory cannot be written.
-    pub fn resume(&self, data: &Path, source: &Source) -> anyhow::Result<Subscription> {
+    pub fn resume(
+        &self,
+        data: &Path,
+        source: &Source,
+        delivery: Delivery,
+    ) -> anyhow::Result<Subscription> {
         let log = Identity::read(&RealDisk, data)?;
         let start = self.tail().into();
         let request =
             Request { version: VERSION, start: StartAt::Position(start), files: true, log };
-        let subscription = Subscription::request(source, &request)?;
+        let subscription = Subscription::request(source, &request, delivery)?;
         let begin = subscription.begin();
         feed_epoch(&RealDisk, data, begin.feed_epoch, clock::utc_now_ns())?;
         if let Some(new) = begin.log.filter(|new| Some(*new) != log) {

@@ -9,7 +9,7 @@ use crate::feed_epoch::stored_epoch;
 use crate::identity::Identity;
 use crate::journal::Durability;
 use crate::log_stream::copy::{FOLDERS, LogCopy};
-use crate::log_stream::messages::{Rejection, Request, StartAt, VERSION};
+use crate::log_stream::messages::{Delivery, Rejection, Request, StartAt, VERSION};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use crate::lost_end::LossMarks;
 use crate::truncation::files;
@@ -46,7 +46,7 @@ impl Received {
 pub fn subscribe(data: &Path, old: &LogCopy, source: &Source) -> anyhow::Result<Subscription> {
     let log = Identity::read(&RealDisk, data)?;
     let request = Request { version: VERSION, start: StartAt::Newest, files: true, log };
-    let subscription = Subscription::request(source, &request)?;
+    let subscription = Subscription::request(source, &request, Delivery::Prompt)?;
     let begin = subscription.begin();
     let host = subscription.host().to_owned();
     if log.is_none() || begin.log.is_none() {

@@ -11,8 +11,8 @@ use crate::journal::{JournalReader, JournalReaders};
 use crate::log_stream::consumers::{ConsumerRequest, Consumers, Receipt};
 use crate::log_stream::entrance::{Connection, Entrance};
 use crate::log_stream::messages::{
-    Begin, Committed, FEED, File, Kind, LINK, Rejection, Request, SentRequest, Sizes, StartAt,
-    VERSION,
+    Begin, Committed, Delivery, FEED, File, Kind, LINK, Rejection, Request, SentRequest, Sizes,
+    StartAt, VERSION,
 };
 use crate::log_stream::read_keys::{PeerRole, ReadKeys};
 use crate::log_stream::reports::{ReportRequest, Reports};
@@ -44,6 +44,8 @@ const COMMITTED_EVERY: Duration = Duration::from_millis(250);
 /// Shortest time between two wake-ups of a follower's thread. Each costs the hot thread a system
 /// call, so under load the batches of this time are sent together.
 const WAKE_INTERVAL: Duration = Duration::from_micros(250);
+/// The same for [`Delivery::Gathered`].
+const GATHERING_INTERVAL: Duration = Duration::from_millis(20);
 /// Longest wait for a batch, after which the thread checks for a stop.
 const WAIT_MAX: Duration = Duration::from_millis(50);
 /// Time in which a follower must send its request.
@@ -236,10 +238,12 @@ fn serve(peer: Proved, address: SocketAddr, shared: &Shared, stop: &AtomicBool) 
     let (sender, mut receiver) = peer.connection;
     let role = if key.accepts(&peer.key) { PeerRole::Member } else { PeerRole::Reader };
     let read_key = (role == PeerRole::Reader).then(|| (peer.key, read_keys.clone()));
-    let mut to_peer = ToFollower { sender, read_key, takes_holes: false };
+    let mut to_peer =
+        ToFollower { sender, read_key, takes_holes: false, delivery: Delivery::Prompt };
     let first = receiver.receive(with_slack(REQUEST_TIMEOUT))?.and_then(First::parse);
     match first {
-        Some(First::Request(SentRequest { request, holes })) => {
+        Some(First::Request(SentRequest { request, holes, delivery })) => {
+            to_peer.delivery = delivery;
             to_peer.takes_holes = holes;
             let Some(sent) = followers.enter(address, *followers_max) else {
                 problems::on_reader_limit("log_stream.followers_max");
@@ -401,6 +405,10 @@ fn follow(
     let mut reported = Instant::now();
     let mut woken = Instant::now();
     let mut is_current = false;
+    let wake_interval = match to_follower.delivery {
+        Delivery::Prompt => WAKE_INTERVAL,
+        Delivery::Gathered => GATHERING_INTERVAL,
+    };
     loop {
         // Read first: a batch that is committed before `stop` is set is still sent.
         let stopping = stop.load(Ordering::Acquire);
@@ -420,6 +428,7 @@ fn follow(
             to_follower.put_json(Kind::Committed, &committed)?;
             reported = Instant::now();
         }
+        let has_caught_up = has_all && !is_current;
         is_current = has_all;
         if has_all || to_follower.sender.waiting_bytes() >= FLUSH_BYTES {
             to_follower.sender.flush()?;
@@ -427,8 +436,10 @@ fn follow(
         if has_all && stopping {
             return Ok(());
         }
+        if has_caught_up {
+            std::thread::sleep(wake_interval.saturating_sub(woken.elapsed()));
+        }
         if has_all {
-            std::thread::sleep(WAKE_INTERVAL.saturating_sub(woken.elapsed()));
             reader.wait(WAIT_MAX);
             woken = Instant::now();
         }
@@ -581,6 +592,7 @@ struct ToFollower {
     /// The read-only key that it has proved, and those that are accepted now.
     read_key: Option<(SharedKey, ReadKeys)>,
     takes_holes: bool,
+    delivery: Delivery,
 }
 
 impl ToFollower {

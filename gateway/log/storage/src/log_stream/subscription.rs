@@ -1,12 +1,13 @@
 //! One connection of a follower to a venue.
 
 use crate::log_stream::messages::{
-    Begin, Kind, Message, Rejection, Request, SentRequest, StartAt, VERSION, hole_in,
+    Begin, Delivery, Kind, Message, Rejection, Request, SentRequest, StartAt, VERSION, hole_in,
 };
 use crate::log_stream::status_link::{probe_timeouts, status_of};
 use crate::membership::status::Status;
 use engine::log::Tail;
 use std::io;
+use std::net::TcpStream;
 use std::time::{Duration, Instant};
 use sys::tcp::encrypted::{Receiver, Sender, SharedKey, Timeouts, connect_within};
 use sys::timeouts::with_slack;
@@ -183,6 +184,8 @@ pub struct Subscription {
     /// The time in reads of the socket, since [`Self::restart_wait_meter`] at `metered_since`.
     waited: Duration,
     metered_since: Instant,
+    /// When the last call was a [`Self::poll`] that found nothing.
+    drained_at: Option<Instant>,
     received: Received,
     /// The end of the host's log in a report that nobody has taken.
     reported_seq: Option<u64>,
@@ -205,10 +208,21 @@ impl Subscription {
     /// # Errors
     /// See [`StreamError`]; of several hosts, the most relevant one.
     pub fn open(source: &Source, start: StartAt, files: bool) -> Result<Self, StreamError> {
-        Self::request(source, &Request { version: VERSION, start, files, log: None })
+        let request = Request { version: VERSION, start, files, log: None };
+        Self::request(source, &request, Delivery::Prompt)
     }
 
-    pub(super) fn request(source: &Source, request: &Request) -> Result<Self, StreamError> {
+    /// The same for any request.
+    ///
+    /// # Errors
+    /// See [`Self::open`].
+    #[doc(hidden)]
+    pub fn request(
+        source: &Source,
+        request: &Request,
+        delivery: Delivery,
+    ) -> Result<Self, StreamError> {
+        let sent = SentRequest { request: request.clone(), holes: true, delivery };
         let begun = Instant::now();
         loop {
             let mut errors = Vec::<StreamError>::new();
@@ -219,7 +233,7 @@ impl Subscription {
                 } else {
                     Timeouts::total(with_slack(CONNECT_TIMEOUT))
                 };
-                match Self::request_from(host, &source.key, request, timeouts) {
+                match Self::request_from(host, &source.key, &sent, timeouts) {
                     Ok(subscription) => return Ok(subscription),
                     Err(error) => errors.push(error),
                 }
@@ -236,13 +250,12 @@ impl Subscription {
     fn request_from(
         host: &str,
         key: &SharedKey,
-        request: &Request,
+        request: &SentRequest,
         timeouts: Timeouts,
     ) -> Result<Self, StreamError> {
         let at_host = |error| StreamError::Io { host: host.to_owned(), error };
         let (mut sender, mut receiver) = connect_within(host, key, timeouts).map_err(at_host)?;
-        let sent = SentRequest { request: request.clone(), holes: true };
-        let json = serde_json::to_vec(&sent).map_err(io::Error::from).map_err(at_host)?;
+        let json = serde_json::to_vec(request).map_err(io::Error::from).map_err(at_host)?;
         sender.put(&[&[Kind::Request as u8], &json]).map_err(at_host)?;
         sender.flush().map_err(at_host)?;
         let response = receiver.receive(BEGIN_TIMEOUT).map_err(at_host)?;
@@ -263,6 +276,7 @@ impl Subscription {
             silence_max: SILENCE_MAX,
             waited: Duration::ZERO,
             metered_since: Instant::now(),
+            drained_at: None,
             received: Received { seq: tail.next_seq.saturating_sub(1), time: tail.time },
             reported_seq: None,
             zeros_left: 0,
@@ -290,6 +304,7 @@ impl Subscription {
         let host = &self.host;
         let at_host = |error| StreamError::Io { host: host.clone(), error };
         let began = Instant::now();
+        self.waited += self.drained_at.take().map_or(Duration::ZERO, |at| began - at);
         let read_bytes = self.receiver.read_bytes();
         let has_message = self.receiver.await_message(wait).map_err(at_host)?;
         let has_heard = self.receiver.read_bytes() != read_bytes;
@@ -312,6 +327,42 @@ impl Subscription {
             return Ok(None);
         }
         self.heard_at = ended;
+        self.take_message()
+    }
+
+    /// The next message, if it has arrived. Only [`Self::next`] notices a silent venue.
+    pub(super) fn poll(&mut self) -> Result<Option<Message<'_>>, StreamError> {
+        let now = Instant::now();
+        self.waited += self.drained_at.take().map_or(Duration::ZERO, |at| now - at);
+        let read_bytes = self.receiver.read_bytes();
+        let polled = self.receiver.poll_message();
+        let has_message =
+            polled.map_err(|error| StreamError::Io { host: self.host.clone(), error })?;
+        if has_message || self.receiver.read_bytes() != read_bytes {
+            self.heard_at = now;
+        }
+        if !has_message {
+            self.drained_at = Some(now);
+            return Ok(None);
+        }
+        self.take_message()
+    }
+
+    pub(super) const fn is_drained(&self) -> bool {
+        self.drained_at.is_some()
+    }
+
+    pub(super) fn silence(&self) -> Duration {
+        self.heard_at.elapsed()
+    }
+
+    pub(super) fn duplicate_socket(&self) -> io::Result<TcpStream> {
+        self.receiver.duplicate_socket()
+    }
+
+    /// Parses the message that the receiver has just completed.
+    fn take_message(&mut self) -> Result<Option<Message<'_>>, StreamError> {
+        let host = &self.host;
         let bytes = self.receiver.message();
         if let Some(zeros) = hole_in(bytes) {
             self.zeros_left = zeros;

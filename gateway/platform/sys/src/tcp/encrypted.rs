@@ -456,6 +456,8 @@ pub struct Receiver {
     is_complete: bool,
     read_bytes: u64,
     timeout: Duration,
+    /// Its socket no longer blocks.
+    is_polled: bool,
 }
 
 impl Receiver {
@@ -471,6 +473,7 @@ impl Receiver {
             is_complete: false,
             read_bytes: 0,
             timeout: Duration::ZERO,
+            is_polled: false,
         }
     }
 
@@ -520,6 +523,31 @@ impl Receiver {
         Ok(true)
     }
 
+    /// [`Self::await_message`] without any wait. From now on the socket never blocks, so the
+    /// connection's [`Sender`] must have sent everything.
+    ///
+    /// # Errors
+    /// See [`Self::receive`].
+    pub fn poll_message(&mut self) -> io::Result<bool> {
+        if !std::mem::replace(&mut self.is_polled, true) {
+            self.never_wait()?;
+        }
+        while !self.open_record()? {
+            if !self.read_now()? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// For a caller that waits between its calls of [`Self::poll_message`].
+    ///
+    /// # Errors
+    /// Out of descriptors.
+    pub fn duplicate_socket(&self) -> io::Result<TcpStream> {
+        self.stream.try_clone()
+    }
+
     /// The message that [`Self::await_message`] has just completed.
     pub fn message(&self) -> &[u8] {
         &self.message
@@ -555,7 +583,9 @@ impl Receiver {
 
     /// Reads what has arrived. `false`: nothing has, in time.
     fn read(&mut self, timeout: Duration) -> io::Result<bool> {
-        if timeout != self.timeout {
+        if self.is_polled {
+            poll::wait(&mut [poll::readable(&self.stream)], Some(timeout))?;
+        } else if timeout != self.timeout {
             self.stream.set_read_timeout(Some(timeout))?;
             self.timeout = timeout;
         }

@@ -12,6 +12,7 @@ use storage::derived::snapshots::Snapshots;
 use storage::identity::Identity;
 use storage::journal::JournalReaders;
 use storage::log_stream::copy::{is_unfinished, log_in};
+use storage::log_stream::messages::{Request, VERSION};
 use storage::log_stream::mirror::Mirror;
 use storage::log_stream::subscription::Subscription;
 use storage::log_stream::{Rejection, Source, StartAt, StreamError};
@@ -138,7 +139,7 @@ impl<'a> Copier<'a> {
             }
             let source = Source { hosts: vec![host], key: venue.source.key.clone() };
             let subscribed = match &self.mirror {
-                Some(mirror) => mirror.resume(&log.data, &source),
+                Some(mirror) => mirror.resume(&log.data, &source, log.delivery),
                 None => self.receive(&source, oldest_seq),
             };
             match subscribed {
@@ -159,11 +160,15 @@ impl<'a> Copier<'a> {
         oldest_seq: Option<u64>,
     ) -> anyhow::Result<Subscription> {
         let start = StartAt::Before { seq: oldest_seq.unwrap_or(0) + 1 };
-        let mut subscription = match Subscription::open(source, start, false) {
+        let open = |start| {
+            let request = Request { version: VERSION, start, files: false, log: None };
+            Subscription::request(source, &request, self.log.delivery)
+        };
+        let mut subscription = match open(start) {
             Err(StreamError::Refused { refusal: Rejection::Behind, .. })
                 if oldest_seq.is_none() =>
             {
-                Subscription::open(source, StartAt::Newest, false)
+                open(StartAt::Newest)
             }
             opened => opened,
         }?;

@@ -14,7 +14,7 @@ pub mod reading;
 pub(crate) mod snapshots;
 pub(crate) mod venue;
 
-use crate::config::Config;
+use crate::config::{Config, StoreTable};
 use crate::failure::Failure;
 use reading::Start;
 use snapshots::SnapshotPool;
@@ -22,6 +22,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use storage::identity::Identity;
 use storage::journal::JournalReaders;
+use storage::log_stream::messages::Delivery;
 use venue::Venue;
 
 /// Opens an archive for a reader that has the commands up to a sequence.
@@ -41,6 +42,7 @@ pub struct Log {
     pub(crate) recorded_partitions: usize,
     identity: Mutex<Option<Identity>>,
     data_bytes_max: u64,
+    delivery: Delivery,
 }
 
 /// The copy, for its readers.
@@ -53,7 +55,11 @@ pub(crate) struct OpenCopy {
 impl Log {
     /// With the copy in `data`. Nothing is opened yet.
     pub(crate) fn new(config: &Config, data: &Path) -> anyhow::Result<Self> {
+        // These commit at intervals, so they gain nothing from a batch that comes at once.
+        let is_unhurried = |store: &StoreTable| store.is_database() || store.archive.is_some();
+        let gathers = config.store.iter().all(is_unhurried);
         Ok(Self {
+            delivery: if gathers { Delivery::Gathered } else { Delivery::Prompt },
             data: data.to_owned(),
             venue: Venue::new(config)?,
             copy: OnceLock::new(),

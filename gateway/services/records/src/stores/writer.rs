@@ -21,6 +21,8 @@ use sbe_schemas::units::NS_PER_DAY;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+/// Longest wait for the first batch of a write, after which the thread checks for a stop.
+const FIRST_BATCH_WAIT: Duration = Duration::from_millis(100);
 /// Pause when the log has nothing new.
 const IDLE: Duration = Duration::from_millis(20);
 /// Shortest time between two commits of a database that has caught up. A commit costs it several
@@ -318,7 +320,9 @@ impl<'a> StoreWriter<'a> {
                 self.reading = Some(reading);
                 return Ok(transaction);
             }
-            if !has_batch {
+            if transaction.batches == 0 && store.as_sql().is_some() {
+                self.log.copy().readers.await_commit(tail.next_seq, FIRST_BATCH_WAIT);
+            } else if !has_batch {
                 std::thread::sleep(IDLE);
             }
         }
