@@ -16,6 +16,7 @@
 //! beginning. The store that writes an archive is in `stores/archive/`; this folder only reads.
 
 pub(crate) mod base;
+pub(crate) mod encoding;
 pub(crate) mod files;
 pub(crate) mod parquet;
 #[doc(hidden)]

@@ -199,6 +199,16 @@ pub(crate) fn key_list(table: &Table) -> String {
 
 /// What follows the INSERT of a row whose key may exist.
 fn on_conflict(table: &Table, dialect: Dialect, arrival: Arrival) -> String {
+    on_conflict_keeping(table, dialect, arrival, |_| false)
+}
+
+/// The same without the columns that are kept. It leaves a row alone if one of them would change.
+fn on_conflict_keeping(
+    table: &Table,
+    dialect: Dialect,
+    arrival: Arrival,
+    is_kept: impl Fn(&Column) -> bool,
+) -> String {
     if table.is_log() || arrival == Arrival::New {
         return String::new();
     }
@@ -223,8 +233,21 @@ fn on_conflict(table: &Table, dialect: Dialect, arrival: Arrival) -> String {
             (Merge::Greatest, Dialect::Postgres) => format!("GREATEST({old}, {new})"),
             (Merge::Greatest, Dialect::Sqlite) => format!("MAX({first}, {last})"),
         };
-        Some(format!("{name} = {value}"))
+        Some(value)
     };
-    let set: Vec<String> = table.columns.iter().filter_map(merged).collect();
-    format!(" ON CONFLICT ({}) DO UPDATE SET {}", key_list(table), set.join(", "))
+    let mut assignments = Vec::new();
+    let mut conditions = Vec::new();
+    for column in table.columns {
+        let Some(value) = merged(column) else { continue };
+        match is_kept(column) {
+            true => conditions.push(format!("{}.{} IS {value}", table.name, column.name)),
+            false => assignments.push(format!("{} = {value}", column.name)),
+        }
+    }
+    let mut clause =
+        format!(" ON CONFLICT ({}) DO UPDATE SET {}", key_list(table), assignments.join(", "));
+    if !conditions.is_empty() {
+        clause += &format!(" WHERE {}", conditions.join(" AND "));
+    }
+    clause
 }

@@ -1,8 +1,8 @@
 //! SQLite: a file, without any set-up. An amount beyond 64 bits is stored as text.
 
-use crate::database::{Arrival, Database, Dialect, on_conflict, parse_cell};
+use crate::database::{Arrival, Database, Dialect, on_conflict_keeping, parse_cell};
 use crate::facts::encoding::Encode;
-use crate::facts::table::{Column, Kind, Table};
+use crate::facts::table::{Column, Kind, Merge, Table};
 use crate::facts::{Row, Value};
 use crate::failure::Failure;
 use rusqlite::functions::{Aggregate, Context, FunctionFlags};
@@ -11,8 +11,19 @@ use rusqlite::{Connection, ErrorCode, FileControl, OpenFlags, ToSql, params_from
 use std::path::Path;
 use std::time::Duration;
 
-/// More than there are tables, so that no INSERT is prepared twice.
-const STATEMENTS_CACHED: usize = 48;
+/// More than there are INSERTs, so that none is prepared twice.
+const STATEMENTS_CACHED: usize = 96;
+/// Of the writer. A commit that changes more pages writes some of them several times.
+const CACHE_KIB: i64 = 64 << 10;
+
+/// The columns that a merge leaves out, in each attempt. SQLite rewrites the index of every column
+/// that is assigned, also if its value stays. So a row goes to the next attempt only if it changes
+/// one of them. Of an order's columns that can change, only the ClOrdID has an index.
+const KEPT_COLUMNS: [fn(&Column) -> bool; 3] = [
+    |column| column.merge == Merge::First || column.name.ends_with("cl_ord_id"),
+    |column| column.merge == Merge::First,
+    |_| false,
+];
 
 pub(crate) struct Sqlite(Connection);
 
@@ -23,6 +34,8 @@ impl Sqlite {
         // Readers and this writer do not wait for each other.
         database.0.pragma_update(None, "journal_mode", "WAL")?;
         database.0.pragma_update(None, "synchronous", "NORMAL")?;
+        // A negative size is in KiB.
+        database.0.pragma_update(None, "cache_size", -CACHE_KIB)?;
         // In a folder that is read-only to it, a reader needs the -wal and -shm files to exist.
         database.0.file_control(Some("main"), FileControl::PersistWal(&mut 1))?;
         Ok(database)
@@ -52,11 +65,20 @@ impl Sqlite {
         let name = table.name;
         let columns = table.column_list();
         let places = vec!["?"; table.columns.len()].join(", ");
-        let merge = on_conflict(table, Dialect::Sqlite, arrival);
-        let sql = format!("INSERT INTO {name} ({columns}) VALUES ({places}){merge}");
-        let mut statement = self.0.prepare_cached(&sql)?;
+        let merge = |is_kept| on_conflict_keeping(table, Dialect::Sqlite, arrival, is_kept);
+        let mut merges = Vec::from(KEPT_COLUMNS.map(merge));
+        merges.dedup();
+        let mut attempts = Vec::new();
+        for merge in merges {
+            let sql = format!("INSERT INTO {name} ({columns}) VALUES ({places}){merge}");
+            attempts.push(self.0.prepare_cached(&sql)?);
+        }
         for row in rows {
-            statement.execute(params_from_iter(row.as_ref()))?;
+            for attempt in &mut attempts {
+                if attempt.execute(params_from_iter(row.as_ref()))? > 0 {
+                    break;
+                }
+            }
         }
         Ok(())
     }
@@ -189,6 +211,44 @@ impl Database for Sqlite {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_merge_assigns_an_indexed_column_only_to_change_it() {
+        use crate::facts::tables::ORDERS;
+        let mut database = Sqlite::create(Path::new(":memory:")).unwrap();
+        let columns = ORDERS.column_list();
+        let mut schema = format!("CREATE TABLE orders ({columns}, PRIMARY KEY (order_id));");
+        schema += "CREATE TABLE assigned (name);";
+        for name in ["cl_ord_id", "account"] {
+            schema += &format!(
+                "CREATE TRIGGER on_{name} AFTER UPDATE OF {name} ON orders \
+                 BEGIN INSERT INTO assigned VALUES ('{name}'); END;"
+            );
+        }
+        database.execute(&schema).unwrap();
+        let mut expected = vec![Value::Null; ORDERS.columns.len()];
+        for (name, value, assigned) in [
+            ("order_id", 1, &[][..]),
+            ("filled_e8", 5, &[]),
+            ("cl_ord_id", 7, &["cl_ord_id"]),
+            ("cl_ord_id", 7, &[]),
+            ("account", 3, &["account", "cl_ord_id"]),
+            ("account", 4, &[]),
+        ] {
+            let mut row = vec![Value::Null; ORDERS.columns.len()];
+            row[0] = Value::Int(1);
+            row[ORDERS.index_of(name).unwrap()] = Value::Int(value);
+            database.insert(&ORDERS, std::slice::from_ref(&row), Arrival::InOrder).unwrap();
+            ORDERS.merge(&mut expected, row);
+            let database: &mut dyn Database = &mut database;
+            assert_eq!(database.all::<Row>("SELECT * FROM orders").unwrap(), [expected.clone()]);
+            assert_eq!(
+                database.texts("SELECT name FROM assigned ORDER BY name").unwrap(),
+                assigned
+            );
+            database.execute("DELETE FROM assigned").unwrap();
+        }
+    }
 
     #[test]
     fn the_files_that_a_reader_cannot_create_outlast_the_writer() {

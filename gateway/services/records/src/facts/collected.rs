@@ -51,6 +51,7 @@ impl Collected {
     pub(crate) fn clear(&mut self) {
         self.changes.count = 0;
         self.changes.rows.clear();
+        self.changes.packed.clear();
         self.changes.events.clear();
         match &mut self.typed {
             None => {}

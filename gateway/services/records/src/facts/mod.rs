@@ -20,6 +20,8 @@ pub mod money;
 #[cfg(any(feature = "archive", feature = "kafka"))]
 pub(crate) mod names;
 pub mod orders;
+#[cfg_attr(not(feature = "archive"), allow(dead_code, reason = "only the archive reads them"))]
+pub(crate) mod packed;
 pub(crate) mod plain;
 pub mod reference;
 #[cfg(feature = "databases")]
@@ -31,8 +33,10 @@ mod text;
 mod trades;
 
 use engine::Event;
+use packed::PackedRows;
+use sbe_schemas::units::NS_PER_DAY;
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use table::{Merge, Record, Table};
 
 /// A cell.
@@ -163,6 +167,8 @@ pub struct Wants {
     pub events: bool,
     /// The only tables that it takes; `None`: all.
     pub tables: Option<&'static [&'static Table]>,
+    /// It takes its rows packed, by day. Its tables have a `time_ns`, and no merges.
+    pub packed: bool,
 }
 
 /// What some commands have done: above all rows, by table.
@@ -178,6 +184,8 @@ pub struct Changes {
     pub instruments: BTreeSet<u32>,
     /// Tables are in the order of [`tables::all`].
     pub rows: Vec<Rows>,
+    /// In their place: by the table's position in that order, and by day.
+    pub(crate) packed: BTreeMap<(usize, u64), PackedRows>,
     /// Number of rows that were added.
     pub count: usize,
 }
@@ -193,8 +201,12 @@ impl Changes {
         if self.takes(table) {
             let at = tables::all().position(|known| std::ptr::eq(known, table));
             let at = at.expect("a table of `tables::all`");
-            self.rows.resize_with(self.rows.len().max(at + 1), Rows::default);
-            self.rows[at].add(table, row);
+            if !self.wants.packed {
+                self.rows.resize_with(self.rows.len().max(at + 1), Rows::default);
+                self.rows[at].add(table, row);
+            } else if let Value::Int(time_ns) = row[table.index_of("time_ns").expect("it has it")] {
+                self.packed.entry((at, time_ns as u64 / NS_PER_DAY)).or_default().add(&row);
+            }
             self.count += 1;
         }
     }

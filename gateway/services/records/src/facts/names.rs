@@ -1,15 +1,24 @@
 //! The names behind the numbers of a row, for stores that cannot join tables: Kafka and Parquet.
 
+#[cfg(feature = "kafka")]
+use crate::facts::Row;
+use crate::facts::Value;
 use crate::facts::table::{Column, Kind, Merge, Table};
-use crate::facts::{Row, Value};
 use engine::Engine;
 
 /// A further column, and how it follows from a number in the row.
-struct Name {
+pub(crate) struct Name {
     number: &'static str,
-    column: Column,
+    pub(crate) column: Column,
     /// Gets the number less one. `None`: it stands for no entity, like the accounts 0 and -1.
     of_index: fn(&Engine, u32) -> Option<Value>,
+}
+
+impl Name {
+    pub(crate) fn of(&self, engine: &Engine, number: i128) -> Value {
+        let index = u32::try_from(number - 1).ok();
+        index.and_then(|index| (self.of_index)(engine, index)).unwrap_or(Value::Null)
+    }
 }
 
 const fn column(name: &'static str, kind: Kind) -> Column {
@@ -41,7 +50,7 @@ static NAMES: [Name; 4] = [
         of_index: |engine, at| Some((&engine.risk().accounts().get(at).name).into()),
     },
 ];
-static PARTITION: Column = column("partition", Kind::Number);
+pub(crate) static PARTITION: Column = column("partition", Kind::Number);
 
 /// A table with its names, and the partition of the log.
 pub(crate) struct Named {
@@ -67,12 +76,18 @@ impl Named {
     }
 
     /// The cells of [`Self::further_columns`].
+    #[cfg(feature = "kafka")]
     pub(crate) fn further_cells(&self, row: &Row, engine: &Engine, partition: u32) -> Row {
         let cell = |(at, name): &(usize, &Name)| match row[*at] {
-            Value::Int(number) => (name.of_index)(engine, (number - 1).try_into().ok()?),
-            _ => None,
+            Value::Int(number) => name.of(engine, number),
+            _ => Value::Null,
         };
-        let names = self.names.iter().map(|name| cell(name).unwrap_or(Value::Null));
-        names.chain([partition.into()]).collect()
+        self.names.iter().map(cell).chain([partition.into()]).collect()
+    }
+
+    /// All of [`Self::further_columns`] but the partition, with the index of the number's column.
+    #[cfg(feature = "archive")]
+    pub(crate) fn names(&self) -> &[(usize, &'static Name)] {
+        &self.names
     }
 }

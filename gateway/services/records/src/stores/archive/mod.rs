@@ -13,7 +13,7 @@ pub use crate::archive::restore;
 
 use crate::archive::base::{self, compress, damaged, decompress};
 use crate::archive::files::{Files, folder};
-use crate::archive::{Checksums, Manifest, PROGRESS, VERSION, parquet, places, reader};
+use crate::archive::{Checksums, Manifest, PROGRESS, VERSION, encoding, parquet, places, reader};
 use crate::config::{Config, StoreTable};
 use crate::facts::Wants;
 use crate::position::Position;
@@ -190,7 +190,7 @@ impl Archive {
 
 impl Store for Archive {
     fn wants(&self) -> Wants {
-        Wants { batches: true, tables: Some(&parquet::TABLES), ..Wants::default() }
+        Wants { batches: true, tables: Some(&parquet::TABLES), packed: true, ..Wants::default() }
     }
 
     fn pace(&self) -> Pace {
@@ -234,7 +234,9 @@ impl Store for Archive {
         }
         let number = end.is_none().then_some(self.parts);
         for (table, folder, rows) in parquet::by_folder(changes) {
-            let content = parquet::file(table, &rows, part.engine, self.partition, &self.manifest);
+            let source =
+                encoding::Source { table, rows, engine: part.engine, partition: self.partition };
+            let content = source.to_file(&self.manifest);
             let content = content.map_err(Failure::away)?;
             let name = self.manifest.forks.parquet_name(&folder, first_seq, number);
             let mut crc = crc32c(&content);
