@@ -24,7 +24,7 @@ use app::VERSION;
 use app::manual::{ManualArgs, write};
 use baseline::{floor, responder, skeleton};
 use clap::{CommandFactory, Parser, Subcommand};
-use measure::{codec, failover, feed, latency, load, worst_case};
+use measure::{codec, failover, feed, latency, load, rest, worst_case};
 use microbench::flow::recorded;
 use microbench::{instructions, matching, work_count};
 use report::page;
@@ -47,6 +47,9 @@ enum Command {
     Latency(Box<latency::LatencyArgs>),
     /// Measure throughput and latency under open-loop or closed-loop load.
     Load(Box<load::LoadArgs>),
+    /// Send the REST requests of `scripts/benchmark availability` at a fixed rate, and print their
+    /// latency as JSON.
+    Rest(rest::RestArgs),
     /// Measure the time from the loss of the leader to the next acknowledged order, on a temporary
     /// cluster of three hosts.
     Failover(failover::FailoverArgs),
@@ -91,6 +94,7 @@ fn main() -> ExitCode {
     let result = match Arguments::parse().command {
         Command::Latency(args) => latency::run(&args),
         Command::Load(args) => load::run(&args),
+        Command::Rest(args) => rest::run(&args),
         Command::Failover(args) => failover::run(&args),
         Command::Floor(args) => floor::run(&args),
         Command::Skeleton(args) => skeleton::run(&args),

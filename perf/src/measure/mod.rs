@@ -1,7 +1,7 @@
 //! The measurements, one file or folder each.
 //!
 //! `latency.rs`, `load/`, `tick.rs`, `abuse.rs`, `failover/` and `worst_case/` measure a running
-//! venue; `codec.rs` and `feed/` measure one part of it alone.
+//! venue, and `rest/` its web gateway; `codec.rs` and `feed/` measure one part of it alone.
 
 pub(crate) mod abuse;
 pub(crate) mod codec;
@@ -9,6 +9,7 @@ pub(crate) mod failover;
 pub(crate) mod feed;
 pub(crate) mod latency;
 pub(crate) mod load;
+pub(crate) mod rest;
 mod rounds;
 pub(crate) mod tick;
 pub(crate) mod worst_case;
