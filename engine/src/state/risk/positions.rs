@@ -81,6 +81,11 @@ impl Risk {
         std::iter::successors(self.positions.first_from(account, first), next)
     }
 
+    /// All such instruments, in no particular order.
+    pub fn instruments_used_by(&self, account: u32) -> impl Iterator<Item = u32> {
+        self.positions.unordered(account).map(|(instrument, _)| instrument)
+    }
+
     /// Prefetches the positions of an account and its firm. The instrument need not exist.
     #[inline(always)]
     pub(crate) fn prefetch_positions(&self, account: u32, instrument: u32) {

@@ -1,6 +1,7 @@
 //! What a series in memory lacks, and which of its rows a query wants. Next: `history/`.
 
 use engine::Engine;
+use std::ops::RangeInclusive;
 
 /// Upper bounds of the rows that a series lacks in memory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -55,9 +56,18 @@ impl Page {
         self.from_id.is_some() || self.start.is_some()
     }
 
+    pub(crate) fn ids(&self) -> RangeInclusive<u64> {
+        self.from_id.unwrap_or(0)..=self.to_id
+    }
+
+    /// No row is from before 1970.
+    pub(crate) fn times(&self) -> RangeInclusive<u64> {
+        let [start, end] = [self.start.unwrap_or(0), self.end].map(|time| time.max(0) as u64);
+        start..=end
+    }
+
     pub(crate) fn contains(&self, id: u64, time: i64) -> bool {
-        (self.from_id.unwrap_or(0)..=self.to_id).contains(&id)
-            && (self.start.unwrap_or(0)..=self.end).contains(&time)
+        self.ids().contains(&id) && (self.start.unwrap_or(0)..=self.end).contains(&time)
     }
 
     /// The page among these sorted rows.

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use sys::timeouts::with_slack;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 /// The state is stale when it has not been at the end of the venue's log for this long.
 const STALE_AFTER: Duration = Duration::from_secs(3);
@@ -17,6 +17,7 @@ pub(crate) struct Health {
     current_at: Mutex<Option<Instant>>,
     /// The records have completed the state (`history/seed.rs`).
     is_seeded: AtomicBool,
+    pub(crate) seed_is_needed: Notify,
     /// Why the last attempt at that has failed.
     records_failure: Mutex<Option<Unavailable>>,
     /// `true` once the process is shutting down. Each connection holds a receiver until it ends.
@@ -31,6 +32,7 @@ impl Health {
             has_been_ready,
             current_at,
             is_seeded,
+            seed_is_needed: Notify::new(),
             records_failure,
             draining,
         }

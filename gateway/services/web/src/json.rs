@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use std::cell::Cell;
 
 /// The unit in which a client wants times.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) enum TimeUnit {
     #[default]
     Millisecond,

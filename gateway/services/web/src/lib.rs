@@ -10,6 +10,7 @@
 //! | `admission/`, `dispatch.rs` | shares the instance among its clients |
 //! | `health.rs`, `monitoring/` | whether the state is fit to be served; metrics and the request log |
 //! | `partitions.rs` | joins the partitions of a venue |
+//! | `following.rs` | applies the log |
 //! | `market/` | the state: the engine, and what its events add up to |
 //! | `history/`, `gap.rs` | joins the state with the records |
 //! | `accounts/` | API keys, the way of an order to the venue, orders and trades of each client |
@@ -30,6 +31,7 @@ mod admission;
 mod connections;
 pub mod decimal;
 mod dispatch;
+mod following;
 #[cfg(any(test, feature = "simulation"))]
 pub mod fuzzing;
 mod gap;
@@ -48,7 +50,6 @@ pub mod streams;
 mod tls;
 
 use accounts::Accounts;
-use accounts::diagnosis::is_unbound;
 use accounts::entry::{Entry, Queue};
 use accounts::keyring::Keyring;
 use accounts::keys::{Keys, Venue};
@@ -73,16 +74,11 @@ use std::sync::atomic::AtomicI64;
 use std::sync::{
     Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard,
 };
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
-use storage::log_stream::batches::{Batches, Next};
-use storage::log_stream::{Rejection, Source, StartAt, StreamError};
+use std::time::{SystemTime, UNIX_EPOCH};
+use storage::log_stream::Source;
 use streams::WaitingUsers;
 use streams::hub::Hub;
-use sys::host::start_again;
 use tokio::signal::unix::{SignalKind, signal};
-
-/// Commands that a state may lack when it begins to respond.
-const LAG_MAX: u64 = 64;
 
 /// Optional settings of [`serve`].
 #[derive(Default)]
@@ -143,6 +139,7 @@ pub struct App {
     admission: Arc<Admission>,
     monitoring: Arc<Monitoring>,
     hub: Hub,
+    kept: rest::KeptResponses,
     waiting_users: WaitingUsers,
     limits: Arc<Limits<Payer>>,
     weight_max: u32,
@@ -235,6 +232,7 @@ impl App {
                 admission: Arc::clone(&admission),
                 monitoring: Arc::clone(&monitoring),
                 hub: Hub::default(),
+                kept: rest::KeptResponses::default(),
                 waiting_users: WaitingUsers::default(),
                 weight_max: clients.weight_max,
                 hmac_logon_trades: clients.hmac_logon_trades,
@@ -371,13 +369,7 @@ fn start_partition(
     queue: Option<Queue>,
     secrets_key: Option<String>,
 ) -> std::io::Result<()> {
-    let following = Arc::clone(&app);
-    std::thread::Builder::new().name("log".into()).spawn(move || {
-        if let Err(error) = follow(&following, source) {
-            eprintln!("portcullis-web: {error:#}");
-            std::process::exit(1);
-        }
-    })?;
+    following::start(Arc::clone(&app), source)?;
     let reloading = Arc::clone(&app);
     let hangups = signal(SignalKind::hangup())?;
     tokio::spawn(async move {
@@ -396,104 +388,4 @@ fn start_partition(
         }
     });
     Ok(())
-}
-
-/// A new log does not say at once whose it is.
-fn awaits_definition(app: &App) -> bool {
-    let is_undefined = |engine: &engine::Engine| {
-        engine::state::partitions::partition_of(engine).is_none() && engine.instruments().is_empty()
-    };
-    app.has_siblings() && app.exchange().engine().is_none_or(is_undefined)
-}
-
-/// Fails if a log is that of another partition than the options say.
-fn check_partition(app: &App, source: &Source) -> anyhow::Result<()> {
-    let known = app.exchange().engine().and_then(engine::state::partitions::partition_of);
-    let (found, count) = known.unwrap_or((1, 1));
-    let hosts = source.hosts.join(",");
-    if app.number == 1 && app.partitions().len() < count.into() {
-        tracing::warn!(
-            "the venue has {count} partitions; those without --partition are shown as closed"
-        );
-    }
-    ensure!(
-        found == app.number || !app.has_siblings(),
-        "{hosts} has the log of partition {found}, not {}\n  fix: correct --from and --partition",
-        app.number
-    );
-    Ok(())
-}
-
-/// Keeps the state current.
-fn follow(app: &App, source: Source) -> anyhow::Result<()> {
-    // From the beginning, if the venue still has it: then candles and trades are complete.
-    let mut batches = Batches::new(source.clone(), StartAt::Before { seq: 1 });
-    loop {
-        let mut news = None;
-        let next = batches.next(Duration::from_millis(200), |next| {
-            if matches!(next, Next::Begin(_)) && app.exchange().engine().is_some() {
-                // Nothing that was derived from the log before holds, nor what clients have.
-                tracing::warn!(
-                    "the venue has a different log, or no longer keeps the part that this process needs. Restarting"
-                );
-                start_again();
-            }
-            if let (Next::Begin(engine), Some(trading)) = (&next, &app.trading)
-                && engine.seq() > 0
-            {
-                trading.entry.forget_mark();
-            }
-            let mut exchange = app.exchange_mut();
-            exchange.collect_responses(app.trading.as_ref().is_some_and(|t| t.entry.has_in_flight()));
-            // The lock is held for the whole batch, so no request sees half a command.
-            let taken = news.insert(exchange.take_in_chunks(next, |exchange, news| {
-                if let Some(part) = news.take_part() && app.is_current() {
-                    streams::note_changes(app, exchange, &part);
-                    streams::publish(app, exchange, &part);
-                }
-            }));
-            sandbox::set_log_time(exchange.time());
-            streams::note_changes(app, &exchange, taken);
-            if let Some(engine) = exchange.engine() {
-                app.admin.follow(engine);
-            }
-        });
-        match next {
-            Err(StreamError::Refused { refusal: Rejection::Behind, .. })
-                if app.exchange().engine().is_none() =>
-            {
-                batches = Batches::new(source.clone(), StartAt::Newest);
-            }
-            other => other.map(|_| ())?,
-        }
-        if let Some((past, id)) = app.past.as_ref().zip(batches.log_id()) {
-            past.require_log(id);
-        }
-        let is_first = !app.is_current();
-        if batches.lag().is_some_and(|lag| lag <= LAG_MAX) && !(is_first && awaits_definition(app))
-        {
-            if is_first {
-                check_partition(app, &source)?;
-            }
-            app.health.set_current();
-        }
-        if let Some(mut news) = news {
-            if let Some(trading) = &app.trading {
-                if news.accounts.has_met_rate_limit {
-                    trading.rate_shares().on_limit(std::time::Instant::now());
-                }
-                trading.entry.on_logged(std::mem::take(&mut news.accounts.logged));
-                if app.exchange().engine().is_some_and(|engine| is_unbound(engine, &trading.venue))
-                {
-                    trading.entry.on_unbound();
-                }
-            }
-            if !is_first {
-                streams::publish(app, &app.exchange(), &news);
-            }
-        }
-        if is_first && app.is_current() {
-            streams::start_waiting(app, &app.exchange());
-        }
-    }
 }

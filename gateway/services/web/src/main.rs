@@ -13,12 +13,15 @@ use std::io::IsTerminal;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::time::Duration;
 use storage::log_stream::Source;
 use tokio::signal::unix::{SignalKind, signal};
 use web::Past;
 use web::accounts::keys::Keys;
 use web::accounts::orders::Retention;
+
+/// A request makes about a hundred allocations (`scripts/benchmark interfaces`).
+#[global_allocator]
+static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Web interface and Binance Spot-compatible REST and WebSocket API for a venue
 #[derive(Parser)]
@@ -137,7 +140,6 @@ fn database(option: String) -> anyhow::Result<String> {
 }
 
 fn main() -> ExitCode {
-    sys::huge::map_large_blocks();
     match run() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
@@ -184,19 +186,7 @@ fn run() -> anyhow::Result<()> {
     clients.buffer_bytes_max = options.buffer_mib.map(|mib| mib << 20);
     clients.retention =
         Retention { orders: options.history_orders, reports: options.history_reports };
-    release_memory_periodically()?;
     web::serve(Source { hosts: options.from, key }, options.listen, keys, past, (settings, clients))
-}
-
-/// Otherwise each arena of the allocator keeps the memory of its largest request.
-fn release_memory_periodically() -> std::io::Result<()> {
-    let release = || {
-        loop {
-            std::thread::sleep(Duration::from_secs(30));
-            sys::huge::release_free_memory();
-        }
-    };
-    std::thread::Builder::new().name("trim".into()).spawn(release).map(drop)
 }
 
 /// Keeps SIGHUP from ending the process while it reads its files. The handler outlives this runtime.

@@ -63,6 +63,12 @@ impl App {
         markets: &[usize],
         mut row: impl FnMut(&Self, &Exchange, usize) -> Option<T>,
     ) -> Vec<T> {
+        if !self.has_siblings() {
+            let exchange = self.exchange();
+            let mut rows = Vec::with_capacity(markets.len());
+            rows.extend(markets.iter().filter_map(|at| row(self, &exchange, *at)));
+            return rows;
+        }
         let mut rows: Vec<Option<Option<T>>> = markets.iter().map(|_| None).collect();
         for home in self.reached().filter(|it| it.number != self.number) {
             let names: Vec<(usize, String)> = {

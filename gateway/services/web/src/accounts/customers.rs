@@ -11,9 +11,10 @@ use codecs::fix::inbound::{CUSTOMER_PREFIX, customer_number};
 use engine::log::command::FOR_CUSTOMER;
 use engine::state::indices::SessionIndex;
 use engine::{Engine, Event};
+use foldhash::HashMap;
 use sbe_schemas::header::{fill_text, text};
 use sbe_schemas::order_entry as oe;
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 
 /// The customer with this account.
 pub(crate) const fn client(account: u32) -> SessionIndex {

@@ -7,10 +7,11 @@ use engine::Engine;
 use engine::state::indices::SessionIndex;
 use engine::state::partitions::debits::executed_debit;
 use engine::state::partitions::funds::{BalanceKey, booked};
+use foldhash::HashMap;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Boolean;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 /// A change of a balance that no order has caused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

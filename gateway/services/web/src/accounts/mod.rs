@@ -28,6 +28,7 @@ use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
 use engine::{Engine, Event};
 use entry::Logged;
+use foldhash::{HashMap, HashSet};
 use funds::{BalanceChange, Funds};
 use keyring::Keyring;
 use keys::{CompId, Keys};
@@ -38,7 +39,7 @@ use requests::Requests;
 use sbe_schemas::header::{Message, header, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::ListType;
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, LazyLock};
 
 /// A report to a session with a key, and its order right after it.
@@ -166,6 +167,10 @@ impl Accounts {
 
     pub(crate) fn outcomes(&self) -> &Outcomes {
         &self.requests.outcomes
+    }
+
+    pub(crate) const fn has_unseeded(&self) -> bool {
+        !self.unseeded.is_empty()
     }
 
     /// The restored orders that the records must complete, and the sequence that those need.

@@ -10,10 +10,11 @@ use super::entry::VenueResponse;
 use super::notices::Notice;
 use super::orders::{Fill, Name, Order};
 use crate::now_ms;
+use foldhash::HashMap;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CxlRejReason, OrdRejReason};
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// An outcome outlives its request by this time, for copies that are still waiting.

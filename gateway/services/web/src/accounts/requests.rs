@@ -14,11 +14,12 @@ use super::orders::{List, Order};
 use super::outcomes::{Outcomes, Tag};
 use engine::Event;
 use engine::log::command::{customer_of, head, sent_for};
+use foldhash::HashMap;
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CancelCause, ListType, Verdict};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 /// Unfinished requests: those of this process, and everybody's signed requests, order lists and
 /// mass cancels.

@@ -26,7 +26,7 @@ impl ListKey {
         let has_name = |list: &&List| self.name.is_none_or(|name| list.name == name);
         match self.first {
             Some(first) => history.list(first).filter(has_name),
-            None => history.lists().filter(has_name).max_by_key(|list| list.entered),
+            None => history.lists().named(&self.name?),
         }
     }
 }
@@ -79,10 +79,7 @@ pub(crate) async fn lists(
     let key = |list: &List| (if page.from_id.is_some() { 0 } else { list.entered }, id(list));
     let (newer, gap) = {
         let exchange = app.exchange();
-        let all = exchange.history_of(client).lists();
-        let mut all: Vec<_> = all.filter(|list| page.contains(id(list), list.entered)).collect();
-        all.sort_by_key(|list| key(list));
-        (page.cut(all.into_iter().cloned()), gap_of(&exchange, client))
+        (exchange.history_of(client).lists().page(&page, numbers), gap_of(&exchange, client))
     };
     // Whether a list from up to this time could belong to the page.
     let reaches = |lists: &[List], time: i64| {
@@ -115,8 +112,9 @@ pub(crate) async fn of_orders(
     let mut evicted = Vec::new();
     let gap = {
         let exchange = app.exchange();
+        let history = exchange.history_of(client);
         for id in orders {
-            match exchange.history_of(client).with_id(id) {
+            match history.with_id(id) {
                 Some(order) => firsts.extend(order.list.map(|first| (id.0, first))),
                 None => evicted.push(id),
             }

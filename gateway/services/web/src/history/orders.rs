@@ -26,7 +26,7 @@ impl OrderKey {
         let history = exchange.history_of(client);
         let found = match self.id {
             Some(id) => history.with_id(id),
-            None => history.named(&self.name?),
+            None => history.orders().named(&self.name?),
         };
         found.filter(|order| self.matches(order))
     }
@@ -72,12 +72,8 @@ pub(crate) async fn orders(
     };
     let (mut orders, gap) = {
         let exchange = app.exchange();
-        let is_wanted = |order: &&Order| {
-            order.market == market && page.contains(numbers.number(order.id), order.entered)
-        };
-        let mut all: Vec<&Order> = exchange.history_of(client).orders().filter(is_wanted).collect();
-        all.sort_by_key(|order| key(order));
-        (page.cut(all.into_iter().cloned()), gap_of(&exchange, client, market))
+        let orders = exchange.history_of(client).orders().page(market, &page, numbers);
+        (orders, gap_of(&exchange, client, market))
     };
     let reaches = |gap: &Gap| {
         let is_full = !page.is_forward() && orders.len() == page.limit;

@@ -7,6 +7,7 @@
 use super::{Gap, Unavailable};
 use crate::App;
 use crate::history::past::Past;
+use crate::market::Exchange;
 use std::sync::Arc;
 use std::time::Duration;
 use sys::timeouts::with_slack;
@@ -35,7 +36,17 @@ pub(crate) async fn run(app: Arc<App>, past: Arc<Past>) {
                 "--records: waiting for portcullis-records to reach this instance's state"
             );
         }
-        sleep(if result.is_ok() { POLL_INTERVAL } else { RETRY_INTERVAL }).await;
+        match result {
+            Ok(()) => app.health.seed_is_needed.notified().await,
+            Err(_) => sleep(RETRY_INTERVAL).await,
+        }
+    }
+}
+
+/// Called after each change of the state.
+pub(crate) fn request_if_needed(app: &App, exchange: &Exchange) {
+    if exchange.needs_seed() {
+        app.health.seed_is_needed.notify_one();
     }
 }
 

@@ -84,24 +84,23 @@ pub(crate) async fn fills(
     page: Page,
 ) -> Result<Vec<Fill>, Unavailable> {
     let wider = Page { limit: page.limit + 1, ..page };
-    let (mut fills, gap, base) = {
+    let (mut fills, gap) = {
         let exchange = app.exchange();
         let history = exchange.history_of(client);
         let gap = exchange.gap_of(client, history.evicted_fills(market));
-        let is_wanted = |fill: &&Fill| {
-            fill.market == market
-                && order.is_none_or(|id| id == fill.order)
-                && page.contains(fill.trade, fill.time)
-        };
-        let fills: Vec<Fill> = history.fills().filter(is_wanted).copied().collect();
         let has_all = order
             .and_then(|id| history.with_id(id))
             .is_some_and(|order| gap.is_some_and(|gap| order.entered > gap.time));
-        let base = exchange.engine().map(|engine| assets_of(engine, market).0);
-        (fills, gap.filter(|_| !has_all), base.unwrap_or_default())
+        let after = |trade: u64| history.fills().page(market, order, &wider, trade);
+        let fills = after(0);
+        match gap.filter(|gap| !has_all && page.reaches(gap, fills.len())) {
+            Some(gap) => (after(gap.trade_id), Some(gap)),
+            None => (fills, None),
+        }
     };
-    if let Some(gap) = gap.filter(|gap| page.reaches(gap, fills.len())) {
-        fills.retain(|fill| fill.trade > gap.trade_id);
+    if let Some(gap) = gap {
+        let base = app.exchange().engine().map(|engine| assets_of(engine, market).0);
+        let base = base.unwrap_or_default();
         let older = Page { to_id: gap.trade_id, ..wider.without_newest(fills.len()) };
         let query =
             move |records: &mut super::Reader| records.fills(client, market, &base, order, &older);

@@ -9,6 +9,7 @@ use crate::gap::Gap;
 use jiff::civil::Date;
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
+use std::sync::{Mutex, PoisonError};
 
 /// Candles that are kept of each interval.
 const KEPT: usize = 1500;
@@ -287,6 +288,15 @@ pub struct Candles {
     /// A trade before the snapshot has been busted since they were read.
     pub(super) has_unread_bust: bool,
     earlier: Option<Box<Earlier>>,
+    /// Kept until the next change, because a day has 1440 minutes to add.
+    last_sum: Mutex<Option<Sum>>,
+}
+
+/// A result of [`Candles::since`].
+#[derive(Clone, Copy, Debug)]
+struct Sum {
+    from: i64,
+    result: Option<(Candle, i64)>,
 }
 
 impl Candles {
@@ -300,6 +310,7 @@ impl Candles {
         if let Some(((_, price), earlier)) = self.start.as_mut().zip(earlier.as_ref()) {
             *price = earlier.last.price;
         }
+        self.last_sum = Mutex::default();
         self.is_seeded = true;
         self.earlier = earlier.map(Box::new);
     }
@@ -311,6 +322,7 @@ impl Candles {
 
     /// Adds a trade.
     pub fn take(&mut self, trade: &Trade) {
+        self.last_sum = Mutex::default();
         for ((_, interval), series) in INTERVALS.iter().zip(&mut self.series) {
             let of_trade = Candle::of(interval.begin(trade.time), trade);
             match series.candles.back_mut() {
@@ -333,6 +345,7 @@ impl Candles {
 
     /// Takes a trade back: its quantity no longer counts, prices stay as they are.
     pub fn take_back(&mut self, trade: &Trade) {
+        self.last_sum = Mutex::default();
         for ((_, interval), series) in INTERVALS.iter().zip(&mut self.series) {
             let begin = interval.begin(trade.time);
             let at = series.position(begin);
@@ -428,6 +441,12 @@ impl Candles {
     /// The sum of the minutes since `from`, and the last price before; `None`: there never was a
     /// trade. If earlier trades are not known, the sum begins later than `from`.
     pub fn since(&self, from: i64) -> Option<(Candle, i64)> {
+        let mut last_sum = self.last_sum.lock().unwrap_or_else(PoisonError::into_inner);
+        last_sum.take_if(|sum| sum.from != from);
+        last_sum.get_or_insert_with(|| Sum { from, result: self.add_minutes(from) }).result
+    }
+
+    fn add_minutes(&self, from: i64) -> Option<(Candle, i64)> {
         let series = &self.series[ONE_MINUTE.index()];
         let earlier = self.earlier.as_ref().map_or(&[][..], |earlier| &earlier.minutes);
         let (older, newer) = earlier.split_at(earlier.partition_point(|it| it.begin < from));

@@ -1,71 +1,94 @@
-//! Price levels of one instrument's public book.
+//! Price levels of the public books, added up from the feed's messages.
+//!
+//! The engine's own levels cannot serve: they include what icebergs hide.
 
-use marketdata::{Book, BookMessage};
+use engine::Engine;
+use engine::state::book::slot::{OrderId, slot_of};
+use marketdata::BookMessage;
 use sbe_schemas::types::Side;
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 /// Price and quantity, mantissas of 10⁻⁸.
 pub type Level = (i64, i128);
 
-/// The public orders of an instrument, and their sums by price.
-#[derive(Debug)]
+/// What the public orders of all instruments show, by their slot in the engine. The message of a
+/// delete has neither price nor quantity.
+#[derive(Default)]
+pub(super) struct ShownOrders(Vec<Shown>);
+
+#[derive(Clone, Copy, Default)]
+struct Shown {
+    price: i64,
+    qty: i64,
+}
+
+impl ShownOrders {
+    fn of(&mut self, id: OrderId) -> &mut Shown {
+        let slot = slot_of(id).0 as usize;
+        if slot >= self.0.len() {
+            self.0.resize(slot + 1, Shown::default());
+        }
+        &mut self.0[slot]
+    }
+}
+
+/// The sums of an instrument's public orders by price.
+#[derive(Debug, Default)]
 pub struct Levels {
-    book: Book,
     bids: BTreeMap<i64, i128>,
     asks: BTreeMap<i64, i128>,
-    /// Log sequence of the last change.
-    pub changed: u64,
 }
 
 impl Levels {
-    /// From a complete book.
-    pub fn new(book: Book, seq: u64) -> Self {
-        let sums = |side| book.levels(side).map(|level| (level.price.get(), level.qty)).collect();
-        let bids = sums(Side::Buy);
-        let asks = sums(Side::Sell);
-        Self { book, bids, asks, changed: seq }
+    /// As the engine has them now.
+    pub(super) fn of(engine: &Engine, at: usize, orders: &mut ShownOrders) -> Self {
+        let mut levels = Self::default();
+        let instrument = &engine.instruments()[at];
+        for (order, lots) in engine.resting(at) {
+            let shown = Shown { price: instrument.price(order.ticks), qty: instrument.qty(lots) };
+            *orders.of(order.id) = shown;
+            levels.add(order.side, shown.price, shown.qty.into());
+        }
+        levels
     }
 
-    /// Applies a message of the feed, which the command `seq` has caused.
-    pub fn take(&mut self, message: &BookMessage, seq: u64) {
-        self.apply(message, seq, |_, _| {});
-    }
-
-    /// The same, and passes on each level that it touches.
+    /// Applies a message of the feed, and passes on each level that it touches.
     pub(super) fn apply(
         &mut self,
         message: &BookMessage,
-        seq: u64,
+        orders: &mut ShownOrders,
         mut touch: impl FnMut(Side, i64),
     ) {
-        let before = self.book.change(message, usize::MAX);
-        let before =
-            before.unwrap_or_else(|error| panic!("the engine's feed has no gap: {error:?}"));
-        let (side, price, qty) = match message {
-            BookMessage::Add(m) => (m.side.known(), m.price.get(), m.qty.get()),
-            BookMessage::Reduce(m) => (m.side.known(), 0, m.qty.get()),
-            BookMessage::Execute(m) => (m.side.known(), 0, m.leaves_qty.get()),
-            BookMessage::Delete(m) => (m.side.known(), 0, 0),
+        let (id, side, qty) = match message {
+            BookMessage::Add(m) => {
+                *orders.of(OrderId(m.order_id.get())) = Shown { price: m.price.get(), qty: 0 };
+                (m.order_id, m.side, m.qty.get())
+            }
+            BookMessage::Reduce(m) => (m.order_id, m.side, m.qty.get()),
+            BookMessage::Execute(m) => (m.order_id, m.side, m.leaves_qty.get()),
+            BookMessage::Delete(m) => (m.order_id, m.side, 0),
             BookMessage::Clear(_) => {
                 self.bids.keys().for_each(|price| touch(Side::Buy, *price));
                 self.asks.keys().for_each(|price| touch(Side::Sell, *price));
-                self.bids.clear();
-                self.asks.clear();
-                self.changed = seq;
+                *self = Self::default();
                 return;
             }
             BookMessage::Checksum(_) => return,
         };
-        self.changed = seq;
-        let (price, open_before) =
-            before.map_or((price, 0), |order| (order.price.get(), order.qty.get()));
-        let side = side.unwrap_or(Side::Sell);
-        touch(side, price);
+        let side = side.known().expect("the engine has written it");
+        let order = orders.of(OrderId(id.get()));
+        self.add(side, order.price, i128::from(qty) - i128::from(order.qty));
+        order.qty = qty;
+        touch(side, order.price);
+    }
+
+    fn add(&mut self, side: Side, price: i64, qty: i128) {
         let levels = if side == Side::Buy { &mut self.bids } else { &mut self.asks };
-        let sum = levels.entry(price).or_default();
-        *sum += i128::from(qty) - i128::from(open_before);
-        if *sum == 0 {
-            levels.remove(&price);
+        match levels.entry(price) {
+            Entry::Vacant(level) => drop(level.insert(qty)),
+            Entry::Occupied(level) if *level.get() == -qty => drop(level.remove()),
+            Entry::Occupied(mut level) => *level.get_mut() += qty,
         }
     }
 

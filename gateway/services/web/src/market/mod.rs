@@ -1,6 +1,7 @@
 //! What the API shows: the engine's state, and what its events have added up to.
 
 pub mod candles;
+pub(crate) mod holdings;
 pub mod levels;
 pub(crate) mod moves;
 pub(crate) mod names;
@@ -20,8 +21,9 @@ use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
 use engine::state::partitions::foreign_home;
 use engine::{Engine, Event};
-use levels::Levels;
-use marketdata::{Book, BookMessage};
+use holdings::Holdings;
+use levels::{Levels, ShownOrders};
+use marketdata::BookMessage;
 use moves::Stays;
 use names::Names;
 use sbe_schemas::header::{Message, text};
@@ -29,8 +31,8 @@ use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, EntityStatus, EventKind, Phase, Side};
-use std::collections::{BTreeSet, HashMap};
-use std::sync::Arc;
+use std::collections::HashMap;
+use std::sync::{Arc, OnceLock};
 use storage::log_stream::batches::Next;
 use storage::log_stream::follower::{BatchCursor, Progress};
 use trades::{Trade, Trades};
@@ -66,8 +68,13 @@ pub struct Exchange {
     accounts: Accounts,
     markets: Vec<Market>,
     names: Names,
-    /// Instruments whose books the current batch has changed.
-    changed_books: BTreeSet<usize>,
+    shown_orders: ShownOrders,
+    /// Built by the first request after a change.
+    holdings: OnceLock<Holdings>,
+    /// Read from the catalog by the first request after a command.
+    numbers: OnceLock<OrderNumbers>,
+    /// Of the events that are being applied, by trade id.
+    parties: foldhash::HashMap<u64, Parties>,
     /// The snapshot from which the state began; `None`: the beginning of the log.
     start: Option<Gap>,
     /// The trades before it must be read from records that have reached this sequence.
@@ -116,6 +123,8 @@ impl Exchange {
                 self.accounts.begin(&engine, self.start);
                 self.catalog_version = engine.admin().catalog.version();
                 self.engine = Some(*engine);
+                self.holdings.take();
+                self.numbers.take();
                 self.read_books();
                 self.share_all_stays();
                 self.follow_keys([]);
@@ -164,6 +173,10 @@ impl Exchange {
                 }
                 Progress::End(_, command) => {
                     self.accounts.after_command(engine, command, &mut news.accounts);
+                    self.numbers.take();
+                    if self.holdings.get().is_some_and(|it| it.is_outdated_by(command, engine)) {
+                        self.holdings.take();
+                    }
                     if j::AdminCommit::decode(command).is_ok() {
                         let catalog = &engine.admin().catalog;
                         let since = std::mem::replace(&mut self.catalog_version, catalog.version());
@@ -186,7 +199,8 @@ impl Exchange {
                 }
             }
         }
-        news.books.extend(std::mem::take(&mut self.changed_books));
+        news.books.sort_unstable();
+        news.books.dedup();
         news
     }
 
@@ -233,6 +247,16 @@ impl Exchange {
     /// The time from which [`Self::outcome`] knows every request.
     pub(crate) fn outcomes_from(&self) -> i64 {
         self.outcomes_from
+    }
+
+    /// Whether [`Self::seed_markets`] or [`Self::seed_orders`] has something to complete.
+    pub(crate) const fn needs_seed(&self) -> bool {
+        self.unseeded.is_some() || self.accounts.has_unseeded()
+    }
+
+    /// `false`: no instrument's candles [are outdated](Candles::is_outdated).
+    pub(crate) const fn may_have_unread_busts(&self) -> bool {
+        self.unseeded.is_some()
     }
 
     /// The trades that [`Self::seed_markets`] needs, and the instruments that may have some.
@@ -293,7 +317,11 @@ impl Exchange {
     }
 
     pub(crate) fn numbers(&self) -> OrderNumbers {
-        OrderNumbers::of(self.engine())
+        *self.numbers.get_or_init(|| OrderNumbers::of(self.engine()))
+    }
+
+    pub(crate) fn holdings(&self) -> &Holdings {
+        self.holdings.get_or_init(|| self.engine().map(Holdings::of).unwrap_or_default())
     }
 
     /// All instruments, in the order of the engine.
@@ -320,7 +348,7 @@ impl Exchange {
         self.add_markets();
         let Some(engine) = &self.engine else { return };
         for (at, market) in self.markets.iter_mut().enumerate() {
-            market.levels = Levels::new(book_of(engine, at), engine.seq());
+            market.levels = Levels::of(engine, at, &mut self.shown_orders);
             let instrument = &engine.instruments()[at];
             if let Some(gap) = self.start
                 && instrument.last != 0
@@ -344,7 +372,7 @@ impl Exchange {
             let trades = Trades::default();
             let candles = Candles::default();
             // Nobody could enter an order before the events that follow.
-            let levels = Levels::new(Book::empty_at(0), engine.seq());
+            let levels = Levels::default();
             self.markets.push(Market { name, trades, candles, levels });
         }
         renamed
@@ -378,7 +406,7 @@ impl Exchange {
 
     fn on_events(&mut self, events: &[Event], news: &mut News) {
         // The engine never pauses between the reports of a trade and its feed message.
-        let mut parties: HashMap<u64, Parties> = HashMap::new();
+        let mut parties = std::mem::take(&mut self.parties);
         for event in events {
             if let Some(fill) = event.get::<oe::ExecutionReportTrade>() {
                 let known = parties.entry(fill.trade_id.get()).or_default();
@@ -405,20 +433,29 @@ impl Exchange {
                 ),
             }
         }
+        parties.clear();
+        self.parties = parties;
     }
 
     /// `parties`: by trade id.
-    fn on_feed(&mut self, event: &Event, parties: &HashMap<u64, Parties>, news: &mut News) {
+    fn on_feed(
+        &mut self,
+        event: &Event,
+        parties: &foldhash::HashMap<u64, Parties>,
+        news: &mut News,
+    ) {
         let bytes = event.message();
         let seq = event.head.seq.get();
         if let Some(message) = BookMessage::decode(bytes) {
             let at = message.instrument() as usize - 1;
-            self.markets[at].levels.apply(&message, seq, |side, price| {
+            self.markets[at].levels.apply(&message, &mut self.shown_orders, |side, price| {
                 if news.levels.last() != Some(&(at, side, price)) {
                     news.levels.push((at, side, price));
                 }
             });
-            self.changed_books.insert(at);
+            if news.books.last() != Some(&at) {
+                news.books.push(at);
+            }
         }
         let parties_of = |id: u64| parties.get(&id).copied().unwrap_or_default();
         let trade = |id: u64, price: Decimal8, qty: Decimal8, time: i64| {
@@ -500,25 +537,6 @@ struct Parties {
     taker: Option<OrderId>,
     /// Of buyer and seller.
     accounts: [Option<u32>; 2],
-}
-
-fn book_of(engine: &Engine, at: usize) -> Book {
-    let (Some(instrument), Some(known)) = (engine.instruments().get(at), engine.book(at)) else {
-        return Book::empty_at(0);
-    };
-    let mut book = Book::empty_at(known.rpt_seq);
-    for (order, shown) in engine.resting(at) {
-        let order = md::SnapshotOrder {
-            instrument: (at as u32 + 1).into(),
-            side: order.side.into(),
-            order_id: order.id.0.into(),
-            price: Decimal8::new(instrument.price(order.ticks)),
-            qty: Decimal8::new(instrument.qty(shown)),
-            priority: order.priority.into(),
-        };
-        book.put(&order).unwrap_or_else(|error| panic!("a book of the engine: {error:?}"));
-    }
-    book
 }
 
 /// Base and quote of an instrument; for one without assets its symbol and "".

@@ -372,9 +372,8 @@ impl Selection {
 
 /// Whether an instrument passes the filter `symbolStatus`.
 pub(crate) fn has_status(home: &App, exchange: &Exchange, at: usize, wanted: Option<&str>) -> bool {
-    let status =
-        exchange.engine().map(|engine| trading_status(home, engine.instruments()[at].phase));
-    wanted.is_none() || wanted == status
+    let status = |engine: &engine::Engine| trading_status(home, engine.instruments()[at].phase);
+    wanted.is_none() || wanted == exchange.engine().map(status)
 }
 
 /// The `status` of a symbol. It takes no orders while its partition is down.

@@ -1,11 +1,13 @@
 //! The exchange itself: its time, its instruments and their rules.
 
 use super::ORDERS_MAX;
+use super::body::{Body, MaybeKept};
 use super::error::ApiError;
 use super::fields::{AnyFilter, Selection, requests, trading_status};
+use super::kept::{Facts, Reading, Variant};
 use super::private::terms::{OrderType, SelfTradeMode, TRAILING_BPS};
 use crate::App;
-use crate::json::{Decimal, Empty, Time, responses};
+use crate::json::{Decimal, Empty, Time, TimeUnit, responses};
 use crate::market::{Exchange, assets_of};
 use axum::Json;
 use engine::Engine;
@@ -29,6 +31,7 @@ responses! {
         server_time: Time,
     }
 
+    #[derive(PartialEq)]
     struct TickBand {
         from_price: Decimal,
         /// The step up to the next band
@@ -53,6 +56,7 @@ responses! {
         symbols: Vec<SymbolInfo>,
     }
 
+    #[derive(PartialEq)]
     struct SymbolInfo {
         symbol: String,
         status: &'static str,
@@ -100,7 +104,7 @@ responses! {
 }
 
 /// A rule for the orders of an instrument.
-#[derive(Clone, Serialize, JsonSchema)]
+#[derive(Clone, PartialEq, Serialize, JsonSchema)]
 #[serde(tag = "filterType", rename_all = "SCREAMING_SNAKE_CASE", rename_all_fields = "camelCase")]
 pub(crate) enum Filter {
     #[serde(rename = "PRICE_FILTER")]
@@ -162,24 +166,49 @@ pub(super) async fn time(_: &App, (): ()) -> Result<ServerTime, ApiError> {
     Ok(ServerTime { server_time: Time::now() })
 }
 
+impl Facts for SymbolInfo {
+    type Row = Self;
+    const END: &'static str = "]}";
+
+    fn row(&self, _: &str, _: Time) -> Self {
+        self.clone()
+    }
+}
+
 pub(super) async fn exchange_info(
     app: &App,
     request: InfoRequest,
-) -> Result<ExchangeInfo, ApiError> {
+    unit: TimeUnit,
+) -> Result<MaybeKept<ExchangeInfo>, ApiError> {
     let is_spot = request.permissions.is_none_or(|wanted| wanted.contains("SPOT"));
     let shows_sets = request.show_permission_sets != Some(false);
     let self_trade = app.exchange().engine().map_or(SelfTradeMode::None, mode_of_customers);
-    let symbols = request.selection.rows(app, |home, exchange, at| {
-        let engine = exchange.engine()?;
-        is_spot.then(|| symbol(home, exchange, engine, at, shows_sets, self_trade))
-    })?;
-    Ok(ExchangeInfo {
+    let describe = |home: &App, exchange: &Exchange, at| {
+        let engine = exchange.engine().expect("it has defined the instrument");
+        symbol(home, exchange, engine, at, shows_sets, self_trade)
+    };
+    let info_with = |symbols| ExchangeInfo {
         timezone: "UTC",
         server_time: Time::now(),
         rate_limits: [RateLimit::weight(app.weight_max, None), RateLimit::orders(None)],
         exchange_filters: Vec::new(),
-        symbols: symbols.into_iter().flatten().collect(),
-    })
+        symbols,
+    };
+    let selection = &request.selection;
+    if !is_spot {
+        // An unknown symbol is still an error.
+        selection.rows(app, |_, _, _| ())?;
+        return Ok(info_with(Vec::new()).into());
+    }
+    let Some(variant) = Variant::of(selection, unit, !shows_sets) else {
+        return Ok(info_with(selection.rows(app, describe)?).into());
+    };
+    let symbols = app.kept.symbols.current(app, selection, variant, |home, exchange, at| {
+        Reading { facts: describe(home, exchange, at), close_time: None }
+    })?;
+    let empty = unit.encode(&info_with(Vec::new()));
+    let before_symbols = empty.strip_suffix("[]}").expect("the symbols are its last field");
+    Ok(MaybeKept::Kept(Body::ending_with(before_symbols.into(), symbols)))
 }
 
 /// The self-trade mode that all customers have unless an order names one. Without such a mode, a
@@ -194,7 +223,8 @@ fn mode_of_customers(engine: &Engine) -> SelfTradeMode {
 pub(super) fn filters(engine: &Engine, at: usize) -> Vec<Filter> {
     let instrument = &engine.instruments()[at];
     let notional_max = engine.risk().instrument(at as u32).notional_max;
-    let mut filters = vec![
+    let mut filters = Vec::with_capacity(5);
+    filters.extend([
         Filter::Price {
             min_price: instrument.price_min().into(),
             max_price: instrument.price(instrument.ticks_max).into(),
@@ -212,7 +242,7 @@ pub(super) fn filters(engine: &Engine, at: usize) -> Vec<Filter> {
             apply_max_to_market: true,
             avg_price_mins: 0,
         },
-    ];
+    ]);
     filters.extend(engine.iceberg_slices_max().map(|limit| Filter::IcebergParts { limit }));
     let (min, max) = TRAILING_BPS.into_inner();
     filters.push(Filter::TrailingDelta {

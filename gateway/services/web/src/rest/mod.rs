@@ -8,13 +8,16 @@
 //! | `limits.rs` | rate limits |
 //! | `error.rs`, `rejections.rs` | errors, and those that a repeated request must get again |
 //! | `general.rs`, `market_data.rs`, `tickers.rs` | public requests |
+//! | `kept.rs`, `body.rs` | responses that list all instruments, and their compression |
 //! | `private/` | requests that need an API key |
 
 pub(crate) mod arrival;
+pub(crate) mod body;
 pub mod endpoints;
 pub mod error;
 pub(crate) mod fields;
 pub mod general;
+mod kept;
 pub mod limits;
 pub mod market_data;
 pub mod parameters;
@@ -35,6 +38,7 @@ use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode, header};
 use axum::response::IntoResponse;
 use endpoints::{Endpoint, Work};
 use error::ApiError;
+use kept::KeptLists;
 use parameters::Parameters;
 use private::Credentials;
 use private::turn::Turn;
@@ -72,14 +76,22 @@ pub(crate) struct Origin<'a> {
 
 /// A response, and what its client has used of the rate limits.
 pub(crate) struct Reply {
-    /// JSON.
-    pub(crate) result: Result<String, ApiError>,
+    pub(crate) result: Result<body::Body, ApiError>,
     pub(crate) weight: u32,
     /// If the request enters orders.
     pub(crate) orders: Option<u32>,
     pub(crate) handled: Handled,
     /// Of a stale state.
     pub(crate) age: Option<Duration>,
+}
+
+/// The responses that list all instruments.
+#[derive(Default)]
+pub(crate) struct KeptResponses {
+    symbols: KeptLists<general::SymbolInfo>,
+    days: KeptLists<tickers::Day>,
+    prices: KeptLists<tickers::LastPrice>,
+    books: KeptLists<tickers::BestPrices>,
 }
 
 /// Responds to a request below `/api/v3/` or `/sapi/v1/`.
@@ -117,7 +129,7 @@ pub async fn serve(
     let Reply { result, weight, orders, handled, age } = reply(&app, origin, call).await;
     let retry_after = result.as_ref().err().and_then(ApiError::retry_after_s);
     let mut response = match result {
-        Ok(body) => Response::new(Body::from(body)),
+        Ok(body) => encoded(body, &headers),
         Err(error) => (error.status, error.body().to_string()).into_response(),
     };
     let headers = response.headers_mut();
@@ -142,6 +154,19 @@ pub async fn serve(
     }
     response.extensions_mut().insert(handled);
     response
+}
+
+/// In the best encoding that the request accepts.
+fn encoded(body: body::Body, request: &HeaderMap) -> Response<Body> {
+    if !body.is_compressible() {
+        return Response::new(body.into_bytes().into());
+    }
+    let vary = (header::VARY, HeaderValue::from_static("accept-encoding"));
+    if !body::accepts_gzip(request) {
+        return ([vary], body.into_bytes()).into_response();
+    }
+    let encoding = (header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+    ([vary, encoding], body.into_gzip()).into_response()
 }
 
 /// Parameters as they were signed.
@@ -187,7 +212,7 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
     let route = endpoint.map_or(("", ""), |it| (it.method.as_str(), it.path));
     let handled = Handled { api: Api::Rest, route, key, ..Handled::default() };
     let mut reply =
-        Reply { result: Ok(String::new()), weight: 0, orders: None, handled, age: None };
+        Reply { result: Ok(body::Body::default()), weight: 0, orders: None, handled, age: None };
 
     let pass = app.admission.enter(&payer, endpoint.map_or(Lane::Query, Endpoint::lane)).await;
     let result = match admitted {

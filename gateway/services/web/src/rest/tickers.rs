@@ -1,12 +1,14 @@
 //! Prices and statistics of one instrument, several or all.
 
+use super::body::{Body, MaybeKept};
 use super::error::ApiError;
 use super::fields::{Scalar, Selection, Utc, choices, requests};
+use super::kept::{Facts, KeptLists, Reading, Variant};
 use crate::decimal::percent;
 use crate::history::seed;
-use crate::json::{Decimal, OneOrMany, Time, responses};
+use crate::json::{Decimal, OneOrMany, Time, TimeUnit, responses};
 use crate::market::Exchange;
-use crate::market::candles::{Candle, DAY, MINUTE};
+use crate::market::candles::{Candle, DAY, MINUTE, ONE_MINUTE};
 use crate::market::levels::Level;
 use crate::{App, market_now_ms};
 use sbe_schemas::types::Side;
@@ -79,6 +81,7 @@ responses! {
     }
 
     /// Only in FULL tickers of 24 hours
+    #[derive(PartialEq)]
     struct DayDetails {
         prev_close_price: Decimal,
         last_qty: Decimal,
@@ -107,6 +110,7 @@ responses! {
 }
 
 /// Statistics of a time until now.
+#[derive(PartialEq)]
 pub struct Statistics {
     /// The sum of its trades.
     pub sum: Candle,
@@ -119,17 +123,17 @@ pub struct Statistics {
 }
 
 impl Statistics {
-    /// Since `from`, which is the beginning of a minute.
-    pub fn since(exchange: &Exchange, at: usize, from: i64) -> Self {
+    /// From `from`, which is the beginning of a minute, to `now`.
+    fn between(exchange: &Exchange, at: usize, from: i64, now: i64) -> Self {
         let of = exchange.traded_since(at, from);
         let (sum, before) = of.unwrap_or((Candle::quiet(from, 0), 0));
-        Self { sum, before, from: sum.begin, to: market_now_ms() }
+        Self { sum, before, from: sum.begin, to: now }
     }
 
     /// The last `length` milliseconds, in whole minutes.
     pub fn window(exchange: &Exchange, at: usize, length: i64) -> Self {
-        let from = market_now_ms() - length;
-        Self::since(exchange, at, from - from.rem_euclid(MINUTE))
+        let now = market_now_ms();
+        Self::between(exchange, at, ONE_MINUTE.begin(now - length), now)
     }
 
     /// Price change.
@@ -202,8 +206,30 @@ fn each<T>(
     }
 }
 
+/// The same from the facts of each row. The response for all instruments is kept.
+fn each_or_kept<F: Facts>(
+    app: &App,
+    selection: &Selection,
+    variant: Option<Variant>,
+    lists: &KeptLists<F>,
+    read: impl Fn(&App, &Exchange, usize) -> Reading<F>,
+) -> Result<MaybeKept<OneOrMany<F::Row>>, ApiError> {
+    if let Some(variant) = variant {
+        let all = lists.current(app, selection, variant, read)?;
+        return Ok(MaybeKept::Kept(Body::ending_with(String::new(), all)));
+    }
+    let rows = each(app, selection, |home, exchange, at, symbol| {
+        let Reading { facts, close_time } = read(home, exchange, at);
+        facts.row(&symbol, close_time.unwrap_or_default())
+    });
+    rows.map(MaybeKept::Built)
+}
+
 /// Must precede every response that depends on earlier trades.
 async fn await_busts(app: &App, selection: &Selection) -> Result<(), ApiError> {
+    if !app.partitions().iter().any(|it| it.exchange().may_have_unread_busts()) {
+        return Ok(());
+    }
     let all = selection.rows(app, |home, _, at| (home.number, at))?;
     for home in app.partitions() {
         let own = all.iter().filter(|(number, _)| *number == home.number).map(|(_, at)| *at);
@@ -259,16 +285,62 @@ pub(super) fn price_weight(selection: &Selection) -> u32 {
     if selection.symbol.is_some() { 2 } else { 4 }
 }
 
-pub(super) async fn day(app: &App, request: TickerRequest) -> Result<OneOrMany<Ticker>, ApiError> {
+/// The facts of a ticker of 24 hours.
+#[derive(PartialEq)]
+pub(super) struct Day {
+    /// Without their end, which changes with the clock.
+    statistics: Statistics,
+    /// `None`: it is a MINI ticker.
+    details: Option<DayDetails>,
+}
+
+impl Facts for Day {
+    type Row = Ticker;
+
+    fn row(&self, symbol: &str, close_time: Time) -> Ticker {
+        let ticker = self.statistics.ticker(symbol.into(), self.details.is_none());
+        Ticker { close_time, day: self.details.clone(), ..ticker }
+    }
+}
+
+#[derive(PartialEq)]
+pub(super) struct LastPrice(i64);
+
+impl Facts for LastPrice {
+    type Row = PriceTicker;
+
+    fn row(&self, symbol: &str, _: Time) -> PriceTicker {
+        PriceTicker { symbol: symbol.into(), price: self.0.into() }
+    }
+}
+
+impl Facts for BestPrices {
+    type Row = BookTicker;
+
+    fn row(&self, symbol: &str, _: Time) -> BookTicker {
+        BookTicker { symbol: symbol.into(), best: self.clone() }
+    }
+}
+
+pub(super) async fn day(
+    app: &App,
+    request: TickerRequest,
+    unit: TimeUnit,
+) -> Result<MaybeKept<OneOrMany<Ticker>>, ApiError> {
     await_busts(app, &request.selection).await?;
-    each(app, &request.selection, |home, exchange, at, name| {
+    let variant = Variant::of(&request.selection, unit, request.is_mini());
+    each_or_kept(app, &request.selection, variant, &app.kept.days, |home, exchange, at| {
         let statistics = Statistics::window(exchange, at, DAY).known_by(home);
-        let day = (!request.is_mini()).then(|| DayDetails {
+        let details = (!request.is_mini()).then(|| DayDetails {
             prev_close_price: statistics.before.into(),
             last_qty: exchange.last_trade(at).map_or(0, |trade| trade.qty).into(),
             best: BestPrices::of(exchange, at),
         });
-        Ticker { day, ..statistics.ticker(name, request.is_mini()) }
+        let close_time = Some(Time(statistics.to));
+        Reading {
+            facts: Day { statistics: Statistics { to: 0, ..statistics }, details },
+            close_time,
+        }
     })
 }
 
@@ -278,7 +350,9 @@ pub(super) async fn trading_day(
 ) -> Result<OneOrMany<Ticker>, ApiError> {
     await_busts(app, &request.ticker.selection).await?;
     let from = market_now_ms() / DAY * DAY;
-    request.ticker.of_window(app, |exchange, at| Statistics::since(exchange, at, from))
+    request
+        .ticker
+        .of_window(app, |exchange, at| Statistics::between(exchange, at, from, market_now_ms()))
 }
 
 pub(super) async fn window(
@@ -293,21 +367,25 @@ pub(super) async fn window(
 pub(super) async fn price(
     app: &App,
     selection: Selection,
-) -> Result<OneOrMany<PriceTicker>, ApiError> {
+    unit: TimeUnit,
+) -> Result<MaybeKept<OneOrMany<PriceTicker>>, ApiError> {
     await_busts(app, &selection).await?;
-    each(app, &selection, |_, exchange, at, symbol| {
+    let variant = Variant::of(&selection, unit, false);
+    each_or_kept(app, &selection, variant, &app.kept.prices, |_, exchange, at| {
         let price = exchange.last_trade(at).map_or(0, |trade| trade.price);
-        PriceTicker { symbol, price: price.into() }
+        Reading { facts: LastPrice(price), close_time: None }
     })
 }
 
 pub(super) async fn book(
     app: &App,
     selection: Selection,
-) -> Result<OneOrMany<BookTicker>, ApiError> {
-    each(app, &selection, |_, exchange, at, symbol| BookTicker {
-        symbol,
-        best: BestPrices::of(exchange, at),
+    unit: TimeUnit,
+) -> Result<MaybeKept<OneOrMany<BookTicker>>, ApiError> {
+    let variant = Variant::of(&selection, unit, false);
+    each_or_kept(app, &selection, variant, &app.kept.books, |_, exchange, at| Reading {
+        facts: BestPrices::of(exchange, at),
+        close_time: None,
     })
 }
 

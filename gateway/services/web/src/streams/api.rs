@@ -228,6 +228,7 @@ impl Connection {
     ) {
         let owner = self.client.connection.owner();
         let handled = Handled { key: owner.key().map(Into::into), ..Handled::default() };
+        let result = result.map(Into::into);
         responder.respond(method, Reply { result, weight, orders: None, handled, age: None });
         self.app.admission.pace(&owner).await;
     }

@@ -33,14 +33,14 @@ pub(super) struct Topic {
 /// All subscriptions. Whoever also needs the exchange's lock takes that one first.
 #[derive(Default)]
 pub struct Hub {
-    topics: Mutex<HashMap<Stream, Topic>>,
+    topics: Mutex<foldhash::HashMap<Stream, Topic>>,
     /// Subscriptions that are no [`Stream`]: to instruments that are not listed yet, and to
     /// `!instruments`. Locked before `topics`.
     waiting: Mutex<HashMap<String, Vec<Arc<Client>>>>,
 }
 
 impl Hub {
-    pub(super) fn topics(&self) -> MutexGuard<'_, HashMap<Stream, Topic>> {
+    pub(super) fn topics(&self) -> MutexGuard<'_, foldhash::HashMap<Stream, Topic>> {
         self.topics.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

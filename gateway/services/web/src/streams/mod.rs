@@ -115,6 +115,9 @@ pub(crate) async fn publish_regularly(app: Arc<App>) {
             app.hub.disconnect_all_instruments(socket::UNREACHABLE);
             closed_at = Instant::now();
         }
+        if app.hub.topics().is_empty() && app.waiting_users.is_empty() {
+            continue;
+        }
         // Not on a worker thread: the subscribers' tasks run while the others are being served.
         tokio::task::block_in_place(|| on_tick(&app, count.is_multiple_of(10)));
     }

@@ -38,7 +38,7 @@ impl Responder {
         let id = &self.id;
         let code = reply.result.as_ref().err().map(|error| error.code);
         let (status, name, body) = match reply.result {
-            Ok(body) => (StatusCode::OK, "result", body),
+            Ok(body) => (StatusCode::OK, "result", body.into_text()),
             Err(error) => (error.status, "error", error_body(&error, client).to_string()),
         };
         let limits = self.weight_max.map_or(String::new(), |limit| {

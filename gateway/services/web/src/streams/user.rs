@@ -7,7 +7,7 @@ use crate::accounts::orders::{Fill, List, Order};
 use crate::accounts::{AccountNews, Reported};
 use crate::json::{Decimal, Time, unpadded};
 use crate::market::Exchange;
-use crate::rest::private::account::{balance_of, balances_in};
+use crate::rest::private::balances::{self, balance_of, balances_in};
 use crate::rest::private::payloads::{ListResponse, OrderStatus, Status, fee_asset};
 use crate::rest::private::terms::{OrderType, SelfTradeMode, Side, TimeInForce};
 use engine::Event;
@@ -111,15 +111,15 @@ pub(super) fn publish(app: &App, exchange: &Exchange, news: &AccountNews) {
     for change in &news.balances {
         let Some(to) = audience(change.session) else { continue };
         booked.insert((change.session, change.asset));
-        if let Some((asset, ..)) = balance_of(exchange, change.session, change.asset)
+        if let Some(balances::Balance { asset, .. }) =
+            balance_of(exchange, change.session, change.asset)
             && change.delta != 0
         {
             let delta = change.delta.into();
             to.send(&BalanceUpdate { kind: "balanceUpdate", time, asset, delta, cleared: time });
         }
     }
-    let send_balances = |client, own: &dyn Fn() -> Vec<(String, i128, i128)>| match audience(client)
-    {
+    let send_balances = |client, own: &dyn Fn() -> Vec<balances::Balance>| match audience(client) {
         None => {}
         Some(_) if app.unconfigured_partition(exchange).is_some() => {}
         Some(to) if app.has_siblings() => {
@@ -146,11 +146,8 @@ pub fn publish_accounts(app: &App, exchange: &Exchange, reported: &[Reported]) {
     }
 }
 
-pub(crate) fn position(
-    time: Time,
-    balances: impl IntoIterator<Item = (String, i128, i128)>,
-) -> AccountPosition {
-    let balance = |(asset, free, locked): (_, i128, i128)| Balance {
+pub(crate) fn position(time: Time, balances: Vec<balances::Balance>) -> AccountPosition {
+    let balance = |balances::Balance { asset, free, locked }| Balance {
         asset,
         free: free.into(),
         locked: locked.into(),

@@ -6,7 +6,7 @@ use super::user::position;
 use crate::App;
 use crate::json::Time;
 use crate::market::Exchange;
-use crate::rest::private::account::balances;
+use crate::rest::private::balances::{Balance, used_balances};
 use crate::rest::private::client_of;
 use engine::state::indices::SessionIndex;
 use std::collections::{BTreeMap, HashMap};
@@ -70,7 +70,7 @@ impl UserSubscription {
             let new = || Totals { awaited: self.app.partitions().len(), ..Totals::default() };
             let totals = all.entry(self.id.clone()).or_insert_with(new);
             totals.awaited -= 1;
-            totals.store(partition.number, &balances(exchange, session));
+            totals.store(partition.number, &used_balances(exchange, session));
         }
         partition.hub.subscribe(exchange, &self.client, Stream::User(session), &self.id);
         locked(&self.joined).push((partition.number, session));
@@ -94,6 +94,10 @@ impl Drop for UserSubscription {
 }
 
 impl WaitingUsers {
+    pub(super) fn is_empty(&self) -> bool {
+        locked(&self.0).is_empty()
+    }
+
     /// Lets those join this partition that can.
     pub(super) fn admit(&self, partition: &App, exchange: &Exchange) {
         locked(&self.0).retain(|it| it.upgrade().is_some_and(|it| !it.join(partition, exchange)));
@@ -102,13 +106,9 @@ impl WaitingUsers {
 
 impl Totals {
     /// Sets a partition's part of these balances, and returns the venue's once all have joined.
-    pub(super) fn set(
-        &mut self,
-        partition: u8,
-        own: &[(String, i128, i128)],
-    ) -> Option<Vec<(String, i128, i128)>> {
+    pub(super) fn set(&mut self, partition: u8, own: &[Balance]) -> Option<Vec<Balance>> {
         self.store(partition, own);
-        for (asset, ..) in own {
+        for Balance { asset, .. } in own {
             if !self.unsent.contains(asset) {
                 self.unsent.push(asset.clone());
             }
@@ -116,8 +116,8 @@ impl Totals {
         self.take_unsent()
     }
 
-    fn store(&mut self, partition: u8, own: &[(String, i128, i128)]) {
-        for (asset, free, locked) in own {
+    fn store(&mut self, partition: u8, own: &[Balance]) {
+        for Balance { asset, free, locked } in own {
             let mut parts = self.by_asset.remove(asset).unwrap_or_default();
             parts.insert(partition, [*free, *locked]);
             parts.retain(|_, part| *part != [0, 0]);
@@ -127,14 +127,14 @@ impl Totals {
         }
     }
 
-    fn take_unsent(&mut self) -> Option<Vec<(String, i128, i128)>> {
+    fn take_unsent(&mut self) -> Option<Vec<Balance>> {
         if self.awaited != 0 || self.unsent.is_empty() {
             return None;
         }
         let total = |asset: String| {
             let parts = self.by_asset.get(&asset).into_iter().flat_map(BTreeMap::values);
             let [free, locked] = [0, 1].map(|index| parts.clone().map(|part| part[index]).sum());
-            (asset, free, locked)
+            Balance { asset, free, locked }
         };
         Some(self.unsent.drain(..).map(total).collect())
     }

@@ -16,6 +16,7 @@ mod description;
 mod failover;
 mod floods;
 mod growth;
+mod kept;
 mod live_changes;
 #[path = "../../../records/tests/records/load.rs"]
 mod load;

@@ -2,6 +2,7 @@
 
 pub mod openapi;
 
+use super::body::{Body, MaybeKept};
 use super::error::ApiError;
 use super::fields::{AnyFilter, Field, Selection};
 use super::parameters::Parameters;
@@ -20,7 +21,7 @@ use std::collections::BTreeMap;
 use std::pin::Pin;
 
 /// Gives the response as JSON, and its weight.
-type Responding<'a> = Pin<Box<dyn Future<Output = Result<(String, u32), ApiError>> + Send + 'a>>;
+type Responding<'a> = Pin<Box<dyn Future<Output = Result<(Body, u32), ApiError>> + Send + 'a>>;
 
 /// What responds to a request.
 #[derive(Clone, Copy)]
@@ -122,14 +123,21 @@ macro_rules! work {
     ($work:ident: $request:ty => $response:ty) => {
         Work::$work
     };
+    // Public, with a handler that may encode the response itself.
+    (Listing($handler:path, $weight:expr): $request:ty => $response:ty) => {
+        work!(Public, $weight, $request => $response, $handler)
+    };
     ($work:ident($handler:path, $weight:expr): $request:ty => $response:ty) => {
+        work!($work, $weight, $request => $response, |context, request, _| $handler(context, request))
+    };
+    ($work:ident, $weight:expr, $request:ty => $response:ty, $handler:expr) => {
         Work::$work(|context, mut parameters, unit| {
             Box::pin(async move {
                 let request = <$request>::read(&mut parameters, "")?;
                 parameters.finish()?;
                 let weight = Weight::of($weight, &request);
-                let response: $response = $handler(context, request).await?;
-                Ok((unit.encode(&response), weight))
+                let response: MaybeKept<$response> = $handler(context, request, unit).await?.into();
+                Ok((response.into_body(unit), weight))
             })
         })
     };
@@ -169,7 +177,7 @@ pub static ENDPOINTS: &[Endpoint] = endpoints! {
     GET "time" "time" "Time of the server"
         Public(general::time, 1): () => general::ServerTime;
     GET "exchangeInfo" "exchangeInfo" "Instruments and their rules"
-        Public(general::exchange_info, 20): general::InfoRequest => general::ExchangeInfo;
+        Listing(general::exchange_info, 20): general::InfoRequest => general::ExchangeInfo;
     GET "depth" "depth" "Order book"
         Public(market_data::depth, market_data::DepthRequest::weight): market_data::DepthRequest => market_data::Depth;
     GET "trades" "trades.recent" "Newest trades"
@@ -189,13 +197,13 @@ pub static ENDPOINTS: &[Endpoint] = endpoints! {
     GET "phase" "phase" "Trading phase, and the next one of the schedule"
         Public(phases::phase, 2): market_data::SymbolRequest => phases::Phases;
     GET "ticker/24hr" "ticker.24hr" "Statistics of 24 hours"
-        Public(tickers::day, tickers::TickerRequest::day_weight): tickers::TickerRequest => OneOrMany<tickers::Ticker>;
+        Listing(tickers::day, tickers::TickerRequest::day_weight): tickers::TickerRequest => OneOrMany<tickers::Ticker>;
     GET "ticker/tradingDay" "ticker.tradingDay" "Statistics since midnight UTC"
         Public(tickers::trading_day, tickers::TradingDayRequest::weight): tickers::TradingDayRequest => OneOrMany<tickers::Ticker>;
     GET "ticker/price" "ticker.price" "Last price"
-        Public(tickers::price, tickers::price_weight): Selection => OneOrMany<tickers::PriceTicker>;
+        Listing(tickers::price, tickers::price_weight): Selection => OneOrMany<tickers::PriceTicker>;
     GET "ticker/bookTicker" "ticker.book" "Best prices"
-        Public(tickers::book, tickers::price_weight): Selection => OneOrMany<tickers::BookTicker>;
+        Listing(tickers::book, tickers::price_weight): Selection => OneOrMany<tickers::BookTicker>;
     GET "ticker" "ticker" "Statistics of a window"
         Public(tickers::window, tickers::WindowRequest::weight): tickers::WindowRequest => OneOrMany<tickers::Ticker>;
 

@@ -211,8 +211,7 @@ pub(crate) async fn cancel_all(
     requested.turn.await_earlier().await;
     let outcome = requested.execute(Step::only(msg_type::ORDER_MASS_CANCEL_REQUEST), |exchange| {
         let at = request.symbol.find_for_orders(exchange)?;
-        if !exchange.history_of(requested.client).orders().any(|it| it.market == at && it.is_open())
-        {
+        if !exchange.history_of(requested.client).orders().has_open(at) {
             return Err(ApiError::unknown_order());
         }
         Ok(vec![

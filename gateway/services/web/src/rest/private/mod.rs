@@ -9,12 +9,14 @@
 //! | `rate_limit.rs` | shares the venue's rate limit among the keys |
 //! | `turn.rs` | keeps the order of the requests of one WebSocket |
 //! | `queries.rs`, `account.rs`, `wallet.rs` | requests that only read |
+//! | `balances.rs` | what an account holds |
 //! | `transfer.rs` | funds between partitions |
 //! | `payloads.rs` | orders, lists and trades in responses |
 //! | `operator.rs` | requests of operators |
 
 pub mod account;
 pub(crate) mod amend;
+pub(crate) mod balances;
 pub(crate) mod cancels;
 mod execution;
 pub mod lists;
@@ -30,6 +32,7 @@ mod validity;
 pub(crate) mod wallet;
 
 use super::arrival::Arrival;
+use super::body::Body;
 use super::endpoints::{Endpoint, Work};
 use super::error::ApiError;
 use super::fields::requests;
@@ -255,7 +258,7 @@ pub(super) async fn respond(
     parameters: Parameters,
     unit: TimeUnit,
     reply: &mut Reply,
-) -> Result<(String, u32), ApiError> {
+) -> Result<(Body, u32), ApiError> {
     let is_read = endpoint.method == Method::GET;
     let is_for_operators = matches!(endpoint.work, Work::Status | Work::Command);
     if (!is_read && request.caller.read_only) || request.caller.is_operator != is_for_operators {
@@ -290,10 +293,13 @@ pub(super) async fn respond(
             }
             request.once(handler(&request, parameters, unit)).await
         }
-        Work::Status => Ok((unit.encode(&operator::status(&request, &parameters).await?), 1)),
-        Work::Command => {
-            Ok((unit.encode(&operator::command(&request, credentials, parameters).await?), 1))
+        Work::Status => {
+            Ok((unit.encode(&operator::status(&request, &parameters).await?).into(), 1))
         }
+        Work::Command => Ok((
+            unit.encode(&operator::command(&request, credentials, parameters).await?).into(),
+            1,
+        )),
     };
     let Effects { is_repeated, orders } = std::mem::take(&mut *request.effects());
     if !orders.is_empty() {

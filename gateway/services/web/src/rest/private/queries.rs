@@ -121,10 +121,7 @@ pub(crate) async fn open_orders(
     for (partition, client) in clients {
         let exchange = partition.exchange();
         let market = request.symbol.as_ref().map(|symbol| symbol.find(&exchange)).transpose()?;
-        let orders = exchange.history_of(client).orders();
-        let mut open: Vec<_> =
-            orders.filter(|it| it.is_open() && market.is_none_or(|at| at == it.market)).collect();
-        open.sort_by_key(|order| order.entry_exec_id);
+        let open = exchange.history_of(client).orders().open(market);
         all.extend(open.into_iter().map(|order| OrderStatus::of(&exchange, order)));
     }
     Ok(all)
@@ -246,8 +243,8 @@ pub(crate) async fn open_lists(
     let mut all = Vec::new();
     for (partition, client) in request.all_clients()? {
         let exchange = partition.exchange();
-        let open = exchange.history_of(client).lists().filter(|it| it.ended.is_none());
-        all.extend(open.map(|list| (list.entered, ListResponse::of(&exchange, list))));
+        let open = exchange.history_of(client).lists().open();
+        all.extend(open.into_iter().map(|list| (list.entered, ListResponse::of(&exchange, list))));
     }
     all.sort_by_key(|(entered, _)| *entered);
     Ok(all.into_iter().map(|(_, list)| list).collect())

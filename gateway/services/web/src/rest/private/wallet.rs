@@ -2,7 +2,8 @@
 //! here: the operator books them.
 
 use super::PrivateRequest;
-use super::account::{Total, balances, can_trade, rates, totals};
+use super::account::{can_trade, rates};
+use super::balances::{Listed, Total, totals};
 use crate::App;
 use crate::json::{Decimal, Empty, responses};
 use crate::rest::error::ApiError;
@@ -111,10 +112,14 @@ pub(crate) async fn asset_details(
     requested: &PrivateRequest<'_>,
     request: AssetRequest,
 ) -> Result<BTreeMap<String, AssetDetail>, ApiError> {
-    let assets =
-        balances(&requested.app.exchange(), requested.client).into_iter().map(|(asset, ..)| asset);
-    let assets = assets.filter(|asset| request.asset.as_ref().is_none_or(|wanted| wanted == asset));
-    Ok(assets.map(|asset| (asset, AssetDetail::default())).collect())
+    let exchange = requested.app.exchange();
+    let holdings = exchange.holdings();
+    let assets = match &request.asset {
+        _ if exchange.account(requested.client).is_none() => Vec::new(),
+        Some(wanted) => Vec::from_iter(holdings.place_of(wanted).map(|_| wanted.as_str())),
+        None => holdings.names().collect(),
+    };
+    Ok(assets.into_iter().map(|asset| (asset.to_owned(), AssetDetail::default())).collect())
 }
 
 pub(crate) async fn trade_fees(
@@ -132,13 +137,13 @@ pub(crate) async fn trade_fees(
 }
 
 pub(crate) async fn coins(request: &PrivateRequest<'_>, (): ()) -> Result<Vec<Coin>, ApiError> {
-    let coin = |Total { asset: coin, free, locked, .. }| Coin {
-        name: coin.clone(),
-        coin,
-        free: free.into(),
-        locked: locked.into(),
+    let coin = |Total { sum, .. }| Coin {
+        name: sum.asset.clone(),
+        coin: sum.asset,
+        free: sum.free.into(),
+        locked: sum.locked.into(),
         trading: true,
         ..Coin::default()
     };
-    Ok(totals(request)?.into_iter().map(coin).collect())
+    Ok(totals(request, Listed::All)?.into_iter().map(coin).collect())
 }
