@@ -1,6 +1,6 @@
 """Converts values to and from their C form. ctypes truncates silently, so every argument passes here.
 
-Never uses the decimal context: its precision, rounding and traps belong to the application.
+Never uses the current decimal context: its precision, rounding and traps belong to the application.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import operator
 import os
 import re
 from collections.abc import Sequence
-from decimal import Decimal
+from decimal import MAX_EMAX, MIN_EMIN, Context, Decimal
 from enum import IntEnum
 from functools import lru_cache
 from typing import TypeVar
@@ -23,6 +23,8 @@ FIXED_MAX = 2**63 - 1
 FIXED_DIGITS_MAX = len(str(FIXED_MAX))
 ONE: int = 10**PLACES
 NO_PRICE = -(2**63)
+# A sum of quantities has at most 39 digits.
+EXACT = Context(prec=60, Emin=MIN_EMIN, Emax=MAX_EMAX, clamp=0, traps=[])
 DECIMAL_TEXT = re.compile(r"[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d{1,9})?", re.ASCII)
 
 
@@ -38,6 +40,13 @@ def unwrap_integer(value: T) -> T | int:
 
 def to_fixed(value: Decimal | int | str, name: str) -> int:
     """The value in units of 10^-8."""
+    # A signalling NaN has no hash.
+    if type(value) in (int, str) or (type(value) is Decimal and value.is_finite()):
+        return remembered_fixed(value, name)
+    return convert_to_fixed(value, name)
+
+
+def convert_to_fixed(value: Decimal | int | str, name: str) -> int:
     value = unwrap_integer(value)
     if isinstance(value, bool) or not isinstance(value, (Decimal, int, str)):
         raise TypeError(f"{name} must be a Decimal, int or str, not {type(value).__name__}")
@@ -47,6 +56,10 @@ def to_fixed(value: Decimal | int | str, name: str) -> int:
     if fixed is None or not -FIXED_MAX <= fixed <= FIXED_MAX:
         raise ValueError(f"{name} is out of range: its magnitude must not exceed {from_fixed(FIXED_MAX)}")
     return fixed
+
+
+# A program uses the same prices and quantities again and again.
+remembered_fixed = lru_cache(maxsize=4096)(convert_to_fixed)
 
 
 def scale(value: Decimal | str, name: str) -> int | None:
@@ -69,8 +82,14 @@ def scale(value: Decimal | str, name: str) -> int | None:
 @lru_cache(maxsize=4096)
 def from_fixed(value: int) -> Decimal:
     """The decimal without trailing zeros after its point."""
-    whole, fraction = divmod(abs(value), ONE)
-    return Decimal(f"{'-' if value < 0 else ''}{whole}.{fraction:0{PLACES}}".rstrip("0"))
+    return EXACT.divide(value, ONE)
+
+
+def frozen(kind: type[T], **fields: object) -> T:
+    """A frozen dataclass with all of its fields. Its constructor would make one call for each."""
+    instance = object.__new__(kind)
+    vars(instance).update(fields)
+    return instance
 
 
 def to_price(value: Decimal | int | str | None, name: str) -> int:
@@ -102,7 +121,7 @@ def to_unsigned(value: int, bits: int, name: str) -> int:
 def to_member(kind: type[E], value: int) -> E:
     """A value from the report of a newer venue may have no name. An argument must have one."""
     member = value if isinstance(value, kind) else kind(unwrap_integer(value))
-    if member.name not in kind.__members__:
+    if member._name_ not in kind.__members__:
         raise ValueError(f"{value!r} is not a valid {kind.__name__}")
     return member
 

@@ -20,6 +20,7 @@ from ._convert import (
     from_fixed,
     from_price,
     from_text,
+    frozen,
     to_bytes,
     to_decimal,
     to_fixed,
@@ -188,7 +189,7 @@ class BaseSession:
         raw.conditions = to_unsigned(conditions, 8, "conditions")
         raw.self_trade = to_member(SelfTrade, self_trade)
         number = self._send(flush, library.pc_session_new_order, raw)
-        return dataclasses.replace(order, request=number, _instrument=raw.instrument)
+        return frozen(Order, **{**vars(order), "request": number, "_instrument": raw.instrument})
 
     def replace(
         self,
@@ -485,8 +486,9 @@ class BaseSession:
     def _decode(self) -> Report:
         raw = self._report
         kind = ReportKind(raw.kind)
-        requests = {ReportKind.NOT_APPLIED: raw.count, ReportKind.BUSINESS_REJECTED: 1}.get(kind, 0)
-        return Report(
+        requests = raw.count if kind is ReportKind.NOT_APPLIED else int(kind is ReportKind.BUSINESS_REJECTED)
+        return frozen(
+            Report,
             kind=kind,
             number=raw.number,
             time=raw.time,
@@ -528,7 +530,8 @@ def _tls_options(tls: Tls | bool) -> pc_connect_options:
 
 
 def _order_of(terms: ListOrder, symbol: str, cl_ord_id: str) -> Order:
-    order = Order(
+    order = frozen(
+        Order,
         cl_ord_id=cl_ord_id,
         symbol=symbol,
         side=to_member(Side, terms.side),
@@ -538,6 +541,9 @@ def _order_of(terms: ListOrder, symbol: str, cl_ord_id: str) -> Order:
         time_in_force=to_member(TimeInForce, terms.time_in_force),
         stop_price=to_optional_decimal(terms.stop_price, "stop_price"),
         display_quantity=to_optional_decimal(terms.display_quantity, "display_quantity"),
+        order_id=0,
+        request=0,
+        _instrument=0,
     )
     if order.order_type == OrderType.LIMIT and order.price is None:
         raise ValueError("a limit order needs a price; for a market order, pass order_type=OrderType.MARKET")
