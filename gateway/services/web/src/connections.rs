@@ -4,7 +4,7 @@
 
 use crate::App;
 use crate::admission::Metered;
-use crate::dispatch::Dispatcher;
+use crate::dispatch::{Dispatcher, Listener, Routes};
 use crate::monitoring::metrics;
 use crate::tls::Tls;
 use crate::{admin_api, page, rest, streams};
@@ -12,11 +12,10 @@ use anyhow::Context;
 use axum::Router;
 use axum::extract::State;
 use axum::http::StatusCode;
-use axum::routing::{any, get};
+use axum::routing::get;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
-use hyper_util::service::TowerToHyperService;
 use problems::ProblemKind;
 use std::net::SocketAddr;
 use std::pin::pin;
@@ -41,11 +40,9 @@ const BACKLOG: u32 = 4096;
 /// Pause after a failed accept: without descriptors, the next one would fail as well.
 const RETRY: Duration = Duration::from_millis(10);
 
+/// Beside those of `rest/`.
 fn router() -> Router<Arc<App>> {
     page::router()
-        .route("/api/v3/{*path}", any(rest::serve))
-        .route("/api/v1/{*path}", any(rest::serve))
-        .route("/sapi/v1/{*path}", any(rest::serve))
         .route("/fapi/v1/exchangeInfo", get(rest::general::no_futures))
         .route("/dapi/v1/exchangeInfo", get(rest::general::no_futures))
         .route("/demo-members", get(page::members))
@@ -111,11 +108,13 @@ pub(crate) async fn serve(
         let listener = listen(address, "--admin-listen")?;
         tracing::info!("the admin API listens on {scheme}://{}", listener.local_addr()?);
         let routes = for_operators.merge(page::console_router()).route("/ready", get(admin_ready));
+        let routes = Routes::new(&app, Listener::Admin, routes);
         accepting.spawn(accept(Arc::clone(&app), listener, routes, tls.clone()));
     } else {
         public = public.merge(for_operators);
     }
     println!("{scheme}://{}", listener.local_addr()?);
+    let public = Routes::new(&app, Listener::Public, public);
     accepting.spawn(accept(Arc::clone(&app), listener, public, tls));
     let mut stop = async || {
         let [terminate, interrupt] = &mut stops;
@@ -146,13 +145,7 @@ fn listen(address: SocketAddr, option: &str) -> anyhow::Result<TcpListener> {
     listener.with_context(|| format!("{address}: cannot listen here; choose another {option}"))
 }
 
-async fn accept(
-    app: Arc<App>,
-    listener: TcpListener,
-    routes: Router<Arc<App>>,
-    tls: Option<Arc<Tls>>,
-) {
-    let router = TowerToHyperService::new(routes.with_state(Arc::clone(&app)));
+async fn accept(app: Arc<App>, listener: TcpListener, routes: Routes, tls: Option<Arc<Tls>>) {
     loop {
         let Ok((socket, peer)) = listener.accept().await else {
             tokio::time::sleep(RETRY).await;
@@ -162,10 +155,10 @@ async fn accept(
         let connection = app.admission.pool.connect(peer.ip().to_canonical());
         let socket = Metered { socket, connection: Arc::clone(&connection) };
         let app = Arc::clone(&app);
-        let router = router.clone();
+        let routes = routes.clone();
         let tls = tls.clone();
         let draining = app.health.draining.subscribe();
-        let dispatcher = Dispatcher { app, router, peer, connection: Arc::clone(&connection) };
+        let dispatcher = Dispatcher { app, routes, peer, connection: Arc::clone(&connection) };
         let serve = async move {
             let Some(tls) = tls else { return respond(socket, dispatcher, draining).await };
             // Boxed, so that a connection without TLS has no room for its state.

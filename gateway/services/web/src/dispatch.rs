@@ -2,9 +2,10 @@
 
 use crate::admission::{Charge, Connection, Payer};
 use crate::monitoring::{Api, Finished, Handled, REQUEST_ID};
-use crate::{App, sandbox};
+use crate::rest::body::Pieces;
+use crate::{App, rest, sandbox};
 use axum::Router;
-use axum::body::{Body, Bytes, to_bytes};
+use axum::body::{Bytes, to_bytes};
 use axum::extract::ConnectInfo;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
@@ -35,11 +36,42 @@ pub(crate) fn origin() -> Origin {
     CURRENT.with(Origin::clone)
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Listener {
+    /// It also has the REST API.
+    Public,
+    Admin,
+}
+
+/// What a listener serves.
+#[derive(Clone)]
+pub(crate) struct Routes {
+    listener: Listener,
+    router: TowerToHyperService<Router>,
+}
+
+impl Routes {
+    pub(crate) fn new(app: &Arc<App>, listener: Listener, router: Router<Arc<App>>) -> Self {
+        Self { listener, router: TowerToHyperService::new(router.with_state(Arc::clone(app))) }
+    }
+
+    async fn call(
+        &self,
+        mut request: Request<Incoming>,
+        peer: SocketAddr,
+        origin: Origin,
+    ) -> Response {
+        request.extensions_mut().insert(ConnectInfo(peer));
+        let Ok(response) = CURRENT.scope(origin, self.router.call(request)).await;
+        response
+    }
+}
+
 /// The routes of a listener, for one connection.
 #[derive(Clone)]
 pub(crate) struct Dispatcher {
     pub(crate) app: Arc<App>,
-    pub(crate) router: TowerToHyperService<Router>,
+    pub(crate) routes: Routes,
     pub(crate) peer: SocketAddr,
     pub(crate) connection: Arc<Connection>,
 }
@@ -59,31 +91,34 @@ impl AsRef<[u8]> for Unsent {
 impl Dispatcher {
     pub(crate) async fn respond(
         self,
-        mut request: Request<Incoming>,
-    ) -> Result<Response, axum::Error> {
-        let Self { app, router, peer, connection } = self;
+        request: Request<Incoming>,
+    ) -> Result<Response<Pieces>, axum::Error> {
+        let Self { app, routes, peer, connection } = self;
         let begun = Instant::now();
         let address = app.proxies.client(peer.ip(), request.headers());
         connection.on_request(address);
         let request_id: Arc<str> = app.monitoring.request_id(request.headers()).into();
         let method = request.method().clone();
         let uri = request.uri().clone();
-        request.extensions_mut().insert(ConnectInfo(peer));
-        let origin =
-            Origin { connection: Arc::clone(&connection), request_id: Arc::clone(&request_id) };
-        let Ok(response) = if sandbox::is_foreign(request.headers()) {
-            Ok((StatusCode::FORBIDDEN, FOREIGN_SITE).into_response())
+        let rest_path = rest::path_in(uri.path()).filter(|_| routes.listener == Listener::Public);
+        let (response, handled) = if sandbox::is_foreign(request.headers()) {
+            collected((StatusCode::FORBIDDEN, FOREIGN_SITE).into_response()).await?
         } else if crate::page::is_foreign_use_of_token(uri.path(), request.headers()) {
-            Ok((StatusCode::FORBIDDEN, FOREIGN_TOKEN_USE).into_response())
+            collected((StatusCode::FORBIDDEN, FOREIGN_TOKEN_USE).into_response()).await?
+        } else if let Some(path) = rest_path {
+            // It has a table of its own, so no order pays for the router.
+            rest::serve(&app, address, &connection, &path, request).await
         } else {
-            CURRENT.scope(origin, router.call(request)).await
+            let origin =
+                Origin { connection: Arc::clone(&connection), request_id: Arc::clone(&request_id) };
+            collected(routes.call(request, peer, origin).await).await?
         };
         connection.on_parsed();
 
-        let (mut head, body) = response.into_parts();
-        let bytes = to_bytes(body, usize::MAX).await?;
-        let body = Unsent { _charge: connection.charge(bytes.len()), bytes };
-        let handled = head.extensions.remove::<Handled>().unwrap_or_default();
+        let (mut head, mut body) = response.into_parts();
+        let bytes = body.len();
+        body.last =
+            Bytes::from_owner(Unsent { _charge: connection.charge(bytes), bytes: body.last });
         if handled.api != Api::Rest && handled.key.is_none() {
             app.admission.pace(&Payer::at(address)).await;
         }
@@ -95,10 +130,17 @@ impl Dispatcher {
             method: method.as_str(),
             path: uri.path(),
             status: head.status,
-            bytes: body.bytes.len(),
+            bytes,
             begun,
             handled: &handled,
         });
-        Ok(Response::from_parts(head, Body::from(Bytes::from_owner(body))))
+        Ok(Response::from_parts(head, body))
     }
+}
+
+/// The whole response of a route, and what its handler knows.
+async fn collected(response: Response) -> Result<(Response<Pieces>, Handled), axum::Error> {
+    let (mut head, body) = response.into_parts();
+    let handled = head.extensions.remove::<Handled>().unwrap_or_default();
+    Ok((Response::from_parts(head, to_bytes(body, usize::MAX).await?.into()), handled))
 }

@@ -109,6 +109,7 @@ pub struct BatchCursor<'a> {
     commands: Commands<'a>,
     /// Sequence of the next command to apply.
     seq: u64,
+    first_seq: u64,
     count: u32,
     stage: Stage<'a>,
     chunk: Chunk,
@@ -141,7 +142,7 @@ impl<'a> BatchCursor<'a> {
         engine.begin_batch(seq, batch.header.time.get());
         let stage = Stage::Running(None);
         let chunk = Chunk(Vec::new());
-        Self { commands: batch.commands(), seq, count, stage, chunk }
+        Self { commands: batch.commands(), seq, first_seq: seq, count, stage, chunk }
     }
 
     /// Takes the next step; `None`: the batch is applied.
@@ -169,7 +170,7 @@ impl<'a> BatchCursor<'a> {
     }
 
     fn announce(&mut self, engine: &mut Engine) -> Option<Progress<'a>> {
-        if self.seq.is_multiple_of(LOOK_AHEAD as u64) {
+        if (self.seq - self.first_seq).is_multiple_of(LOOK_AHEAD as u64) {
             engine.look_ahead(&mut self.commands.clone());
         }
         let Some(command) = self.commands.next() else {

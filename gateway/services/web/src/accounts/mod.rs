@@ -40,7 +40,7 @@ use sbe_schemas::header::{Message, header, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::ListType;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 /// A report to a session with a key, and its order right after it.
 pub type Reported = (SessionIndex, Event, Order);
@@ -92,6 +92,8 @@ pub struct Accounts {
     /// Number of the session through which this process sends; 0: the venue has none.
     sender: u32,
     requests: Requests,
+    /// The clients whose user data stream has had a subscriber. Others have no news.
+    watched: Mutex<HashSet<SessionIndex>>,
     /// No client waits, so requests of that session are from an earlier process.
     pub(crate) skips_responses: bool,
 }
@@ -99,7 +101,7 @@ pub struct Accounts {
 /// What a batch means for accounts.
 #[derive(Default)]
 pub struct AccountNews {
-    /// Reports to sessions with a key.
+    /// Reports to the clients that are watched.
     pub reported: Vec<Reported>,
     /// Requests of this process.
     pub logged: Vec<Logged>,
@@ -137,6 +139,15 @@ impl Accounts {
         }
         let index = *self.sessions.get(session)?;
         Some((index, self.histories.get(index.place())?.as_ref()?))
+    }
+
+    /// From now on, the news have this client's reports.
+    pub(crate) fn watch(&self, client: SessionIndex) {
+        self.watched.lock().unwrap_or_else(PoisonError::into_inner).insert(client);
+    }
+
+    fn is_watched(&mut self, client: SessionIndex) -> bool {
+        self.watched.get_mut().unwrap_or_else(PoisonError::into_inner).contains(&client)
     }
 
     /// Empty if the client has no key.

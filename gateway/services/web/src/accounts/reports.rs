@@ -42,7 +42,7 @@ impl Accounts {
             others
                 .extend(self.funds.sessions_of(account).chain(customer).filter(|it| *it != owner));
             // Every key of an account is notified of its balances, whoever has changed them.
-            for client in &others {
+            for client in others.iter().filter(|client| self.is_watched(**client)) {
                 news.changed.entry(client.0).or_default().insert(market);
             }
             others.retain(|_| !is_copy(event));
@@ -50,6 +50,7 @@ impl Accounts {
         }
         let mut first: Option<Order> = None;
         for client in [owner].into_iter().chain(others) {
+            let is_watched = self.is_watched(client);
             let history = match customers::account_of(client) {
                 Some(account) => Some(self.customers.for_report(account, time)),
                 None => self.histories.get_mut(client.place()).and_then(Option::as_mut),
@@ -85,11 +86,16 @@ impl Accounts {
                     self.list_viewers.entry(order.id.0).or_default().push(client);
                 }
             }
-            if let Some(order) = order.cloned().or_else(|| orders::of_bust(event, time)) {
-                let list = order.list.filter(|_| !order.is_open());
-                self.ending_lists.extend(list.map(|first| (client, first, time)));
+            let busted = order.is_none().then(|| orders::of_bust(event, time)).flatten();
+            let Some(order) = order.as_deref().or(busted.as_ref()) else { continue };
+            if let Some(first) = order.list
+                && !order.is_open()
+            {
+                self.ending_lists.push((client, first, time));
+            }
+            if is_watched {
                 news.changed.entry(client.0).or_default().insert(order.market);
-                news.reported.push((client, *event, order));
+                news.reported.push((client, *event, order.clone()));
             }
         }
         if first.is_none() {

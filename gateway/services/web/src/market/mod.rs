@@ -229,6 +229,11 @@ impl Exchange {
         self.accounts.history(client)
     }
 
+    /// See [`Accounts::watch`].
+    pub(crate) fn watch(&self, client: SessionIndex) {
+        self.accounts.watch(client);
+    }
+
     /// See [`Accounts::gap`].
     pub(crate) fn gap_of(&self, client: SessionIndex, evicted: Option<Gap>) -> Option<Gap> {
         self.accounts.gap(client, evicted)

@@ -9,9 +9,13 @@ use axum::http::HeaderMap;
 use axum::http::header::ACCEPT_ENCODING;
 use flate2::write::DeflateEncoder;
 use flate2::{Compression, Crc};
+use hyper::body::{Frame, SizeHint};
 use serde::Serialize;
+use std::convert::Infallible;
 use std::io::Write;
+use std::pin::Pin;
 use std::sync::{Arc, OnceLock};
+use std::task::{Context, Poll};
 
 /// A shorter response fits the first flight of a connection.
 const COMPRESSED_BYTES_MIN: usize = 14 << 10;
@@ -37,6 +41,47 @@ struct Compressed {
     /// They refer to nothing before them, and the last one is final.
     blocks: Vec<u8>,
     crc: Crc,
+}
+
+/// The body of an HTTP response, so that a shared part need not be copied.
+#[derive(Default)]
+pub(crate) struct Pieces {
+    first: Bytes,
+    pub(crate) last: Bytes,
+}
+
+impl From<Bytes> for Pieces {
+    fn from(last: Bytes) -> Self {
+        Self { first: Bytes::new(), last }
+    }
+}
+
+impl Pieces {
+    pub(crate) const fn len(&self) -> usize {
+        self.first.len() + self.last.len()
+    }
+}
+
+impl hyper::body::Body for Pieces {
+    type Data = Bytes;
+    type Error = Infallible;
+
+    fn poll_frame(
+        self: Pin<&mut Self>,
+        _: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, Infallible>>> {
+        let Self { first, last } = self.get_mut();
+        let next = [first, last].into_iter().find(|piece| !piece.is_empty());
+        Poll::Ready(next.map(|piece| Ok(Frame::data(std::mem::take(piece)))))
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.len() == 0
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        SizeHint::with_exact(self.len() as u64)
+    }
 }
 
 /// A response with the schema of `T`.
@@ -79,10 +124,12 @@ impl Body {
         }
     }
 
-    pub(super) fn into_bytes(self) -> Bytes {
+    pub(super) fn into_pieces(self) -> Pieces {
         match self.shared {
-            Some(shared) if self.own.is_empty() => Bytes::from_owner(SharedBytes(shared)),
-            _ => self.into_text().into(),
+            Some(shared) => {
+                Pieces { first: self.own.into(), last: Bytes::from_owner(SharedBytes(shared)) }
+            }
+            None => Bytes::from(self.own).into(),
         }
     }
 

@@ -7,11 +7,12 @@ use super::fields::{AnyFilter, Selection, requests, trading_status};
 use super::kept::{Facts, Reading, Variant};
 use super::private::terms::{OrderType, SelfTradeMode, TRAILING_BPS};
 use crate::App;
-use crate::json::{Decimal, Empty, Time, TimeUnit, responses};
+use crate::json::{Decimal, Empty, Time, TimeUnit, responses, unpadded};
 use crate::market::{Exchange, assets_of};
 use axum::Json;
 use engine::Engine;
 use engine::rules::description::{description, tick_bands};
+use sbe_schemas::header::text;
 use sbe_schemas::market_data as md;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -263,8 +264,11 @@ fn symbol(
     self_trade: SelfTradeMode,
 ) -> SymbolInfo {
     let instrument = &engine.instruments()[at];
-    let (base_asset, quote_asset) = assets_of(engine, at);
     let terms = description(engine, at);
+    let (base_asset, quote_asset) = match terms.filter(|it| !text(&it.base_name).is_empty()) {
+        Some(terms) => (unpadded(&terms.base_name), unpadded(&terms.quote_name)),
+        None => assets_of(engine, at),
+    };
     let band = |it: md::TickBand| TickBand {
         from_price: it.from_price.get().into(),
         tick_size: it.tick_size.get().into(),

@@ -2,6 +2,7 @@
 //!
 //! | | |
 //! | --- | --- |
+//! | `http.rs` | from a request over HTTP to its reply, and back |
 //! | `endpoints/` | the table of endpoints, and the OpenAPI document |
 //! | `parameters.rs`, `fields.rs` | from a query string to a typed request |
 //! | `arrival.rs` | requests that a load balancer may have sent twice |
@@ -17,6 +18,7 @@ pub mod endpoints;
 pub mod error;
 pub(crate) mod fields;
 pub mod general;
+mod http;
 mod kept;
 pub mod limits;
 pub mod market_data;
@@ -26,32 +28,24 @@ pub mod private;
 mod rejections;
 pub mod tickers;
 
+use crate::App;
 use crate::admission::{Connection, Lane, Payer};
 use crate::history::Unavailable;
 use crate::json::TimeUnit;
 use crate::monitoring::{Api, Handled};
-use crate::{App, dispatch};
 use arrival::Arrival;
-use axum::body::{Body, to_bytes};
-use axum::extract::{ConnectInfo, Path, RawQuery, State};
-use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode, header};
-use axum::response::IntoResponse;
+use axum::http::{Method, StatusCode};
 use endpoints::{Endpoint, Work};
 use error::ApiError;
 use kept::KeptLists;
 use parameters::Parameters;
 use private::Credentials;
 use private::turn::Turn;
-use std::net::{IpAddr, SocketAddr};
-use std::sync::Arc;
+use std::net::IpAddr;
 use std::time::Duration;
-use tokio::time::timeout;
 
+pub(crate) use http::{path_in, serve};
 pub use limits::{Limits, ORDERS_MAX, WEIGHT_MAX};
-
-/// Longest body of a request, and the time in which it must arrive.
-const BODY_BYTES_MAX: usize = 64 << 10;
-const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A request, however it came.
 pub struct Call<'a> {
@@ -92,87 +86,6 @@ pub(crate) struct KeptResponses {
     days: KeptLists<tickers::Day>,
     prices: KeptLists<tickers::LastPrice>,
     books: KeptLists<tickers::BestPrices>,
-}
-
-/// Responds to a request below `/api/v3/` or `/sapi/v1/`.
-pub async fn serve(
-    State(app): State<Arc<App>>,
-    ConnectInfo(peer): ConnectInfo<SocketAddr>,
-    Path(path): Path<String>,
-    method: Method,
-    RawQuery(query): RawQuery,
-    headers: HeaderMap,
-    body: Body,
-) -> Response<Body> {
-    let Ok(Ok(body)) = timeout(BODY_TIMEOUT, to_bytes(body, BODY_BYTES_MAX)).await else {
-        return StatusCode::PAYLOAD_TOO_LARGE.into_response();
-    };
-    let body = String::from_utf8_lossy(&body);
-    let query = query.unwrap_or_default();
-    let message = [query.as_str(), &body].map(without_signature).concat();
-    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
-    let key = text("x-mbx-apikey").map(str::to_owned);
-    let unit = text("x-mbx-time-unit").map_or(Some(TimeUnit::default()), TimeUnit::named);
-    let wrong_unit = || ApiError::illegal("X-MBX-TIME-UNIT", "MILLISECOND, MICROSECOND");
-    let call = Call {
-        method: &method,
-        path: &path,
-        credentials: Credentials::Signed { key, message: message.into_bytes() },
-        parameters: unit.ok_or_else(wrong_unit).and_then(|_| Parameters::of_request(&query, &body)),
-    };
-    let address = app.proxies.client(peer.ip(), &headers);
-    let connection = dispatch::origin().connection;
-    let unit = unit.unwrap_or_default();
-    let arrival = Arrival::of(&headers);
-    let origin =
-        Origin { address, connection: Some(&connection), unit, turn: Turn::default(), arrival };
-    let Reply { result, weight, orders, handled, age } = reply(&app, origin, call).await;
-    let retry_after = result.as_ref().err().and_then(ApiError::retry_after_s);
-    let mut response = match result {
-        Ok(body) => encoded(body, &headers),
-        Err(error) => (error.status, error.body().to_string()).into_response(),
-    };
-    let headers = response.headers_mut();
-    headers
-        .insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json;charset=UTF-8"));
-    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    // Pages of other sites may read public data.
-    headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-    headers.insert("x-mbx-used-weight", weight.into());
-    headers.insert("x-mbx-used-weight-1m", weight.into());
-    if let Some(orders) = orders {
-        headers.insert("x-mbx-order-count-10s", orders.into());
-    }
-    if let Some(seconds) = retry_after {
-        headers.insert(header::RETRY_AFTER, seconds.into());
-    }
-    if let Some(age) = age {
-        headers.insert(header::AGE, age.as_secs().into());
-    }
-    if handled.repeated {
-        headers.insert("x-repeated-response", HeaderValue::from_static("true"));
-    }
-    response.extensions_mut().insert(handled);
-    response
-}
-
-/// In the best encoding that the request accepts.
-fn encoded(body: body::Body, request: &HeaderMap) -> Response<Body> {
-    if !body.is_compressible() {
-        return Response::new(body.into_bytes().into());
-    }
-    let vary = (header::VARY, HeaderValue::from_static("accept-encoding"));
-    if !body::accepts_gzip(request) {
-        return ([vary], body.into_bytes()).into_response();
-    }
-    let encoding = (header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
-    ([vary, encoding], body.into_gzip()).into_response()
-}
-
-/// Parameters as they were signed.
-fn without_signature(parameters: &str) -> String {
-    let pairs = parameters.split('&').filter(|pair| !pair.starts_with("signature="));
-    pairs.collect::<Vec<_>>().join("&")
 }
 
 /// Responds to a request if its client is within the rate limit, and counts its weight.

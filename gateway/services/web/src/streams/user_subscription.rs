@@ -72,6 +72,7 @@ impl UserSubscription {
             totals.awaited -= 1;
             totals.store(partition.number, &used_balances(exchange, session));
         }
+        exchange.watch(session);
         partition.hub.subscribe(exchange, &self.client, Stream::User(session), &self.id);
         locked(&self.joined).push((partition.number, session));
         if let Some(audience) = partition.hub.audience(Stream::User(session)) {

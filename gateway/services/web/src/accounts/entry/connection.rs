@@ -38,6 +38,8 @@ pub(super) struct Connection {
     socket: TcpStream,
     /// MsgSeqNum (34) of the last message.
     pub(super) number: u64,
+    /// Room for the message that is being written.
+    message: Box<[u8; MESSAGE_BYTES_MAX]>,
     out: Vec<u8>,
     received: Vec<u8>,
 }
@@ -49,8 +51,9 @@ impl Connection {
         let socket = timeout_at(deadline, TcpStream::connect(&venue.hosts[host])).await??;
         socket.set_nodelay(true)?;
         let password = venue.password.clone();
+        let message = Box::new([0; MESSAGE_BYTES_MAX]);
         let mut connection =
-            Self { venue, host, socket, number: 0, out: Vec::new(), received: Vec::new() };
+            Self { venue, host, socket, number: 0, message, out: Vec::new(), received: Vec::new() };
         connection.begin(msg_type::LOGON, |w| {
             session::logon(w, HEARTBEAT_S, true);
             w.text(tag::PASSWORD, password.as_bytes());
@@ -74,8 +77,7 @@ impl Connection {
 
     fn message(&mut self, kind: &[u8], of: &str, fields: impl FnOnce(&mut Writer<'_>)) {
         self.number += 1;
-        let mut buffer = [0; MESSAGE_BYTES_MAX];
-        let mut w = Writer::begin(&mut buffer, kind);
+        let mut w = Writer::begin(&mut *self.message, kind);
         w.uint(tag::MSG_SEQ_NUM, self.number);
         w.text(tag::SENDER_COMP_ID, self.venue.session.as_bytes());
         w.text(tag::TARGET_COMP_ID, self.venue.comp_id.as_bytes());
