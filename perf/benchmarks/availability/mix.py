@@ -13,6 +13,8 @@ SYMBOL = "symbol=BTCUSD"
 LIMIT_ORDER = f"{SYMBOL}&type=LIMIT&timeInForce=GTC&quantity=0.001"
 RESTING_PRICE, TRADING_PRICE = 40_000, 50_000
 RESTING_ORDERS = 100
+# Late acknowledgements leave more. From so many on, no new one rests.
+RESTING_ORDERS_MAX = 110
 # Of all requests.
 HISTORY_SHARE = 0.1
 PUBLIC = {4: "depth?limit=20", 7: "trades?limit=100", 14: "klines?interval=1m", 17: "ticker/24hr?type=FULL"}
@@ -45,6 +47,8 @@ class Mix:
         is_seller = step >= 10
         key = KEYS[(2 * turn + is_seller) % len(KEYS)]
         match step % 10:
+            case 0 if len(self.resting) >= RESTING_ORDERS_MAX:
+                return self.create_cancel(self.resting.popleft())
             case 1 if len(self.resting) >= RESTING_ORDERS:
                 return self.create_cancel(self.resting.popleft())
             case 0 | 1:

@@ -14,6 +14,8 @@ const RESTING_PRICE: u32 = 40_000;
 const TRADING_PRICE: u32 = 50_000;
 /// From so many on, an order is cancelled for each new one.
 const RESTING_ORDERS: usize = 100;
+/// Late acknowledgements leave more. From so many on, no new one rests.
+const RESTING_ORDERS_MAX: usize = 110;
 
 /// A request, ready to be sent.
 pub(super) struct Request {
@@ -57,10 +59,12 @@ impl Mix {
         let key = (2 * (number / 20) + u64::from(is_seller)) % KEYS + 1;
         let order = Order { key, number };
         let history = if is_seller { "allOrders" } else { "myTrades" };
-        if step % 10 == 1
-            && self.resting.len() >= RESTING_ORDERS
-            && let Some(cancel) = self.next_cancel()
-        {
+        let cancels = match step % 10 {
+            0 => self.resting.len() >= RESTING_ORDERS_MAX,
+            1 => self.resting.len() >= RESTING_ORDERS,
+            _ => false,
+        };
+        if cancels && let Some(cancel) = self.next_cancel() {
             return cancel;
         }
         match (step % 10, is_seller) {

@@ -85,7 +85,7 @@ def from_fixed(value: int) -> Decimal:
     return EXACT.divide(value, ONE)
 
 
-def frozen(kind: type[T], **fields: object) -> T:
+def frozen(kind: type[T], /, **fields: object) -> T:
     """A frozen dataclass with all of its fields. Its constructor would make one call for each."""
     instance = object.__new__(kind)
     vars(instance).update(fields)
