@@ -146,11 +146,10 @@ impl Kind {
     pub fn without_defaults(self, fields: &Fields) -> Fields {
         let properties = self.cached_properties();
         let default = |name: &str| properties.get(name).map(|schema| &schema["default"]);
-        let mut fields = fields.clone();
-        fields.retain(|name, value| {
+        let stated = fields.iter().filter(|(name, value)| {
             default(name) != Some(value) && !self.id_fields().contains(&name.as_str())
         });
-        fields
+        stated.map(|(name, value)| (name.clone(), value.clone())).collect()
     }
 
     /// The fields as the table type of this kind.

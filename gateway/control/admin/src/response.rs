@@ -7,7 +7,7 @@ use crate::stored_names::result_name;
 use sbe_schemas::types::AdminResult;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::fmt;
 
 /// What a caller may conclude from a response.
@@ -91,7 +91,22 @@ impl Response {
 
     /// The result of a query.
     pub fn data(data: impl Serialize) -> Self {
-        Self { data: Some(serde_json::json!(data)), ..Self::of(AdminResult::Done) }
+        Self::json(json!(data))
+    }
+
+    /// The same without a copy.
+    pub fn json(data: Value) -> Self {
+        Self { data: Some(data), ..Self::of(AdminResult::Done) }
+    }
+
+    /// As JSON, without a copy of the data.
+    pub fn into_json(mut self) -> Value {
+        let data = self.data.take();
+        let mut json = json!(self);
+        if let Some(data) = data {
+            json["data"] = data;
+        }
+        json
     }
 
     /// A rejection with this reason.
@@ -248,6 +263,16 @@ pub struct Table {
     pub next: Option<String>,
     /// The state is that after this sequence of the log.
     pub sequence: u64,
+}
+
+impl Table {
+    /// As JSON, without a copy of the rows.
+    pub fn into_json(mut self) -> Value {
+        let rows = std::mem::take(&mut self.rows);
+        let mut json = json!(self);
+        json["rows"] = rows.into();
+        json
+    }
 }
 
 /// How the hosts' files differ from the log.

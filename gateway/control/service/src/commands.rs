@@ -8,7 +8,7 @@ use crate::bounds::{self, ARGUMENTS_BYTES_MAX, FORBIDDEN_BYTES_MAX, FORBIDDEN_CO
 use crate::catalog::Catalog;
 use crate::credentials::Protector;
 use crate::preview::preview;
-use crate::queries::audit_entry;
+use crate::queries::{CHANGES_MAX, audit_entry};
 use crate::request::{LIGHT_BYTES_MAX, Parsed};
 use crate::{Core, ENGINE_TIMEOUT, Handled, positions};
 use admin::audit::Note;
@@ -361,7 +361,7 @@ impl Core {
         };
         let is_heavy = stored.notes.len() > LIGHT_NOTES_MAX
             || stored.notes.iter().any(|note| Note::json_bytes(note) > LIGHT_BYTES_MAX);
-        let entry = self.io.work_if(is_heavy, move || audit_entry(&stored)).await;
+        let entry = self.io.work_if(is_heavy, move || audit_entry(&stored, CHANGES_MAX)).await;
         let response = named_in(response, &entry.approvals, approval);
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))

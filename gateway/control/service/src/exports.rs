@@ -38,7 +38,8 @@ impl Core {
             return Ok(Response::rejected(AdminResult::Invalid, error));
         }
         let warnings = Vec::from_iter(export.warning());
-        let response = self.io.work(move || Response::data(export.tables(0..export.count())));
+        let response =
+            self.io.work(move || Response::json(export.tables(0..export.count()).into()));
         Ok(Response { warnings, ..response.await })
     }
 
@@ -70,7 +71,7 @@ impl Core {
         let tables = move || {
             let mut tables = export.tables(first..end);
             tables.extend(next.map(|next| ("next".into(), next.into())));
-            Response::data(tables)
+            Response::json(tables.into())
         };
         Ok(Response { warnings, ..self.io.work(tables).await })
     }

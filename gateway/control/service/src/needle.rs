@@ -26,12 +26,20 @@ impl Needle {
         Self(text.split_whitespace().map(str::to_lowercase).collect())
     }
 
+    /// Everything matches.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(crate) fn is_in(&self, text: &str) -> bool {
         let text = text.to_lowercase();
         self.0.iter().all(|word| has(&text, word))
     }
 
     pub(crate) fn is_in_row(&self, row: &Fields) -> bool {
+        if self.is_empty() {
+            return true;
+        }
         let mut text = String::new();
         for (column, cell) in row {
             match cell {

@@ -107,7 +107,7 @@ impl Core {
 
     pub(crate) async fn show_page(&self, of: StateTable, paging: &Paging) -> Handled<Response> {
         let table = self.show(of, cursor(paging)?, limit(paging)?).await?;
-        Ok(self.io.work(|| Response::data(table)).await)
+        Ok(self.io.work(|| Response::json(table.into_json())).await)
     }
 
     /// `show` from a command line, which has larger pages.
@@ -153,7 +153,13 @@ impl Audited {
 
     /// With the result of its time. The entry of the approval has the effects.
     pub(crate) fn entry(&self) -> AuditEntry {
-        AuditEntry { approval_state: self.approval_state(), ..audit_entry(&self.request) }
+        self.short_entry(CHANGES_MAX)
+    }
+
+    /// The same with only the first changes.
+    pub(crate) fn short_entry(&self, changes_max: usize) -> AuditEntry {
+        let entry = audit_entry(&self.request, changes_max);
+        AuditEntry { approval_state: self.approval_state(), ..entry }
     }
 
     /// With all of its changes, for a search.
@@ -262,10 +268,8 @@ fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     Page { items, next: None }
 }
 
-pub(super) fn audit_entry(request: &Request) -> AuditEntry {
-    let mut entry = AuditEntry::of(request).expect("a leader wrote the notes");
-    entry.changes_omitted = entry.changes.len().saturating_sub(CHANGES_MAX);
-    entry.changes.truncate(CHANGES_MAX);
+pub(super) fn audit_entry(request: &Request, changes_max: usize) -> AuditEntry {
+    let mut entry = AuditEntry::short(request, changes_max).expect("a leader wrote the notes");
     // Earlier versions have logged them whole.
     bounds::bound_arguments(&mut entry.arguments, bounds::ARGUMENTS_BYTES_MAX);
     entry.problems.iter_mut().for_each(bounds::shorten_problem);

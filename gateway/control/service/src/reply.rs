@@ -97,9 +97,9 @@ impl Body {
             json
         };
         match self {
-            Self::Response(response) => json!(response),
+            Self::Response(response) => response.into_json(),
             Self::Added(response, symbols) => with(json!(response), "added", symbols.into()),
-            Self::Rows(table) => with(json!(table), "ok", true.into()),
+            Self::Rows(table) => with(table.into_json(), "ok", true.into()),
             Self::Host(reply) => reply.into_json(),
             Self::Relayed(Relayed(json)) => json,
             Self::Partitioned(body, outcomes) => {

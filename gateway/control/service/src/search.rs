@@ -46,11 +46,11 @@ impl Core {
                 });
                 let table =
                     table.await?.map_err(|it| Response::rejected(AdminResult::Invalid, it))?;
-                self.io.work(|| Response::data(table)).await
+                self.io.work(|| Response::json(table.into_json())).await
             }
             Subject::Audit => {
                 let before = if paging.after.is_some() { position(&paging)? } else { u64::MAX };
-                let examined = if text.trim().is_empty() { limit } else { ROWS_MAX };
+                let examined = if needle.is_empty() { limit } else { ROWS_MAX };
                 let read = move |engine: &Engine| {
                     Audited::page(engine, requests(engine, before, examined))
                 };
@@ -104,13 +104,6 @@ fn logged_messages(
         Response::unavailable(format!("the message log cannot be read: {error}"))
     })?;
     Ok((lines.iter().map(|line| logged_message(line)).collect(), more))
-}
-
-fn short_entry(audited: &Audited) -> AuditEntry {
-    let mut entry = audited.entry();
-    entry.changes_omitted += entry.changes.len().saturating_sub(ENTRY_CHANGES_MAX);
-    entry.changes.truncate(ENTRY_CHANGES_MAX);
-    entry
 }
 
 fn logged_message(line: &str) -> LoggedMessage {
@@ -172,8 +165,10 @@ fn requests(engine: &Engine, before: u64, limit: usize) -> Page<Request> {
 }
 
 fn matching_entries(examined: Page<Audited>, needle: &Needle, limit: usize) -> Page<AuditEntry> {
-    let mut matches = examined.items.iter().filter(|it| needle.is_in_entry(&it.whole_entry()));
-    let items = Vec::from_iter(matches.by_ref().take(limit).map(short_entry));
+    let is_match = |it: &&Audited| needle.is_empty() || needle.is_in_entry(&it.whole_entry());
+    let mut matches = examined.items.iter().filter(is_match);
+    let entries = matches.by_ref().take(limit).map(|it| it.short_entry(ENTRY_CHANGES_MAX));
+    let items = Vec::from_iter(entries);
     let end = matches.next().and(items.last()).map(|last| last.sequence.to_string());
     Page { items, next: end.or(examined.next) }
 }

@@ -153,6 +153,7 @@ async fn accept(app: Arc<App>, listener: TcpListener, routes: Routes, tls: Optio
         };
         let _ = socket.set_nodelay(true);
         let connection = app.admission.pool.connect(peer.ip().to_canonical());
+        let is_nearly_full = app.admission.pool.is_nearly_full();
         let socket = Metered { socket, connection: Arc::clone(&connection) };
         let app = Arc::clone(&app);
         let routes = routes.clone();
@@ -168,8 +169,11 @@ async fn accept(app: Arc<App>, listener: TcpListener, routes: Routes, tls: Optio
             }
         };
         tokio::spawn(async move { connection.run(Box::pin(serve)).await });
-        // Evicted connections must get the time to close their sockets.
-        tokio::task::yield_now().await;
+        // Evicted connections must get the time to close their sockets. Otherwise it does not
+        // yield: under load, each new connection would wait for a turn of all others.
+        if is_nearly_full {
+            tokio::task::yield_now().await;
+        }
     }
 }
 

@@ -36,7 +36,7 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
             tables.iter().try_for_each(|(name, table)| add_page(&mut json, name, table))?;
         } else {
             toml += if toml.is_empty() { "" } else { "\n" };
-            toml += &toml::to_string(tables)?;
+            toml += &super::print::toml_text(tables)?;
         }
         if paging.after.is_none() {
             break;

@@ -9,12 +9,14 @@ use admin::request::Operation;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
 use admin::{Fields, Kind, Query};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::iter::repeat_n;
 
 /// Lines that `status` has for the phases, and the symbols in each.
 const MARKETS_MAX: usize = 5;
 const SYMBOLS_MAX: usize = 3;
+const COLUMN_GAP: usize = 2;
 
 /// Prints a successful response.
 pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Result<()> {
@@ -115,23 +117,37 @@ fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// With one write: an import has thousands.
 fn print_changes(changes: &[Change], indent: &str) {
+    let mut lines = String::new();
     for Change { key, before, after, effects } in changes {
         match before {
-            None => println!("{indent}+ {key}{}", assignments(&key.kind.without_defaults(after))),
+            None => {
+                let fields = assignments(&key.kind.without_defaults(after));
+                lines += &format!("{indent}+ {key}{fields}\n");
+            }
             Some(before) => {
-                println!("{indent}~ {key}");
+                lines += &format!("{indent}~ {key}\n");
                 for (name, value) in after {
                     let absent = if name == "status" { "\"active\"" } else { "(none)" };
                     let text = |value: &Value| {
                         if value.is_null() { absent.into() } else { value.to_string() }
                     };
-                    println!("{indent}    {name}: {} -> {}", text(&before[name]), text(value));
+                    let [before, after] = [&before[name], value].map(text);
+                    lines += &format!("{indent}    {name}: {before} -> {after}\n");
                 }
             }
         }
-        effects.iter().for_each(|effect| println!("{indent}    ! {effect}"));
+        lines.extend(effects.iter().map(|effect| format!("{indent}    ! {effect}\n")));
     }
+    print!("{lines}");
+}
+
+/// `toml::to_string` gives the same text, in a time that grows with the square of the tables.
+pub(super) fn toml_text(tables: &impl Serialize) -> anyhow::Result<String> {
+    let mut buffer = toml::ser::Buffer::new();
+    tables.serialize(toml::Serializer::new(&mut buffer))?;
+    Ok(buffer.to_string())
 }
 
 fn assignments(fields: &Fields) -> String {
@@ -141,7 +157,7 @@ fn assignments(fields: &Fields) -> String {
 fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
     match query {
         Query::Get(_) | Query::Ledger(_) | Query::Export | Query::Show(..) => {
-            print!("{}", toml::to_string(data)?)
+            print!("{}", toml_text(data)?)
         }
         Query::List(kind, _) => {
             for fields in Page::<Fields>::deserialize(data)?.items {
@@ -270,13 +286,16 @@ fn print_table(columns: &[Value], response: &Value) {
         cells.chain([headings[at].len()]).max().unwrap_or(0)
     };
     let widths: Vec<usize> = (0..names.len()).map(width).collect();
-    let print = |row: &mut dyn Iterator<Item = &str>| {
-        let cells: Vec<String> =
-            row.zip(&widths).map(|(cell, width)| format!("{cell:<width$}")).collect();
-        println!("{}", cells.join("  ").trim_end());
-    };
-    print(&mut headings.iter().map(String::as_str));
-    rows.iter().for_each(|row| print(&mut row.iter().map(String::as_str)));
+    let mut lines = String::new();
+    for row in [&headings].into_iter().chain(&rows) {
+        for (cell, width) in row.iter().zip(&widths) {
+            lines += cell;
+            lines.extend(repeat_n(' ', width - cell.chars().count() + COLUMN_GAP));
+        }
+        lines.truncate(lines.trim_end_matches(' ').len());
+        lines.push('\n');
+    }
+    print!("{lines}");
     if let Some(next) = response["next"].as_str() {
         println!("… and more: add after={next}");
     }
@@ -308,4 +327,18 @@ pub(crate) fn cluster_table(cluster: &Fields) -> String {
         );
     }
     table
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn tables_are_written_as_the_library_writes_a_string() {
+        // `tick` follows a nested table, so it is inserted before that table.
+        let instrument = json!({"bands": [{"from": "1"}], "fees": {"maker": "0"}, "tick": "0.01"});
+        let tables = json!({"instrument": [instrument, instrument], "venue": {}, "version": 1});
+        assert_eq!(toml_text(&tables).unwrap(), toml::to_string(&tables).unwrap());
+    }
 }

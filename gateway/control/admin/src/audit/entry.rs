@@ -9,7 +9,7 @@ use engine::state::admin::requests::{Observed, Request};
 use engine::state::admin::subject::{Subject, approval_in, decision_in, is_of_engine};
 use sbe_schemas::types::{AdminResult, PhaseCode};
 use schemars::JsonSchema;
-use serde::de::Error;
+use serde::de::{Error, IgnoredAny};
 use serde::{Deserialize, Serialize};
 
 /// One admin request.
@@ -96,6 +96,14 @@ impl AuditEntry {
     /// # Errors
     /// A note is malformed.
     pub fn of(request: &Request) -> serde_json::Result<Self> {
+        Self::short(request, usize::MAX)
+    }
+
+    /// The same with only the first changes. The others are counted.
+    ///
+    /// # Errors
+    /// A note is malformed.
+    pub fn short(request: &Request, changes_max: usize) -> serde_json::Result<Self> {
         let mut entry = Self {
             sequence: request.seq,
             time: timestamp(request.time),
@@ -121,7 +129,12 @@ impl AuditEntry {
             if let [PACKED, packed @ ..] = &note[..] {
                 let json = snap::raw::Decoder::new().decompress_vec(packed);
                 let json = json.map_err(Error::custom)?;
-                entry.changes.extend(serde_json::from_slice::<Vec<Change>>(&json)?);
+                if entry.changes.len() < changes_max {
+                    entry.changes.extend(serde_json::from_slice::<Vec<Change>>(&json)?);
+                } else {
+                    entry.changes_omitted +=
+                        serde_json::from_slice::<Vec<IgnoredAny>>(&json)?.len();
+                }
                 continue;
             }
             match serde_json::from_slice(note)? {
@@ -133,6 +146,8 @@ impl AuditEntry {
                 Note::Problem(problem) => entry.problems.push(problem),
             }
         }
+        entry.changes_omitted += entry.changes.len().saturating_sub(changes_max);
+        entry.changes.truncate(changes_max);
         Ok(entry)
     }
 }

@@ -194,7 +194,7 @@ impl Core {
         gaps: &mut Gaps,
     ) -> Handled<Response> {
         let table = self.venue_table(of, text, paging, limit(paging)?, gaps).await?;
-        Ok(self.io.work(|| Response::data(table)).await)
+        Ok(self.io.work(|| Response::json(table.into_json())).await)
     }
 
     /// With `text`, only the rows that contain it.

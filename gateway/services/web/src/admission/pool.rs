@@ -127,6 +127,12 @@ impl Pool {
         connection
     }
 
+    /// Whether connections are evicted, or soon will be.
+    pub(crate) fn is_nearly_full(&self) -> bool {
+        let Meter { used, limit, .. } = self.meter(Resource::Connections);
+        used.load(Relaxed) >= Resource::Connections.target(*limit)
+    }
+
     /// Closes every connection.
     pub(crate) fn close_all(&self) {
         let all: Vec<_> = lock(&self.connections).values().filter_map(Weak::upgrade).collect();
