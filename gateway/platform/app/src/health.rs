@@ -45,7 +45,7 @@ pub struct HealthListener {
 }
 
 struct Requests {
-    /// It has ended a wait.
+    /// The request that has ended a wait.
     first: Option<(RequestId, String)>,
     queued: Receiver<(RequestId, String)>,
 }

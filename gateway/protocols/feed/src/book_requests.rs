@@ -12,6 +12,8 @@ use crate::tap::{TapIn, TapOut, tap};
 use engine::Engine;
 use marketdata::snapshot::SnapshotCycle;
 use std::sync::mpsc::{Receiver, Sender, channel};
+use std::sync::{Arc, OnceLock};
+use sys::Doorbell;
 
 const TAP_PACKETS: usize = 256;
 /// Packets that either side handles before it returns to its other work.
@@ -23,8 +25,15 @@ pub fn book_requests(cycle: SnapshotCycle) -> (BookRequester, BookSender) {
     tap_out.set_open(true);
     let (request, requests) = channel();
     let (report, reports) = channel();
-    let requester = BookRequester { request, reports, tap: tap_out, progress: None };
-    let sender = BookSender { requests, report, tap: tap_in, cycle, wanted_seq: None };
+    let doorbell = Arc::default();
+    let requester = BookRequester {
+        request,
+        doorbell: Arc::clone(&doorbell),
+        reports,
+        tap: tap_out,
+        progress: None,
+    };
+    let sender = BookSender { requests, doorbell, report, tap: tap_in, cycle, wanted_seq: None };
     (requester, sender)
 }
 
@@ -39,6 +48,7 @@ enum Progress {
 /// The end of the thread `feed`. It has one request at a time.
 pub struct BookRequester {
     request: Sender<u64>,
+    doorbell: Arc<OnceLock<Doorbell>>,
     reports: Receiver<Progress>,
     tap: TapOut,
     progress: Option<Progress>,
@@ -56,6 +66,9 @@ impl BookRequester {
     pub(crate) fn request(&mut self, next_seq: u64) {
         // The shadow engine ends only when the venue stops.
         let _ = self.request.send(next_seq);
+        if let Some(doorbell) = self.doorbell.get() {
+            doorbell.ring();
+        }
     }
 
     /// Passes packets on, but no book that is ahead of a reader whose next message is `next_seq`.
@@ -90,6 +103,7 @@ impl BookRequester {
 /// The end of the shadow engine.
 pub struct BookSender {
     requests: Receiver<u64>,
+    doorbell: Arc<OnceLock<Doorbell>>,
     report: Sender<Progress>,
     tap: TapIn,
     cycle: SnapshotCycle,
@@ -97,6 +111,11 @@ pub struct BookSender {
 }
 
 impl BookSender {
+    /// From now on each request rings the doorbell of this end's thread.
+    pub fn wake_through(&self, doorbell: Doorbell) {
+        self.doorbell.get_or_init(|| doorbell);
+    }
+
     /// Whether [`Self::begin_cycle`] may have work.
     pub fn has_request(&mut self) -> bool {
         if self.wanted_seq.is_none() {

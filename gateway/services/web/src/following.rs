@@ -61,12 +61,14 @@ pub(crate) fn start(app: Arc<App>, source: Source) -> io::Result<()> {
     Ok(())
 }
 
-/// The thread.
+/// Runs the thread.
 fn supervise(shared: &Arc<Mutex<Following>>, runtime: &Handle) {
     let _inside = runtime.enter();
     let mut reader = None::<Reader>;
     loop {
         let mut following = shared.lock().expect("the task has not panicked");
+        // Its copy of a dropped connection must not stay open during the search for a host.
+        reader.take_if(|_| following.batches.connection().is_none());
         let is_heard = following.batches.silence().is_some_and(|it| it < SILENCE_MAX);
         let can_poll = is_heard && (reader.is_some() || !following.batches.is_drained());
         following.step((!can_poll).then_some(THREAD_INTERVAL));
@@ -88,7 +90,7 @@ fn supervise(shared: &Arc<Mutex<Following>>, runtime: &Handle) {
     }
 }
 
-/// The task. It ends with its connection.
+/// Runs the task, which ends with its connection.
 async fn read_on_runtime(shared: Arc<Mutex<Following>>, socket: TcpStream, thread: Thread) {
     while socket.ready(Interest::READABLE).await.is_ok_and(|ready| !ready.is_read_closed()) {
         // This error makes the runtime wait for further bytes.

@@ -28,7 +28,7 @@ const THREAD_NAME: &str = "shadow engine";
 /// Longest interval at which the shadow engine polls for batches while it is not behind. On a core
 /// shared with hot threads, fewer and longer turns delay fewer orders.
 const SLEEP_MAX: Duration = Duration::from_millis(10);
-/// The interval once the log has stood still for [`IDLE_AFTER_NS`]. A query or a resend ends it.
+/// The interval once the log has stood still for [`IDLE_AFTER_NS`]. A request to it ends that.
 const IDLE_SLEEP: Duration = Duration::from_millis(50);
 const IDLE_AFTER_NS: u64 = 1_000_000_000;
 /// Shortest interval, while many orders arrive. Not on a host that follows, where no client waits.
@@ -171,6 +171,9 @@ impl Turns {
         }
         if self.feed.is_none() {
             self.feed = self.to_come.try_recv().ok();
+            if let Some(books) = self.feed.as_ref().and_then(|feed| feed.books.as_ref()) {
+                books.wake_through(self.sleeper.doorbell());
+            }
         }
         self.bursts.on_turn(self.is_behind);
         if let Some(feed) = &mut self.feed {

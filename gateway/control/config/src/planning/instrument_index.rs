@@ -1,4 +1,4 @@
-//! The instruments of a catalog by group and by asset, and all of them as a plan's edits leave them.
+//! The instruments of a catalog by group and by asset, also as a plan's edits leave them.
 //!
 //! So a plan costs what its edits do, however many instruments there are.
 

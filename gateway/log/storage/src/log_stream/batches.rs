@@ -44,7 +44,7 @@ pub enum Next<'a> {
 pub struct Batches {
     start: StartAt,
     subscription: Option<Subscription>,
-    /// Since the start.
+    /// Connections that it has made.
     connections: u64,
     watch: HostWatch,
     /// Position after the last batch.

@@ -184,7 +184,7 @@ pub struct Changes {
     pub instruments: BTreeSet<u32>,
     /// Tables are in the order of [`tables::all`].
     pub rows: Vec<Rows>,
-    /// In their place: by the table's position in that order, and by day.
+    /// Packed rows replace `rows`. Their key is the table's position in that order, and the day.
     pub(crate) packed: BTreeMap<(usize, u64), PackedRows>,
     /// Number of rows that were added.
     pub count: usize,

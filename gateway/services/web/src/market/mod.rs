@@ -35,9 +35,13 @@ use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 use storage::log_stream::batches::Next;
 use storage::log_stream::follower::{BatchCursor, Progress};
+use tokio::task::block_in_place;
 use trades::{Trade, Trades};
 
 pub use news::News;
+
+/// Events of a batch, about a millisecond of work, that the runtime's other tasks may wait for.
+const SHORT_BATCH_EVENTS: usize = 1024;
 
 /// One instrument.
 pub struct Market {
@@ -159,17 +163,36 @@ impl Exchange {
         let mut news = News::default();
         let Some(engine) = &mut self.engine else { return news };
         let mut cursor = BatchCursor::begin(engine, batch);
-        while let Some(engine) = &mut self.engine
-            && let Some(progress) = cursor.advance(engine)
-        {
+        if !self.advance(&mut cursor, SHORT_BATCH_EVENTS, &mut news, &mut on_chunk) {
+            // Another thread takes over this worker's tasks, such as those that write the streams.
+            block_in_place(|| self.advance(&mut cursor, usize::MAX, &mut news, &mut on_chunk));
+        }
+        news.books.sort_unstable();
+        news.books.dedup();
+        news
+    }
+
+    /// Stops after `events_max`. Returns whether the batch is applied.
+    fn advance(
+        &mut self,
+        cursor: &mut BatchCursor<'_>,
+        events_max: usize,
+        news: &mut News,
+        on_chunk: &mut impl FnMut(&Self, &mut News),
+    ) -> bool {
+        let mut applied = 0;
+        while applied < events_max {
+            let engine = self.engine.as_mut().expect("a batch follows a state");
+            let Some(progress) = cursor.advance(engine) else { return true };
             match progress {
                 Progress::Begin(seq, command) => self.accounts.before_command(engine, seq, command),
                 Progress::Events(events) => {
                     self.accounts.find_sessions(engine);
                     news.has_listings |= engine.instruments().len() > self.markets.len();
                     news.renamed.extend(self.add_markets());
-                    self.on_events(events, &mut news);
-                    on_chunk(self, &mut news);
+                    self.on_events(events, news);
+                    on_chunk(self, news);
+                    applied += events.len();
                 }
                 Progress::End(_, command) => {
                     self.accounts.after_command(engine, command, &mut news.accounts);
@@ -199,9 +222,7 @@ impl Exchange {
                 }
             }
         }
-        news.books.sort_unstable();
-        news.books.dedup();
-        news
+        false
     }
 
     /// The engine's state; `None` until the venue was reached for the first time.

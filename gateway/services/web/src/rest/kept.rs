@@ -13,7 +13,7 @@ use foldhash::HashMap;
 use serde::Serialize;
 use std::fmt::Write;
 use std::ops::Range;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// While no row changes, a response may have a `closeTime` that is so many milliseconds old.
 const CLOSE_TIME_AGE_MS: Range<i64> = 0..100;
@@ -35,8 +35,8 @@ pub(super) struct Reading<F> {
     pub(super) close_time: Option<Time>,
 }
 
-/// The kept responses of one endpoint.
-pub(super) struct KeptLists<F>(Mutex<HashMap<Variant, KeptList<F>>>);
+/// The kept responses of one endpoint. The lock is not held while a request reads or encodes.
+pub(super) struct KeptLists<F>(Mutex<HashMap<Variant, Arc<KeptList<F>>>>);
 
 /// What tells the requests for all instruments apart.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -53,11 +53,15 @@ struct KeptList<F> {
 }
 
 struct KeptRow<F> {
-    symbol: String,
-    facts: F,
+    content: Arc<Content<F>>,
     close_time: Option<Time>,
     /// In the list's text: what is before the number of `closeTime`, and what is after it.
     parts: [Range<usize>; 2],
+}
+
+struct Content<F> {
+    symbol: String,
+    facts: F,
 }
 
 /// A row of the next response.
@@ -67,9 +71,9 @@ struct Next<F> {
 }
 
 enum Source<F> {
-    /// Its position in the last response.
+    /// The row at this position of the last response.
     Kept(usize),
-    Changed(Box<(String, F)>),
+    Changed(Arc<Content<F>>),
 }
 
 impl<F> Default for KeptLists<F> {
@@ -103,22 +107,28 @@ impl<F: Facts> KeptLists<F> {
         variant: Variant,
         read: impl Fn(&App, &Exchange, usize) -> Reading<F>,
     ) -> Result<Arc<Shared>, ApiError> {
-        let mut lists = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let list = lists.entry(variant).or_default();
+        let list = Arc::clone(self.lock().entry(variant).or_default());
         let mut finder = RowFinder { rows: &list.rows, next: 0, positions: None };
         let rows = selection.rows(app, |home, exchange, at| {
             let symbol = &exchange.markets()[at].name;
             let Reading { facts, close_time } = read(home, exchange, at);
-            let source = match finder.find(symbol).filter(|kept| list.rows[*kept].facts == facts) {
+            let is_current = |kept: &usize| list.rows[*kept].content.facts == facts;
+            let source = match finder.find(symbol).filter(is_current) {
                 Some(kept) => Source::Kept(kept),
-                None => Source::Changed(Box::new((symbol.clone(), facts))),
+                None => Source::Changed(Arc::new(Content { symbol: symbol.clone(), facts })),
             };
             Next { source, close_time }
         })?;
-        if !list.has(&rows) {
-            *list = std::mem::take(list).followed_by(rows, variant.unit);
+        if list.has_rows(&rows) {
+            return Ok(Arc::clone(&list.shared));
         }
-        Ok(Arc::clone(&list.shared))
+        let next = Arc::new(list.encode_next(rows, variant.unit));
+        self.lock().insert(variant, Arc::clone(&next));
+        Ok(Arc::clone(&next.shared))
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<Variant, Arc<KeptList<F>>>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -132,8 +142,8 @@ struct RowFinder<'a, F> {
 impl<F> RowFinder<'_, F> {
     fn find(&mut self, symbol: &str) -> Option<usize> {
         let rows = self.rows;
-        if rows.get(self.next).is_none_or(|row| row.symbol != symbol) {
-            let all = || rows.iter().map(|row| row.symbol.as_str()).zip(0..).collect();
+        if rows.get(self.next).is_none_or(|row| row.content.symbol != symbol) {
+            let all = || rows.iter().map(|row| row.content.symbol.as_str()).zip(0..).collect();
             self.next = *self.positions.get_or_insert_with(all).get(symbol)?;
         }
         self.next += 1;
@@ -142,7 +152,7 @@ impl<F> RowFinder<'_, F> {
 }
 
 impl<F: Facts> KeptList<F> {
-    fn has(&self, rows: &[Next<F>]) -> bool {
+    fn has_rows(&self, rows: &[Next<F>]) -> bool {
         let is_same = |(position, (kept, next)): (usize, (&KeptRow<F>, &Next<F>))| {
             let age_ms =
                 kept.close_time.zip(next.close_time).map_or(0, |(then, now)| now.0 - then.0);
@@ -154,9 +164,9 @@ impl<F: Facts> KeptList<F> {
             && self.rows.iter().zip(rows).enumerate().all(is_same)
     }
 
-    fn followed_by(self, rows: Vec<Next<F>>, unit: TimeUnit) -> Self {
+    /// A symbol can occur twice, while a partition lags behind a renaming.
+    fn encode_next(&self, rows: Vec<Next<F>>, unit: TimeUnit) -> Self {
         let old_text = &self.shared.text;
-        let mut old_rows = Vec::from_iter(self.rows.into_iter().map(Some));
         let mut text = String::with_capacity(old_text.len() + old_text.len() / 16);
         let mut kept = Vec::with_capacity(rows.len());
         text.push('[');
@@ -165,15 +175,14 @@ impl<F: Facts> KeptList<F> {
                 text.push(',');
             }
             let encoded;
-            let (symbol, facts, [before, after]) = match source {
+            let (content, [before, after]) = match source {
                 Source::Kept(position) => {
-                    let row = old_rows[position].take().expect("each symbol is listed once");
-                    (row.symbol, row.facts, row.parts.map(|part| &old_text[part]))
+                    let row = &self.rows[position];
+                    (Arc::clone(&row.content), row.parts.clone().map(|part| &old_text[part]))
                 }
-                Source::Changed(changed) => {
-                    let (symbol, facts) = *changed;
-                    encoded = unit.encode(&facts.row(&symbol, Time::default()));
-                    (symbol, facts, around_close_time(&encoded))
+                Source::Changed(content) => {
+                    encoded = unit.encode(&content.facts.row(&content.symbol, Time::default()));
+                    (content, around_close_time(&encoded))
                 }
             };
             let before = append(&mut text, before);
@@ -181,7 +190,7 @@ impl<F: Facts> KeptList<F> {
                 write!(text, "{}", time.in_unit(unit)).expect("it writes to memory");
             }
             let after = append(&mut text, after);
-            kept.push(KeptRow { symbol, facts, close_time, parts: [before, after] });
+            kept.push(KeptRow { content, close_time, parts: [before, after] });
         }
         text.push_str(F::END);
         Self { shared: Arc::new(Shared::new(text)), rows: kept }
@@ -199,4 +208,27 @@ fn around_close_time(row: &str) -> [&str; 2] {
     let Some(key) = row.find(CLOSE_TIME_KEY) else { return [row, ""] };
     let (before, rest) = row.split_at(key + CLOSE_TIME_KEY.len());
     [before, rest.trim_start_matches(|it: char| it.is_ascii_digit())]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    impl Facts for u8 {
+        type Row = (String, Self);
+
+        fn row(&self, symbol: &str, _: Time) -> Self::Row {
+            (symbol.into(), *self)
+        }
+    }
+
+    #[test]
+    fn a_kept_row_can_occur_twice() {
+        let next = |source| Next { source, close_time: None };
+        let content = Arc::new(Content { symbol: "BTCUSD".into(), facts: 7 });
+        let unit = TimeUnit::default();
+        let first = KeptList::default().encode_next(vec![next(Source::Changed(content))], unit);
+        let second = first.encode_next(vec![next(Source::Kept(0)), next(Source::Kept(0))], unit);
+        assert_eq!(second.shared.text, r#"[["BTCUSD",7],["BTCUSD",7]]"#);
+    }
 }

@@ -63,7 +63,7 @@ pub(crate) fn start_waiting(app: &App, exchange: &Exchange) {
     app.waiting_users.admit(app, exchange);
 }
 
-/// Sends what a batch has changed. Called by the thread that follows the log.
+/// Sends what a batch has changed. Called by `following.rs`.
 pub(crate) fn publish(app: &App, exchange: &Exchange, news: &News) {
     user::publish(app, exchange, &news.accounts);
     instruments::publish(app, exchange, news);

@@ -147,7 +147,7 @@ impl History {
         )
     }
 
-    /// Forgets the orders that ended, and the trades that happened, up to this time. Returns whether
+    /// Forgets the orders that ended and the trades that happened up to this time. Returns whether
     /// nothing is left.
     pub(in crate::accounts) fn forget_until(&mut self, time: i64) -> bool {
         let is_old = |order: &Order| order.changed <= time;
@@ -277,7 +277,7 @@ impl History {
             self.fills.remove_trade(bust.trade_id.get());
             let paid = i128::from(bust.last_px.get()) * i128::from(bust.last_qty.get());
             self.change(bust.order_id.get(), when, |order| {
-                // Under earlier rules the order stays as it was, and the report has an earlier state.
+                // Under earlier rules the order is unchanged, and the report has an earlier state.
                 if bust.cum_qty.get() == order.filled - bust.last_qty.get() {
                     order.paid -= paid;
                     order.quantity = bust.order_qty.get();
