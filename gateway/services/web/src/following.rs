@@ -5,7 +5,6 @@
 //! responds to it. The thread looks regularly, so busy workers cannot make the state stale.
 
 use crate::accounts::diagnosis::is_unbound;
-use crate::history::seed;
 use crate::market::News;
 use crate::{App, sandbox, streams};
 use anyhow::ensure;
@@ -193,7 +192,7 @@ fn apply(app: &App, next: Next<'_>) -> News {
         }
     });
     sandbox::set_log_time(exchange.time());
-    seed::request_if_needed(app, &exchange);
+    app.request_seed_if_needed(&exchange);
     streams::note_changes(app, &exchange, &news);
     if let Some(engine) = exchange.engine() {
         app.admin.follow(engine);

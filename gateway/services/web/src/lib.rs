@@ -296,6 +296,13 @@ impl App {
     fn exchange_mut(&self) -> RwLockWriteGuard<'_, Exchange> {
         self.exchange.write().unwrap_or_else(PoisonError::into_inner)
     }
+
+    /// Wakes `history/seed.rs`. Called after each change of the state.
+    pub(crate) fn request_seed_if_needed(&self, exchange: &Exchange) {
+        if exchange.needs_seed() {
+            self.health.seed_is_needed.notify_one();
+        }
+    }
 }
 
 /// Milliseconds since 1970.

@@ -10,6 +10,7 @@ use serde::Serialize;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 use std::collections::BTreeMap;
+use std::io::Write;
 use std::process::ExitCode;
 
 /// Prints nothing unless it has all pages, because a part of an export looks like a whole one.
@@ -43,20 +44,20 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
         }
     }
     crate::cli::end_with_reader();
-    if args.json {
-        let outcome = Response { data: None, ..Response::data(()) };
-        println!("{}", serde_json::to_string(&JsonExport { outcome, data: json })?);
-    } else {
-        print!("{toml}");
+    let text = if args.json { json_response(&json)? } else { toml };
+    if let Err(error) = std::io::stdout().write_all(text.as_bytes()) {
+        eprintln!("portcullis: the export is incomplete: {error}");
+        return Ok(ExitCode::FAILURE);
     }
     Ok(ExitCode::SUCCESS)
 }
 
-#[derive(Serialize)]
-struct JsonExport {
-    #[serde(flatten)]
-    outcome: Response,
-    data: BTreeMap<String, JsonTable>,
+/// The line of a response with these tables.
+fn json_response(tables: &BTreeMap<String, JsonTable>) -> serde_json::Result<String> {
+    let outcome = serde_json::to_string(&Response::data(()))?;
+    let mut fields: BTreeMap<&str, Box<RawValue>> = serde_json::from_str(&outcome)?;
+    fields.insert("data", to_raw_value(tables)?);
+    Ok(serde_json::to_string(&fields)? + "\n")
 }
 
 /// As JSON text, which takes a tenth of the memory of its values.

@@ -202,6 +202,15 @@ fn apply_reports_all_errors_and_changes_nothing_and_an_export_applies_to_another
         done(&other, &apply)["changes"]
     );
     assert_eq!(run(&other, "export").stdout, export);
+
+    let json = run(&other, "--json export").stdout;
+    assert!(json.starts_with(br#"{"affected":0,"data":{"#));
+    let mut onto_full_disk = Command::new(program());
+    onto_full_disk.args(["operate", "--data"]).arg(other.data()).arg("export");
+    let output =
+        onto_full_disk.stdout(std::fs::File::create("/dev/full").unwrap()).output().unwrap();
+    assert_eq!(output.status.code(), Some(1));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("the export is incomplete"));
 }
 
 #[test]

@@ -215,7 +215,7 @@ mod tests {
     #[test]
     fn a_merge_assigns_an_indexed_column_only_to_change_it() {
         use crate::facts::tables::ORDERS;
-        let mut database = Sqlite::create(Path::new(":memory:")).unwrap();
+        let mut database = Sqlite::with(Path::new(":memory:"), OpenFlags::default()).unwrap();
         let columns = ORDERS.column_list();
         let mut schema = format!("CREATE TABLE orders ({columns}, PRIMARY KEY (order_id));");
         schema += "CREATE TABLE assigned (name);";

@@ -2,7 +2,6 @@
 
 use super::keyring::Keyring;
 use super::keys::{Keys, Venue};
-use crate::history::seed;
 use crate::json::unpadded;
 use crate::{App, Trading};
 use admin::secrets::SecretsKey;
@@ -124,7 +123,7 @@ fn reload_file(app: &App, trading: &Trading, path: &Path) {
         || format!("{}: changes of [venue] need a restart, except `password`", path.display());
     ProblemKind::ReloadFails.set(&subject, (venue.as_ref() != Some(&trading.venue)).then(describe));
     app.exchange_mut().follow_keys(keys.sessions());
-    seed::request_if_needed(app, &app.exchange());
+    app.request_seed_if_needed(&app.exchange());
     trading.keys.set_file(keys);
     tracing::info!("{}: reloaded the API keys", path.display());
 }
@@ -135,7 +134,7 @@ fn reload_secrets_key(app: &App, keys: &Keyring, place: &str) {
             ProblemKind::ReloadFails.clear("--secrets-key");
             keys.set_secrets_key(key);
             app.exchange_mut().follow_keys([]);
-            seed::request_if_needed(app, &app.exchange());
+            app.request_seed_if_needed(&app.exchange());
         }
         Err(error) => ProblemKind::ReloadFails.raise(
             "--secrets-key",

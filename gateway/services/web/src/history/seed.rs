@@ -7,7 +7,6 @@
 use super::{Gap, Unavailable};
 use crate::App;
 use crate::history::past::Past;
-use crate::market::Exchange;
 use std::sync::Arc;
 use std::time::Duration;
 use sys::timeouts::with_slack;
@@ -40,13 +39,6 @@ pub(crate) async fn run(app: Arc<App>, past: Arc<Past>) {
             Ok(()) => app.health.seed_is_needed.notified().await,
             Err(_) => sleep(RETRY_INTERVAL).await,
         }
-    }
-}
-
-/// Called after each change of the state.
-pub(crate) fn request_if_needed(app: &App, exchange: &Exchange) {
-    if exchange.needs_seed() {
-        app.health.seed_is_needed.notify_one();
     }
 }
 
