@@ -100,12 +100,13 @@ impl Dispatcher {
         let request_id: Arc<str> = app.monitoring.request_id(request.headers()).into();
         let method = request.method().clone();
         let uri = request.uri().clone();
-        let rest_path = rest::path_in(uri.path()).filter(|_| routes.listener == Listener::Public);
         let (response, handled) = if sandbox::is_foreign(request.headers()) {
             collected((StatusCode::FORBIDDEN, FOREIGN_SITE).into_response()).await?
         } else if crate::page::is_foreign_use_of_token(uri.path(), request.headers()) {
             collected((StatusCode::FORBIDDEN, FOREIGN_TOKEN_USE).into_response()).await?
-        } else if let Some(path) = rest_path {
+        } else if routes.listener == Listener::Public
+            && let Some(path) = rest::path_in(uri.path())
+        {
             // It has a table of its own, so no order pays for the router.
             rest::serve(&app, address, &connection, &path, request).await
         } else {

@@ -66,16 +66,17 @@ fn supervise(shared: &Arc<Mutex<Following>>, runtime: &Handle) {
     let mut reader = None::<Reader>;
     loop {
         let mut following = shared.lock().expect("the task has not panicked");
-        // Its copy of a dropped connection must not stay open during the search for a host.
+        // The task's copy of a dropped connection must not stay open during the search for a host.
         reader.take_if(|_| following.batches.connection().is_none());
         let is_heard = following.batches.silence().is_some_and(|it| it < SILENCE_MAX);
         let can_poll = is_heard && (reader.is_some() || !following.batches.is_drained());
         following.step((!can_poll).then_some(THREAD_INTERVAL));
         let connection = following.batches.connection();
         reader.take_if(|reader| connection != Some(reader.connection));
-        let Some(connection) = connection.filter(|_| following.batches.is_drained()) else {
+        let Some(connection) = connection else { continue };
+        if !following.batches.is_drained() {
             continue;
-        };
+        }
         if reader.is_none() {
             // Without a free descriptor, this thread reads until there is one.
             let Ok(socket) = following.batches.socket().and_then(TcpStream::from_std) else {
