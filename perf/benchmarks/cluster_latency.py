@@ -24,8 +24,8 @@ FLOW = ["--sessions", "1", "--mix", "order-cancel"]
 PERCENTILES = ("p50", "p99")
 
 
-def generate_block(bench: Bench, rates: Sequence[int]) -> str:
-    return generate(rounds.shortened(bench, per_round=5, seconds=cluster.ROUND_S), rates)
+def generate_block(bench: Bench, rates: Sequence[int], old: Bench | None) -> str:
+    return generate(rounds.shortened(bench, per_round=5, seconds=cluster.ROUND_S), rates, old)
 
 
 def generate(bench: Bench, rates: Sequence[int], old: Bench | None = None) -> str:

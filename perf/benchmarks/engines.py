@@ -22,6 +22,7 @@ FLOWS = {
 OPERATIONS = 1_000_000
 # Keys in the results, and the modes of perf/rival/exchange-core/Rival.java.
 PIPELINES = {"rival pipe": "yielding", "rival pipe, blocking": "blocking"}
+OLD = "old engine"
 BOOK = {"rival book": "book"}
 # Grouping, risk checks, matching and results. The thread that submits commands is its client.
 PIPELINE_THREADS = 4
@@ -32,19 +33,21 @@ RESIDENT_HEAP = ["-XX:+AlwaysPreTouch", "-XX:+UseTransparentHugePages"]
 Replay = tuple[float, tuple[str, str]]
 
 
-def generate_block(bench: Bench) -> str:
+def generate_block(bench: Bench, old: Bench | None) -> str:
     short = rounds.shortened(bench, per_round=5, seconds=bench.seconds)
-    return report(short, measure(short, parts=False))
+    return report(short, measure(short, parts=False, old=old))
 
 
-def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool) -> Results:
-    """With `parts`, also both order books, which have no balances."""
+def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool, old: Bench | None = None) -> Results:
+    """With `parts`, also both order books, which have no balances. With `old`, also the engine of its generator."""
     layers = ["engine", *(["book"] if parts else [])]
     modes = PIPELINES | (BOOK if parts else {}) if rivals.has_java() else {}
     results: Results = {}
     for name in flows:
         flow = bench.flow(FLOWS[name], bench.scaled(OPERATIONS))
         turns = {layer: rounds.Turn([], partial(replay_own, bench, flow, layer)) for layer in layers}
+        if old:
+            turns[OLD] = rounds.Turn([], partial(replay_own, old, flow, "engine"))
         with ExitStack() as stack:
             if modes:
                 command = [*rivals.java("exchange-core", "6g"), *RESIDENT_HEAP, "Rival", str(flow)]
@@ -82,15 +85,18 @@ def report(bench: Bench, results: Results) -> str:
         return f"{tables.table(['flow', 'portcullis, ns/op'], rows)}\n\n{method} The accounts have balances."
     cores = len(os.sched_getaffinity(0))  # --cores does not apply to the engines.
     threads = f"1 / {PIPELINE_THREADS}{tables.oversubscription_mark(PIPELINE_THREADS, cores)}"
+    has_old = all(OLD in times for times in results.values())
 
     def row(name: str) -> list[str]:
         engine, *pipelines = (results[name][key] for key in ["engine", *PIPELINES])
         faster = [min(times) for times in zip(*pipelines, strict=True)]
         times = map(tables.with_interval, [engine, *pipelines])
-        return [name, threads, *times, tables.ratio_interval(faster, engine)]
+        to_old = [tables.ratio_interval(results[name][OLD], engine)] if has_old else []
+        return [name, threads, *times, tables.ratio_interval(faster, engine), *to_old]
 
     header = ["flow", "busy threads, portcullis / exchange-core", "portcullis, ns/op"]
     header += [*(f"exchange-core {mode}, ns/op" for mode in PIPELINES.values()), "throughput ratio"]
+    header += ["throughput / old build"] if has_old else []
     table = tables.table(header, map(row, results))
     notes = tables.paragraph(
         method,

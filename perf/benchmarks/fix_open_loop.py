@@ -7,7 +7,7 @@ of its own. AF_XDP does not work on loopback, so that venue and its reference ar
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -38,7 +38,6 @@ class Entrant:
     is_behind_veth: bool = False
     # Of portcullis.
     transport: str = "auto"
-    is_old_build: bool = False
 
 
 def entrant(key: str) -> Entrant:
@@ -47,7 +46,7 @@ def entrant(key: str) -> Entrant:
 
 
 VENUE = entrant("portcullis")
-OLD = Entrant("portcullis, old build", VENUE.server, is_old_build=True)
+OLD = Entrant(fix_servers.OLD.name, fix_servers.OLD)
 PHILADELPHIA = entrant("philadelphia")
 FLOOR = entrant("floor")
 XDP = Entrant("portcullis, AF_XDP on veth", VENUE.server, is_behind_veth=True, transport="xdp")
@@ -73,9 +72,10 @@ class Started:
     measure: Callable[[int, int], Result]
 
 
-def generate_block(bench: Bench, loop: OpenLoop, page: Path) -> str:
+def generate_block(bench: Bench, loop: OpenLoop, page: Path, old: Bench | None) -> str:
     short = rounds.shortened(bench, per_round=20, seconds=ROUND_S)
-    return generate(short, loop, select(list(ENTRANTS)), page=page)
+    short_old = replace(short, programs=old.programs) if old else None
+    return generate(short, loop, select(list(ENTRANTS)), old=short_old, page=page)
 
 
 def select(keys: Sequence[str]) -> list[Entrant]:
@@ -99,7 +99,7 @@ def generate(
             if each.is_behind_veth and xdp_obstacle:
                 continue
             progress(f"FIX servers, open loop: starting {each.name}")
-            build = old if old and each.is_old_build else bench
+            build = old if old and each == OLD else bench
             try:
                 started[each] = stack.enter_context(running(build, loop, each, max(rates)))
             except SystemExit as ended:
@@ -199,20 +199,19 @@ def latency_table(points: Points) -> str:
 
 
 def old_build_table(points: Points) -> str:
-    """The ratio of each server on loopback to the old build. Empty without one."""
+    """The ratio of the venue to the old build. Empty without one."""
     rows = []
     for (rate, each), point in points.items():
-        old = points.get((rate, OLD))
-        if old and each != OLD and not each.is_behind_veth:
+        if each == VENUE and (old := points.get((rate, OLD))):
             ratios = [point.ratio_cell(old, at, measure) for measure, at in open_loop.LATENCIES.values()]
             rows.append([each.name, point.rate_cell, *ratios])
     return tables.table(["ratio to the old build", "requests/s", *open_loop.LATENCIES], rows) if rows else ""
 
 
 def plot(points: Points, image: Path) -> None:
-    """Of the servers on loopback."""
+    """Of the servers on loopback, without the old build."""
     by_server: curves.Curves = {}
     for (_, each), point in points.items():
-        if not each.is_behind_veth:
+        if not each.is_behind_veth and each != OLD:
             by_server.setdefault(each.name, []).append(point)
     curves.plot(curves.install_matplotlib(), by_server, image, curves.PANELS[:2], measure="wire")

@@ -6,7 +6,7 @@ The servers take turns in the shuffled rounds of `rounds.py`.
 import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from tempfile import TemporaryDirectory
 
@@ -103,6 +103,8 @@ SERVERS = {
 }
 FLOOR = SERVERS["floor"]
 REFERENCE = SERVERS["philadelphia"]
+VENUE = SERVERS["portcullis"]
+OLD = replace(VENUE, name="portcullis, old build")
 # For the page: each rival once, with the durability that is closest to `process`.
 PAGE_SERVERS = "portcullis portcullis-disk philadelphia artio-log quickfixj-files quickfix-files floor".split()
 
@@ -132,15 +134,21 @@ def select(keys: Sequence[str] | None) -> list[Server]:
     return installed(SERVERS[key] for key in keys or SERVERS)
 
 
-def generate(bench: Bench, cores: Cores) -> str:
-    """Throughput only: the page has latency in fix_open_loop.py and latency.py."""
+def generate(bench: Bench, cores: Cores, old: Bench | None = None) -> str:
+    """Throughput only: the page has latency in fix_open_loop.py and latency.py. `old` adds a row for its venue."""
     short = rounds.shortened(bench, per_round=10, seconds=ROUND_S)
-    servers = installed(SERVERS[key] for key in PAGE_SERVERS)
-    return report(short, servers, measure(short, cores, servers, with_latency=False))
+    servers = installed(SERVERS[key] for key in PAGE_SERVERS) + ([OLD] if old else [])
+    return report(short, servers, measure(short, cores, servers, with_latency=False, old=old))
 
 
 def measure(
-    bench: Bench, cores: Cores, servers: Sequence[Server], depth: int = DEPTH, *, with_latency: bool = True
+    bench: Bench,
+    cores: Cores,
+    servers: Sequence[Server],
+    depth: int = DEPTH,
+    *,
+    with_latency: bool = True,
+    old: Bench | None = None,
 ) -> Results:
     """Runs each server with `depth` requests in flight; for latency, also with 1 and 64."""
     waiting.require_separate(cores)
@@ -149,7 +157,8 @@ def measure(
     with ExitStack() as stack:
         for server in servers:
             progress(f"FIX servers: starting {server.name}")
-            turns[server.name] = stack.enter_context(prepared_turn(bench, cores, server, seconds))
+            build = old if old and server == OLD else bench
+            turns[server.name] = stack.enter_context(prepared_turn(build, cores, server, seconds))
             rounds.suspend(turns[server.name].pids)
         results = rounds.play(bench, "FIX servers", turns)
     if FLOOR in servers:
@@ -273,6 +282,7 @@ def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int
         rounds.method(bench),
         "The turns for latency are half as long." if has_latency else "",
         *(against_floor(server) for server in servers if server.durability and FLOOR in servers and has_latency),
+        f"The rate with `process` is {rate_ratio(VENUE, OLD)} of the old build's." if OLD in servers else "",
         versions(servers),
         "The CPU time of a server that polls includes the polling.",
         BLOCKING_NOTE if has_latency and not all(server.polls for server in servers) else "",

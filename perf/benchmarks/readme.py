@@ -1,20 +1,21 @@
 """Copies the README's figures from the tables of the page, so that they agree after a partial run too.
 
-No cell is empty, and a median has its p99. The closed-loop FIX rates are left out, because they are bursts.
+A cell has one figure, or one figure and its ratio. The closed-loop FIX rates are left out, because they are bursts.
 """
 
 from pathlib import Path
 
 from . import components, cpu, fix_open_loop, fix_servers, page, realistic, shadow, tables
 from .availability import block as availability
+from .availability.report import P99_MS_MAX
 from .processes import fail
 from .rate_search.report import RATE
 from .rate_search.verdict import P99_NS_MAX, limit_text
 
 BLOCKS = ("headline",)
 # The blocks of the page that they depend on.
-SOURCES = {realistic.BLOCK, "realistic-rate", "fix-open-loop", "failover", availability.BLOCK}
-VENUE = fix_servers.SERVERS["portcullis"].name
+SOURCES = {"realistic-rate", "fix-open-loop", "failover", availability.BLOCK}
+VENUE = fix_servers.VENUE.name
 # The compared systems by their names in the page's tables, with their names in the README.
 SYSTEMS = {VENUE: "portcullis", "Artio with its log": "Artio", "Philadelphia": "Philadelphia"}
 P99_LIMIT = limit_text(P99_NS_MAX)
@@ -30,15 +31,14 @@ def write(readme: Path, source: Path) -> None:
 def headline(source: Path) -> str:
     # The subject and the rows of each source.
     groups = {
-        realistic.BLOCK: ("the busy market", realistic_rows(source)),
+        "fix-open-loop": ("the round trip", round_trip_rows(source)),
         "realistic-rate": ("the highest rate", saturation_rows(source)),
         availability.BLOCK: ("REST", rest_rows(source)),
         "failover": ("the pauses", failover_rows(source)),
     }
-    own = tables.table(["measurement", "portcullis"], (row for _, rows in groups.values() for row in rows))
-    cpus = {"the round trip": cpu.of_block(source, "fix-open-loop")}
-    cpus |= {subject: cpu.of_block(source, block) for block, (subject, rows) in groups.items() if rows}
-    return cpu.with_summary(f"{compared_table(source)}\n\n{own}", cpus)
+    table = tables.table(["measurement", "result"], (row for _, rows in groups.values() for row in rows))
+    cpus = {subject: cpu.of_block(source, block) for block, (subject, rows) in groups.items() if rows}
+    return cpu.with_summary(table, cpus)
 
 
 def column(source: Path, block: str, heading: str) -> dict[str, str]:
@@ -75,7 +75,7 @@ def with_ratio(time: str, unit: str, ratio: str | None, reference: str) -> str:
     return f"{time_cell(time, unit)}, {time_cell(ratio, f'× {reference}')}"
 
 
-def compared_table(source: Path) -> str:
+def round_trip_rows(source: Path) -> list[list[str]]:
     """A system that did not sustain the rate has no row."""
     rate = tables.figure(fix_open_loop.RATES[0])
     servers = {row["server"]: row for row in page.rows(source, "fix-open-loop") if row["requests/s"] == rate}
@@ -86,20 +86,11 @@ def compared_table(source: Path) -> str:
         return with_ratio(row[f"wire {at} µs"], "µs", row.get(f"wire {at} / {REFERENCE}"), REFERENCE)
 
     measured = {title: servers[name] for name, title in SYSTEMS.items() if name in servers}
-    rows = ([title, *(cell(row, at) for at in PERCENTILES)] for title, row in measured.items())
-    return tables.table(["FIX round trip", *PERCENTILES.values()], rows)
-
-
-def realistic_rows(source: Path) -> list[list[str]]:
-    if not page.has_table(source, realistic.BLOCK):
-        return []
-
-    def row(at: str, heading: str) -> list[str]:
-        cells = column(source, realistic.BLOCK, heading)
-        figure = with_ratio(cells["portcullis"], "µs", cells.get(realistic.RATIO_ROW), "the floor")
-        return [f"Busy market, {PERCENTILES[at]}", figure]
-
-    return [row("p50", realistic.WIRE_P50), row("p99", realistic.WIRE_P99)]
+    return [
+        [f"FIX round trip of {title}, {percentile}", cell(row, at)]
+        for at, percentile in PERCENTILES.items()
+        for title, row in measured.items()
+    ]
 
 
 def saturation(source: Path) -> dict[str, str] | None:
@@ -113,23 +104,26 @@ def saturation_p99(row: dict[str, str]) -> str:
 
 
 def saturation_rows(source: Path) -> list[list[str]]:
-    """The rate is never shown without its latency."""
     if not (row := saturation(source)):
         return []
     lowest, *higher = median(row[RATE]).split(" to ")
     rate = f"at least {lowest}" if higher else lowest
-    figure = f"{rate} requests/s, with a p99 of {saturation_p99(row)}"
-    return [[f"Busy market, highest rate with p99 within {P99_LIMIT}", figure]]
+    return [[f"Highest FIX rate in a busy market, 99 % within {P99_LIMIT}", f"{rate} requests/s"]]
 
 
 def rest_rows(source: Path) -> list[list[str]]:
     services = source.with_name(page.SERVICES)
     if not page.has_table(services, availability.BLOCK):
         return []
-    rows = page.rows(services, availability.BLOCK)
-    row = next(row for row in rows if row[availability.HISTORY] == availability.DEFAULT_HISTORY)
-    figure = with_ratio(row[availability.P99], "ms", row.get(availability.RATIO), "the floor")
-    return [[f"REST at {availability.RATE} requests/s through failures, 99th percentile", figure]]
+    rows = {row[availability.HISTORY]: row for row in page.rows(services, availability.BLOCK)}
+    cluster, one_host = rows[availability.DEFAULT_HISTORY], rows[availability.ONE_HOST]
+    p99 = with_ratio(cluster[availability.P99], "ms", cluster.get(availability.RATIO), "the floor")
+    within = f"99 % within {P99_MS_MAX} ms"
+    return [
+        [f"REST at {availability.RATE} requests/s through failures, 99th percentile", p99],
+        [f"Highest REST rate of a cluster, {within}", f"{cluster[availability.HIGHEST]} requests/s"],
+        [f"Highest REST rate of one host, {within}", f"{one_host[availability.HIGHEST]} requests/s"],
+    ]
 
 
 def failover_rows(source: Path) -> list[list[str]]:

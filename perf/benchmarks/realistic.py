@@ -1,4 +1,4 @@
-"""Latency of the realistic flow at a fixed rate, beside its floor: the README's first figure.
+"""Latency of the realistic flow at a fixed rate, beside its floor.
 
 `commands/quick.py` runs the same load and prints any result. `generate` publishes only undisturbed rounds.
 """
@@ -50,7 +50,7 @@ def generate(bench: Bench, cores: Cores) -> str:
 
 
 def find_flaw(result: Result) -> str:
-    """Why the run does not show what the README claims. Empty if it does."""
+    """Why the run does not show what the page claims. Empty if it does."""
     for name, run in (("the venue", result), ("the floor", result["floor"])):
         if saturation := Point(RATE, [checked(run)]).saturation:
             return f"{name} did not sustain the rate ({saturation})"

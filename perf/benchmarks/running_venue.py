@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import TemporaryDirectory, mkdtemp
 
 from scripts.rig.cluster import count_voters
 from scripts.rig.configuration import as_toml, permit_new_log
@@ -91,8 +91,7 @@ class Venue:
 
 def with_server(bench: Bench, server: Path) -> Bench:
     """The same generator with another server. A generator starts the server in its own directory."""
-    programs = bench.scratch / "against"
-    programs.mkdir()
+    programs = Path(mkdtemp(prefix="against-", dir=bench.scratch))
     shutil.copy(bench.perf, programs)
     (programs / "portcullis").symlink_to(server.resolve())
     return replace(bench, programs=programs)

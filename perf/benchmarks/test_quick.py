@@ -1,4 +1,4 @@
-"""`benchmark quick`, the README's first figure and the benchmarks' network namespace. Nothing is measured.
+"""`benchmark quick`, the latency of the realistic flow and the benchmarks' network namespace. Nothing is measured.
 
 Run by `scripts/test benchmark-rules`.
 """
@@ -86,21 +86,18 @@ class Rows(Planted):
         self.assert_rejected(lambda: self.titles(rounds=3), "3 requests got no response")
 
 
-class FirstFigure(Planted):
+class RealisticLatency(Planted):
     def generate(self) -> str:
         return realistic.generate(replace(BENCH, has_feed_routes=True, omitted_floors=[]), CORES)
 
-    def test_the_readme_has_the_latency_and_names_its_settings(self) -> None:
+    def test_the_table_has_the_undisturbed_latency_and_its_ratio_to_the_floor(self) -> None:
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
         self.plant(measured(steal_percent=5), measured())
         page.replace(file, realistic.BLOCK, self.generate())
-        headline = readme.headline(file)
-        self.assertIn("| Busy market, median | 40 µs, 3.33 × the floor |", headline)
-        self.assertIn("| Busy market, 99th percentile | 900 µs, 15.79 × the floor |", headline)
-        text = " ".join((ROOT / "README.md").read_text().split())
-        for setting in ("10 000 requests/s", "(docs/transports.md#pinning)", "(docs/installation.md#feed-routes)"):
-            self.assertIn(setting, text)
+        for heading, expected in ((realistic.WIRE_P50, ["40", "3.33"]), (realistic.WIRE_P99, ["900", "15.79"])):
+            cells = readme.column(file, realistic.BLOCK, heading)
+            self.assertEqual([readme.median(cells[row]) for row in ("portcullis", realistic.RATIO_ROW)], expected)
 
     def test_the_slowest_round_has_the_highest_ratio(self) -> None:
         ratio = "3.19 (3.09 to 21.13)"

@@ -122,7 +122,7 @@ class ModelHost(Planted):
         self.assertRegex(limits, r"within 10 ms \(Model 9\) \| 60 000 \| Tail latency: the p99 is 7.5 ms ")
         self.assertIn(cpu.NOT_COMPARABLE, limits)
         readme = (self.root / "README.md").read_text()
-        self.assertIn("highest rate with p99 within 10 ms | 60 000 requests/s, with a p99 of 7.5 ms |", readme)
+        self.assertIn("99 % within 10 ms | 60 000 requests/s |", readme)
         self.assertIn("Model 9 for the highest rate", readme)
         self.assertLess(len(readme.encode()), 7500)
 
@@ -143,7 +143,7 @@ class ModelHost(Planted):
     def test_no_rate_may_be_within_one_millisecond(self) -> None:
         self.p99_us = lambda rate: max(typical_p99_us(rate), 1001)
         self.assertIn("| FIX, process | 1 ms | none |  |  |  |  | 5000 |", self.publish())
-        self.assertIn("| 60 000 requests/s, with a p99 of ", (self.root / "README.md").read_text())
+        self.assertIn("| 60 000 requests/s |", (self.root / "README.md").read_text())
 
     def test_one_stall_neither_ends_the_curve_nor_lowers_a_rate(self) -> None:
         self.p99_us = lambda rate: 30_000 if (rate, len(self.runs)) == (20_000, 3) else typical_p99_us(rate)

@@ -182,6 +182,17 @@ class DisturbedFloor(Planted):
         self.plant_closed_loop(responder(rate=800_000), responder(36, 104, rate=600_000))
         self.assertIn("0.75 (0.75 to 0.75) for throughput and 3.00 (3.00 to 3.00)", " ".join(closed_loop().split()))
 
+    def test_an_old_build_takes_part_in_the_closed_loop(self) -> None:
+        old = replace(BENCH, programs=Path("old"))
+        self.plant_closed_loop(responder(), responder())
+        servers = [fix_servers.VENUE, fix_servers.OLD]
+        results = fix_servers.measure(BENCH, CORES, servers, old=old)
+        self.assertEqual([call.args[0] for call in self.start_venue.call_args_list], [BENCH, old])
+        for played in results[fix_servers.OLD.name]:
+            played[fix_servers.DEPTH]["answered_per_s"] /= 2
+        text = " ".join(fix_servers.report(BENCH, servers, results).split())
+        self.assertIn("The rate with `process` is 2.00 (too few rounds) of the old build's.", text)
+
     def test_a_curve_marks_a_disturbed_floor(self) -> None:
         text = curves.table({"floor": [Point(10_000, [responder()]), Point(50_000, [responder(14, 622)])]})
         self.assertIn("| floor | 10 000 |", text)
@@ -541,14 +552,13 @@ class SustainedSearch(Planted):
         file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
         file.write_text((ROOT / "docs/performance.md").read_text())
         page.replace(file, "realistic-rate", "Not measured yet.")
-        self.assertNotIn("highest rate", readme.headline(file))
+        self.assertNotIn("Highest FIX rate", readme.headline(file))
 
         brackets = [Bracket(trial(rate)) for rate in (90_000, 60_000, 70_000)]
         brackets[2].held.result["latency"] = times(900, 7500)
         page.replace(file, "realistic-rate", report.render(BENCH, Plan(), {("FIX", "process"): brackets}))
         self.assertIn("| 70 000 (60 000 to 90 000) | 900 | 7500 |", file.read_text())
-        row = "highest rate with p99 within 10 ms | 70 000 requests/s, with a p99 of 7.5 ms |"
-        self.assertIn(row, readme.headline(file))
+        self.assertIn("99 % within 10 ms | 70 000 requests/s |", readme.headline(file))
 
     def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
         held = self.search(222_000, snapshot_s=45).held
@@ -666,7 +676,8 @@ class Page(Planted):
             "| portcullis, process | 10 000 | 5 | 6 to 12 000 |",
         )
         headline = readme.headline(file)
-        self.assertIn("| portcullis | 5 µs | up to 12 000 µs |\n| Philadelphia | 3 µs | 4 µs |\n", headline)
+        self.assertIn("portcullis, median | 5 µs |\n| FIX round trip of Philadelphia, median | 3 µs |\n", headline)
+        self.assertIn("portcullis, 99th percentile | up to 12 000 µs |\n", headline)
         self.assertNotRegex(headline, r"Artio|\| –? ?\|")
 
     def test_a_rival_is_ahead_by_its_median_and_behind_only_by_its_whole_range(self) -> None:

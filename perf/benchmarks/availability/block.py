@@ -23,6 +23,7 @@ STEP_S = 8
 FLOOR_S = 20
 HISTORY, P99 = "history of the web gateways", f"p99 at {RATE} requests/s, ms"
 RATIO = "p99 / floor"
+HIGHEST = f"highest rate with p99 below {report.P99_MS_MAX} ms, requests/s"
 DEFAULT_HISTORY = "Default: these queries are served from memory"
 # The titles of the rows, with their `--history-orders`.
 CASES = {DEFAULT_HISTORY: None, "`--history-orders 100`: they go to PostgreSQL": 100}
@@ -110,7 +111,6 @@ def generate(bench: Bench) -> str:
     step = measure_one_host(bench)
     rows.append([ONE_HOST, "", "", "", tables.whole(step.rate)])
     cpu_us = tables.figure(1e6 * sum(step.cpu_s_by_group.values()) / step.requests)
-    highest = f"highest rate with p99 below {report.P99_MS_MAX} ms, requests/s"
-    table = tables.table([HISTORY, P99, RATIO, "CPU time for a request, µs", highest], rows)
+    table = tables.table([HISTORY, P99, RATIO, "CPU time for a request, µs", HIGHEST], rows)
     note = f"Single runs of {seconds} s. At {RATE} requests/s, no request fails, and no order is lost or doubled."
     return f"{table}\n\n{note}\nAt its highest rate, the last row takes {cpu_us} µs of CPU time for a request."

@@ -5,7 +5,7 @@ One whose floor stays disturbed is written without the floor and the ratios to i
 The run continues in both cases, lists these blocks at its end, and exits with status 1.
 
 Without --only, the run is a sitting: it tries failed blocks again if they fit in --minutes, and otherwise notes in them
-that their figures are older. With the default loads, --minutes is then 55.
+that their figures are older. With the default loads, --minutes is then 60.
 
 `curves`, `disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is
 `realistic-rate` with a lighter flow and no curve. These run only with --only, and are printed unless the page has a
@@ -13,6 +13,7 @@ block for them. `availability` and `bypass` do not fit in a sitting, and need --
 Each measured block names the CPU of this machine.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 The comparisons with rivals, and `bypass`, have several short rounds for each of --rounds.
+With --against, an old build takes part in the comparisons with rivals; `engines` needs its `portcullis-perf` too.
 Other rounds of latency last 10 s, or --seconds if that is longer.
 `readme`, `limits` and `standing` are derived from the other blocks, and run whenever one of their sources is measured.
 The plots go to images/ beside the page. The veth pairs of `curves` and `fix-open-loop` need root, ip and ethtool;
@@ -52,6 +53,7 @@ from .. import (
     realistic,
     records,
     records_age,
+    running_venue,
     standing,
     stores,
     sustained,
@@ -67,6 +69,7 @@ from ..bench import (
     ROOT,
     Bench,
     Cores,
+    add_against,
     core_pair,
     new_parser,
     open_bench,
@@ -84,7 +87,7 @@ from ..rate_search.search import FLOWS, Plan
 
 README = "readme"
 DERIVED = (limits.BLOCK, standing.BLOCK, README)
-SITTING_MINUTES = 55
+SITTING_MINUTES = 60
 STALE = "These figures are from an earlier build than the other tables."
 FAILED, NOT_STARTED = "failed", "not started"
 # With --minutes, a block may take this many times its estimate: with repeated rounds, and at most.
@@ -100,11 +103,24 @@ class Block:
     generate: Callable[[Bench, Namespace], str]
 
 
-def machine(bench: Bench) -> str:
-    version = " ".join(run([bench.portcullis, "--version"]).split()[:2])
-    model = f"{cpu.model()} ({platform.machine()})"
-    row = [model, str(bench.cores), f"{platform.system()} {platform.release()}", version]
-    return tables.table(["CPU", "cores", "kernel", "version"], [row])
+def version(server: Path) -> str:
+    return " ".join(run([server, "--version"]).split()[:2])
+
+
+def machine(bench: Bench, old_server: Path | None = None) -> str:
+    cells = {
+        "CPU": f"{cpu.model()} ({platform.machine()})",
+        "cores": str(bench.cores),
+        "kernel": f"{platform.system()} {platform.release()}",
+        "version": version(bench.portcullis),
+    }
+    if old_server:
+        cells["old build"] = version(old_server)
+    return tables.table(list(cells), [list(cells.values())])
+
+
+def old_build(bench: Bench, args: Namespace) -> Bench | None:
+    return running_venue.with_server(bench, args.against) if args.against else None
 
 
 def cores(bench: Bench, args: Namespace) -> Cores:
@@ -120,7 +136,15 @@ def for_latency(bench: Bench) -> Bench:
 
 
 def replicated_latency(bench: Bench, args: Namespace) -> str:
-    return cluster_latency.generate_block(bench, args.rates or cluster_latency.RATES)
+    return cluster_latency.generate_block(bench, args.rates or cluster_latency.RATES, old_build(bench, args))
+
+
+def open_loop_servers(bench: Bench, args: Namespace) -> str:
+    return fix_open_loop.generate_block(bench, loop(bench, args), args.page, old_build(bench, args))
+
+
+def matching_engines(bench: Bench, args: Namespace) -> str:
+    return engines.generate_block(bench, replace(bench, programs=args.against.parent) if args.against else None)
 
 
 def rate_plan(bench: Bench, args: Namespace, flow: str) -> Plan:
@@ -129,7 +153,7 @@ def rate_plan(bench: Bench, args: Namespace, flow: str) -> Plan:
 
 # In the order of a run: by importance, in case the time runs out.
 BLOCKS = {
-    "machine": Block(0, lambda bench, _: machine(bench)),
+    "machine": Block(0, lambda bench, args: machine(bench, args.against)),
     "instructions": Block(0, lambda *_: instructions.generate()),
     realistic.BLOCK: Block(205, lambda bench, args: realistic.generate(bench, cores(bench, args))),
     threads.BLOCK: Block(165, lambda bench, _: threads.generate_block(bench)),
@@ -139,10 +163,10 @@ BLOCKS = {
     fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),
     "cluster-latency": Block(450, replicated_latency),
     "realistic-rate": Block(450, lambda it, args: rate_block.generate(it, rate_plan(it, args, "realistic"), args.page)),
-    "fix-open-loop": Block(335, lambda it, args: fix_open_loop.generate_block(it, loop(it, args), args.page)),
+    "fix-open-loop": Block(335, open_loop_servers),
     bypass.BLOCK: Block(270, lambda bench, args: bypass.generate(bench, rate_plan(bench, args, "realistic"))),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
-    "engines": Block(150, lambda bench, _: engines.generate_block(bench)),
+    "engines": Block(150, matching_engines),
     "latency": Block(110, lambda bench, args: latency.generate(bench, cores(bench, args))),
     "curves": Block(110, lambda bench, args: curves.generate(for_latency(bench), loop(bench, args), args.page)),
     "partitions": Block(60, lambda bench, _: components.partitions(bench)),
@@ -152,7 +176,7 @@ BLOCKS = {
     "worst-cases": Block(45, lambda bench, _: components.worst_cases(bench)),
     "recovery": Block(35, lambda bench, _: components.recovery(bench)),
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
-    "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
+    "fix-servers": Block(190, lambda it, args: fix_servers.generate(it, cores(it, args), old_build(it, args))),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     availability.BLOCK: Block(620, lambda bench, _: availability.generate(bench)),
     "cluster": Block(115, lambda bench, _: cluster.generate_block(bench)),
@@ -182,6 +206,7 @@ def parse() -> Namespace:
     listed = "".join(f"\n  {name:18}{block.estimate_s:4} s" for name, block in BLOCKS.items())
     listed += "".join(f"\n  {name:18}   0 s" for name in DERIVED)
     parser.epilog = f"blocks, with their approximate durations on two cores:{listed}"
+    add_against(parser, required=False)
     add = parser.add_argument
     add("--only", metavar="BLOCK,...", type=subset_of([*BLOCKS, *DERIVED]), help="default: all, except as above")
     add("--page", metavar="FILE", type=Path, default=ROOT / "docs/performance.md", help="default: docs/performance.md")
@@ -198,7 +223,7 @@ def parse() -> Namespace:
     args = parser.parse_args()
     defaults = vars(parser.parse_args([]))
     changed = {name for name, value in vars(args).items() if value != defaults[name]}
-    if changed <= {"bin", "page", "cores", "attempts", "search_first_rate"}:
+    if changed <= {"bin", "against", "page", "cores", "attempts", "search_first_rate"}:
         args.minutes = SITTING_MINUTES
     return args
 
