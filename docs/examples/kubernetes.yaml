@@ -75,7 +75,7 @@ spec:
       securityContext: { fsGroup: 65532, fsGroupChangePolicy: OnRootMismatch }
       containers:
         - name: venue
-          image: registry.example.com/portcullis:0.7.0
+          image: registry.example.com/portcullis:0.8.0
           args: [serve, /etc/portcullis/venue.toml]
           env:
             - name: MEMBER_KEY
@@ -118,7 +118,7 @@ spec:
     spec:
       containers:
         - name: web
-          image: registry.example.com/portcullis-web:0.7.0
+          image: registry.example.com/portcullis-web:0.8.0
           # Orders need `--accounts` and a session for each container: a StatefulSet, or a Deployment with one replica each.
           args:
             - --listen=0.0.0.0:8080

@@ -15,7 +15,7 @@ Parameters:
     Description: Bucket with the files for the hosts (scripts/aws/deploy)
   Image:
     Type: String
-    Description: Image with portcullis-web, such as 123456789012.dkr.ecr.eu-central-1.amazonaws.com/portcullis-web:0.7.0
+    Description: Image with portcullis-web, such as 123456789012.dkr.ecr.eu-central-1.amazonaws.com/portcullis-web:0.8.0
   ImageArchitecture:
     Type: String
     Default: X86_64

@@ -267,6 +267,12 @@ typedef struct pc_instrument {
   struct pc_tick_band bands[24];
 } pc_instrument;
 
+// The symbol of an instrument.
+typedef struct pc_symbol {
+  // Ends with NUL.
+  char text[17];
+} pc_symbol;
+
 // The state of a book.
 typedef struct pc_book {
   // It is complete and current. Do not use it otherwise.
@@ -471,6 +477,8 @@ typedef struct pc_report {
   char reason[48];
   // The SBE message with its header, for codecs that are generated from the schema.
   uint8_t message[304];
+  // While it is the same, so are the results of `pc_session_symbol`.
+  uint16_t symbols_revision;
 } pc_report;
 
 // Further options, for `pc_session_start`. Zeros are the defaults.
@@ -538,6 +546,9 @@ enum pc_status pc_feed_instrument(const struct pc_feed *feed,
 enum pc_status pc_feed_next_instrument(const struct pc_feed *feed,
                                        uint32_t after,
                                        struct pc_instrument *instrument);
+
+// The last symbol that the feed has given an instrument, even if that has left it since.
+enum pc_status pc_feed_symbol(const struct pc_feed *feed, uint32_t instrument, struct pc_symbol *symbol);
 
 // The state of an instrument's book.
 enum pc_status pc_feed_book(const struct pc_feed *feed, uint32_t instrument, struct pc_book *book);
@@ -636,6 +647,11 @@ enum pc_status pc_session_instrument(const struct pc_session *session,
 enum pc_status pc_session_next_instrument(const struct pc_session *session,
                                           uint32_t after,
                                           struct pc_instrument *instrument);
+
+// The current symbol of a report's instrument, also after a listing, a rename or an archiving.
+enum pc_status pc_session_symbol(const struct pc_session *session,
+                                 uint32_t instrument,
+                                 struct pc_symbol *symbol);
 
 // Reads the instruments again, and waits for that.
 enum pc_status pc_session_list_instruments(struct pc_session *session);
