@@ -15,6 +15,7 @@ use std::time::Duration;
 use sys::interrupts::uninterrupted;
 
 use crate::socket_option;
+use arrayvec::ArrayVec;
 use socket2::{Domain, MsgHdr, Protocol, SockAddr, SockRef, Socket, Type};
 use sys::threads::poll;
 
@@ -148,28 +149,15 @@ fn send_many<'a>(
     packets: impl Iterator<Item = (&'a [u8], Option<&'a SockAddr>)>,
     mut on_failure: impl FnMut(&io::Error) -> Failed,
 ) -> usize {
-    let mut buffers = [IoSlice::new(&[]); MESSAGES_MAX];
-    // WHY: the struct has private padding on some targets.
-    // SAFETY: all zeros are a valid header: no address, no buffers, no control data.
-    let mut headers: [libc::mmsghdr; MESSAGES_MAX] = unsafe { std::mem::zeroed() };
-    let mut count = 0;
-    for (packet, address) in packets {
-        let header = &mut headers[count].msg_hdr;
-        let buffer = &mut buffers[count];
-        *buffer = IoSlice::new(packet);
-        header.msg_iov = std::ptr::from_mut(buffer).cast();
-        header.msg_iovlen = 1;
-        if let Some(address) = address {
-            header.msg_name = address.as_ptr().cast_mut().cast();
-            header.msg_namelen = address.len();
-        }
-        count += 1;
-    }
+    let mut messages = ArrayVec::<_, MESSAGES_MAX>::new();
+    messages.extend(packets.map(|(packet, address)| (IoSlice::new(packet), address)));
+    let mut headers = ArrayVec::<_, MESSAGES_MAX>::new();
+    headers.extend(messages.iter().map(|(buffer, address)| message_header(buffer, *address)));
     let mut done = 0;
     let mut calls = 0;
-    while done < count {
+    while done < headers.len() {
         calls += 1;
-        let rest = &mut headers[done..count];
+        let rest = &mut headers[done..];
         // WHY: socket2 has no sendmmsg, and a preloaded stack sees only calls of libc.
         // SAFETY: each header points to one `IoSlice`, which has the layout of an `iovec`.
         // They, their bytes and the addresses outlive the call.
@@ -182,6 +170,20 @@ fn send_many<'a>(
         }
     }
     calls
+}
+
+/// The result points to both arguments.
+fn message_header(buffer: &IoSlice<'_>, address: Option<&SockAddr>) -> libc::mmsghdr {
+    // WHY: the struct has private padding on some targets.
+    // SAFETY: all zeros are a valid header: no address, no buffers, no control data.
+    let mut header: libc::mmsghdr = unsafe { std::mem::zeroed() };
+    header.msg_hdr.msg_iov = std::ptr::from_ref(buffer).cast_mut().cast();
+    header.msg_hdr.msg_iovlen = 1;
+    if let Some(address) = address {
+        header.msg_hdr.msg_name = address.as_ptr().cast_mut().cast();
+        header.msg_hdr.msg_namelen = address.len();
+    }
+    header
 }
 
 fn is_no_room(error: &io::Error) -> bool {
