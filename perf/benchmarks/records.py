@@ -125,6 +125,8 @@ def save_history(bench: Bench, servers: Servers, stores: Sequence[Store]) -> Non
 def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> demo.Venue:
     """Starts a venue at the end of the history, and adds the load to its log."""
     copy_directory(servers, "saved_venue", "venue")
+    # A copy would skip ids, and SQLite needs more bytes for large ones. Not every release has the file.
+    (servers.directory / "venue/journal/log.inode").unlink(missing_ok=True)
     if mix == "realistic":
         venue, options = realistic_log.start_venue(bench, servers)
     else:
