@@ -9,6 +9,15 @@ from world import World, is_applied_everywhere
 
 # Their content is whatever the hosts' files say at the time.
 FROM_FILES = {"reload-secrets", "add-instruments"}
+# The log has only the result. For these, the first response names the cause, and a retry has the general explanation.
+GENERAL_ERRORS = {
+    "UnknownTrade": "the trade does not exist, is too old, or was busted before",
+    "NotActive": "the instrument, asset, account or firm is suspended, closed or expired, the asset's deposits "
+    "or withdrawals are stopped, or the market is halted",
+    "InsufficientBalance": "the available balance, the hold or the collected fees do not cover the amount",
+    "InDebt": "the account has a negative available balance, and nothing leaves it until that is paid",
+    "OutOfRange": "a value is out of range",
+}
 
 
 def retry(world: World, request_id: str) -> Json:
@@ -21,6 +30,8 @@ def retry(world: World, request_id: str) -> Json:
         first, again = (_without(it, "partitions", "warnings") for it in (first, again))
     if len(first.get("partitions", [])) > 1 and again["affected"] < first["affected"]:
         first = first | {"affected": again["affected"]}  # A new leader counts only its own partition.
+    if first["result"] in GENERAL_ERRORS and again.get("error") == GENERAL_ERRORS[first["result"]]:
+        first = first | {"error": again["error"]}
     same(f"the response to a retry of {request_id}", again, first | {"repeated": True})
     return again
 

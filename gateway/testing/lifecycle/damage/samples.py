@@ -47,6 +47,17 @@ class Sample:
         return [report for reports in self.reports.values() for report in reports.values()]
 
 
+def await_due_snapshot(server: Server, interval: int) -> None:
+    """A shadow engine that has fallen behind takes one snapshot for several intervals, and less log is recycled."""
+    last_seq = json.loads(server.tool_output("journal dump --json").splitlines()[-1])["seq"]
+
+    def is_taken() -> bool:
+        newest_seq = max((int(file.stem) for file in server.data.glob("snapshots/*.snap")), default=0)
+        return bool(last_seq - newest_seq < interval)
+
+    wait_for("a snapshot that is due", is_taken)
+
+
 def build(server: Server, recipe: Recipe, target: Path) -> Sample:
     server.configure(recipe.storage)
     server.serve()
@@ -59,6 +70,8 @@ def build(server: Server, recipe: Recipe, target: Path) -> Sample:
     members.idle.enter("bid-idle", "Buy", BID_PRICE)
     for number in range(recipe.trades):
         members.trade(number)
+        if recipe.is_aged and number % 10 == 0:
+            await_due_snapshot(server, recipe.storage.snapshot_commands)
         if number == 20:
             server.operate("sequence SKIPPER next_out=1000")
             members.skipper.await_disconnect()
