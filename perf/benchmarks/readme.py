@@ -108,7 +108,7 @@ def saturation_rows(source: Path) -> list[list[str]]:
         return []
     lowest, *higher = median(row[RATE]).split(" to ")
     rate = f"at least {lowest}" if higher else lowest
-    return [[f"Highest FIX rate in a busy market, 99 % within {P99_LIMIT}", f"{rate} requests/s"]]
+    return [[f"Highest FIX rate on 1000 instruments, 99 % within {P99_LIMIT}", f"{rate} requests/s"]]
 
 
 def rest_rows(source: Path) -> list[list[str]]:
@@ -120,7 +120,7 @@ def rest_rows(source: Path) -> list[list[str]]:
     p99 = with_ratio(cluster[availability.P99], "ms", cluster.get(availability.RATIO), "the floor")
     within = f"99 % within {P99_MS_MAX} ms"
     return [
-        [f"REST at {availability.RATE} requests/s through failures, 99th percentile", p99],
+        [f"REST at {availability.RATE} requests/s, with a leader and a gateway killed, 99th percentile", p99],
         [f"Highest REST rate of a cluster, {within}", f"{cluster[availability.HIGHEST]} requests/s"],
         [f"Highest REST rate of one host, {within}", f"{one_host[availability.HIGHEST]} requests/s"],
     ]
@@ -128,5 +128,5 @@ def rest_rows(source: Path) -> list[list[str]]:
 
 def failover_rows(source: Path) -> list[list[str]]:
     times = column(source, "failover", "ms")
-    titles = {"kill -9": "Pause after a crash of the leader", "paused leader": "Pause after its silent failure"}
+    titles = {"kill -9": "Pause when the leader crashes", "paused leader": "Pause when the leader hangs"}
     return [[title, time_cell(times[components.EVENTS[event]], "ms")] for event, title in titles.items()]
