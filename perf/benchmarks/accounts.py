@@ -44,7 +44,8 @@ class Venue:
                 host = {{ data = "h{n}", durability = "process", transport = "auto", placement = "fused" }}
                 log_stream = {{ listen = "127.0.0.1:{self.streams[n]}", key = "{KEY}" }}
                 firm = [{{ number = 1 }}]
-                session = [{{ comp_id = "S", firm = 1, password_hash = "{hashed}" }}]
+                account = [{{ firm = 1, name = "S" }}]
+                session = [{{ comp_id = "S", firm = 1, account = "S", password_hash = "{hashed}" }}]
                 [venue]
                 comp_id = "V"
                 partition = 1
