@@ -13,7 +13,7 @@ block for them. `availability` and `bypass` do not fit in a sitting, and need --
 Each measured block names the CPU of this machine.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 The comparisons with rivals, and `bypass`, have several short rounds for each of --rounds.
-With --against, an old build takes part in the comparisons with rivals; `engines` needs its `portcullis-perf` too.
+--against adds an old build to the comparisons with rivals; `engines` needs its `portcullis-perf` too.
 Other rounds of latency last 10 s, or --seconds if that is longer.
 `readme`, `limits` and `standing` are derived from the other blocks, and run whenever one of their sources is measured.
 The plots go to images/ beside the page. The veth pairs of `curves` and `fix-open-loop` need root, ip and ethtool;
