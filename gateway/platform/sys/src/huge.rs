@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// Size of a huge page.
 const HUGE_BYTES: usize = 2 << 20;
 /// Smaller allocations go to the system allocator.
-const LARGE_BYTES: usize = 1 << 20;
+pub(crate) const LARGE_BYTES: usize = 1 << 20;
 
 /// From this size on, the system allocator maps memory separately, and the kernel allocates it on
 /// first use. Below, it clears memory that it takes from its heap, which would touch half of the

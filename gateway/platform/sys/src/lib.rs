@@ -9,6 +9,7 @@
 //! | [`tcp`] | listeners, and blocking connections in the clear or encrypted |
 //! | [`local`] | Unix sockets |
 //! | [`huge`] | an allocator that uses huge pages |
+//! | [`small_blocks`] | an allocator that leaves large blocks to the system |
 //! | [`memory`] | how much more this process can allocate |
 //! | [`prefetch`] | loads memory into the cache before it is needed |
 //! | [`preload`] | detection of Onload, XLIO and VMA |
@@ -28,6 +29,7 @@ pub mod memory;
 pub mod populate;
 pub mod prefetch;
 pub mod preload;
+pub mod small_blocks;
 pub mod split_mix;
 #[cfg(feature = "tcp")]
 pub mod tcp;

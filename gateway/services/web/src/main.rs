@@ -14,6 +14,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use storage::log_stream::Source;
+use sys::small_blocks::SmallBlocks;
 use tokio::signal::unix::{SignalKind, signal};
 use web::Past;
 use web::accounts::keys::Keys;
@@ -21,7 +22,7 @@ use web::accounts::orders::Retention;
 
 /// A request makes about a hundred allocations (`scripts/benchmark interfaces`).
 #[global_allocator]
-static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static MEMORY: SmallBlocks<mimalloc::MiMalloc> = SmallBlocks(mimalloc::MiMalloc);
 
 /// Web interface and Binance Spot-compatible REST and WebSocket API for a venue
 #[derive(Parser)]
@@ -140,6 +141,7 @@ fn database(option: String) -> anyhow::Result<String> {
 }
 
 fn main() -> ExitCode {
+    sys::huge::map_large_blocks();
     match run() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
