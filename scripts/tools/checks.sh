@@ -100,6 +100,7 @@ check damage-files         slow     4a        job $lifecycle/damage-files --bin 
 check first-run            slow     4a        job scripts/tools/test-first-run
 check package              slow     5a        package_job
 check perf-hosts           slow     5a        job python3 -B -m perf.benchmarks.hosts.test_namespaces "$programs"
+check perf-accounts        slow     5a        job python3 -B -m perf.benchmarks.test_accounts "$programs"
 check aws                  slow     5b        aws_job
 check guests-oldest-kernel slow     6a        guests_job 6.1
 check guests               slow     6b        guests_job 6.12

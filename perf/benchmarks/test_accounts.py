@@ -1,0 +1,30 @@
+"""The venue of the benchmark of accounts, at its smaller size. Checks that it trades and its memory, and no speed.
+
+python3 -B -m perf.benchmarks.test_accounts DIRECTORY_WITH_PROGRAMS
+"""
+
+import sys
+import unittest
+from pathlib import Path
+
+from .accounts import SIZES, Venue
+from .processes import Servers
+
+# An unoptimised build needs about 50 MiB. It needs 90 if its allocator copies the unused part of the engine's tables.
+WEB_MIB_MAX = 70
+
+
+class Accounts(unittest.TestCase):
+    def test_every_account_can_trade_and_the_web_gateway_stays_small(self) -> None:
+        with Servers() as servers:
+            venue = Venue(PROGRAMS / "portcullis", servers)
+            venue.load_exchange(SIZES[0])
+            venue.restart_s()
+            web_mib, _ = venue.consumers_mib()
+            self.assertLess(web_mib, WEB_MIB_MAX)
+            venue.order_cpu_us(SIZES[0], count=200)  # Fails unless every order is filled.
+
+
+if __name__ == "__main__":
+    PROGRAMS = Path(sys.argv.pop(1)).resolve()
+    unittest.main()
