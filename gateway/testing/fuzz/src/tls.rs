@@ -74,7 +74,10 @@ pub fn play(version: &'static SupportedProtocolVersion, steps: &[Step]) -> usize
                     let taken = client.tls.writer().write(&bytes).unwrap_or(0);
                     written.extend_from_slice(&bytes[..taken]);
                 }
-                Step::CloseNotify => client.tls.send_close_notify(),
+                Step::CloseNotify => {
+                    client.tls.send_close_notify();
+                    client.has_closed = true;
+                }
                 Step::KeyUpdate => _ = client.tls.refresh_traffic_keys(),
                 Step::Zeros(size) => client.unsent.extend(vec![0; usize::from(size) * 32]),
                 Step::Byte(byte) => client.unsent.push(byte),
@@ -96,6 +99,8 @@ struct Client {
     conn: ConnId,
     tls: ClientConnection,
     unsent: Vec<u8>,
+    /// It then reads nothing more: rustls asserts that no alert follows its own close_notify.
+    has_closed: bool,
 }
 
 impl Client {
@@ -114,7 +119,7 @@ impl Client {
     fn receive(&mut self, net: &SimNet) {
         let bytes = net.client_recv(self.link);
         let mut rest = bytes.as_slice();
-        while self.tls.wants_read() && !rest.is_empty() {
+        while !self.has_closed && self.tls.wants_read() && !rest.is_empty() {
             if self.tls.read_tls(&mut rest).is_err() || self.tls.process_new_packets().is_err() {
                 return;
             }
@@ -172,7 +177,7 @@ impl Venue {
                 break conn;
             }
         };
-        Client { link, conn, tls, unsent: Vec::new() }
+        Client { link, conn, tls, unsent: Vec::new(), has_closed: false }
     }
 
     /// Returns what the venue has decrypted from the client.

@@ -14,6 +14,13 @@ fn bytes_after_a_close_notify_do_not_stop_later_handshakes() {
 }
 
 #[test]
+fn a_damaged_hello_with_a_close_notify_does_not_stop_later_handshakes() {
+    for distance in 0..=u8::MAX {
+        assert_eq!(play(&TLS13, &[Step::Invert(distance), Step::CloseNotify]), 0);
+    }
+}
+
+#[test]
 fn whatever_a_tls_client_sends_the_next_one_is_served() {
     let mut decrypted = 0;
     for seed in 0..testkit::tier::cases(200) {
