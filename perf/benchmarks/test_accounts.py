@@ -10,7 +10,7 @@ from pathlib import Path
 from .accounts import SIZES, Venue
 from .processes import Servers
 
-# An unoptimised build needs about 50 MiB. It needs 90 if its allocator copies the unused part of the engine's tables.
+# An unoptimised build needs about 55 MiB. It needs 90 if its allocator copies the unused part of the engine's tables.
 WEB_MIB_MAX = 70
 
 
