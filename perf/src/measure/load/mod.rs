@@ -257,9 +257,7 @@ impl Target<'_> {
             && args.venue.start
             && outcome.lost == 0
         {
-            audit.lock().verify_open_orders(
-                at_rest.open_orders.context("the venue shows no open orders")?,
-            )?;
+            audit.lock().verify_open_orders(at_rest.open_orders)?;
         }
         let background = watched.map(|(background, _)| background);
         Ok(Step { pace, outcome, times_per_request: used, steal, background })

@@ -35,8 +35,7 @@ pub(super) struct Sample {
     lag_commands: u64,
     snapshot_commands: u64,
     log_bytes: u64,
-    /// `None`: the shadow engine was too busy to report it.
-    pub(super) open_orders: Option<u64>,
+    pub(super) open_orders: u64,
     /// Requests that have waited for funds, and the sum of their waits.
     pub(super) waits: u64,
     pub(super) waited_us: u64,
@@ -69,9 +68,7 @@ impl Probe {
         loop {
             let sample = self.sample()?;
             match sample {
-                Some(sample) if sample.lag_commands == 0 && sample.open_orders.is_some() => {
-                    return Ok(sample);
-                }
+                Some(sample) if sample.lag_commands == 0 => return Ok(sample),
                 Some(Sample { lag_commands, .. }) if lag_commands < least => {
                     least = lag_commands;
                     since = Instant::now();
@@ -98,12 +95,14 @@ impl Probe {
         };
         let log_bytes = required("log_bytes_total")?;
         let Some(lag_commands) = value("derived_data_behind_commands") else { return Ok(None) };
+        // The engine's totals are absent until a busy shadow engine has answered a scrape.
+        let Some(open_orders) = value("open_orders") else { return Ok(None) };
         Ok(Some(Sample {
             at_ns: monotonic_ns(),
             lag_commands,
             snapshot_commands: required("snapshot_commands")?,
             log_bytes,
-            open_orders: value("open_orders"),
+            open_orders,
             waits: required("funds_waits_total")?,
             waited_us: float("funds_wait_seconds_total")
                 .map_or(0, |seconds| (seconds * 1e6) as u64),
@@ -223,6 +222,27 @@ impl Segments {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::io::{BufRead, BufReader, Write};
+    use std::net::TcpListener;
+
+    #[test]
+    fn catching_up_waits_until_a_busy_shadow_engine_has_reported_its_totals() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let probe = Probe { metrics: listener.local_addr().unwrap(), data: None };
+        let lag = "portcullis_log_bytes_total 9\nportcullis_snapshot_commands 0\n\
+            portcullis_derived_data_behind_commands 0\n";
+        let totals = "portcullis_open_orders 7\nportcullis_funds_waits_total 2\n";
+        let venue = std::thread::spawn(move || {
+            for body in [lag.to_owned(), format!("{lag}{totals}")] {
+                let (mut stream, _) = listener.accept().unwrap();
+                BufReader::new(&stream).lines().find(|line| line.as_ref().unwrap().is_empty());
+                write!(stream, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{body}").unwrap();
+            }
+        });
+        let sample = probe.catch_up().unwrap();
+        assert_eq!((sample.open_orders, sample.waits), (7, 2));
+        venue.join().unwrap();
+    }
 
     #[test]
     fn only_the_measured_time_counts() {
