@@ -1,4 +1,4 @@
-"""The venue of the benchmark of accounts, at its smaller size. Checks that it trades and its memory, and no speed.
+"""Runs the accounts benchmark at its smaller size. Checks its fills and the web gateway's memory, but no speed.
 
 python3 -B -m perf.benchmarks.test_accounts DIRECTORY_WITH_PROGRAMS
 """

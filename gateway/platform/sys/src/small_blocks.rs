@@ -17,7 +17,7 @@ const fn is_large(bytes: usize) -> bool {
 
 // WHY: the trait is how Rust programs choose their allocator.
 // SAFETY: the size of a block decides which allocator owns it, by the same rule in every call. A
-// block whose size crosses the limit is allocated by its new owner, copied, and freed by its old one.
+// block whose size crosses the limit is copied to its new owner, and freed by its old one.
 unsafe impl<A: GlobalAlloc> GlobalAlloc for SmallBlocks<A> {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         if is_large(layout.size()) {

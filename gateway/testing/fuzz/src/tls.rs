@@ -99,7 +99,8 @@ struct Client {
     conn: ConnId,
     tls: ClientConnection,
     unsent: Vec<u8>,
-    /// It then reads nothing more: rustls asserts that no alert follows its own close_notify.
+    /// The client has sent a close_notify, and reads nothing more. Bad input would make rustls send
+    /// another alert, which fails one of its debug assertions.
     has_closed: bool,
 }
 
