@@ -5,7 +5,15 @@
 
 static pc_feed *feed;
 static uint32_t acme;
-static uint64_t trades_seen;
+static uint64_t last_trade_seen, first_trade_of_round, trades_seen;
+
+// A snapshot can overtake the lines, so a round's trades may arrive in the next round.
+static void count_trade(const pc_feed_event *event) {
+    if (event->kind != PC_FEED_TRADE) return;
+    CHECK(event->trade_id > last_trade_seen); // Each trade arrives once, and in order.
+    last_trade_seen = event->trade_id;
+    trades_seen += event->trade_id >= first_trade_of_round;
+}
 
 // Rests a bid, and waits until the book has it.
 static void catch_up(pc_session *session) {
@@ -13,9 +21,9 @@ static void catch_up(pc_session *session) {
     pc_feed_event event;
     do {
         OK(pc_feed_poll(feed, TIMEOUT_MS, &event));
-        trades_seen += event.kind == PC_FEED_TRADE;
+        count_trade(&event);
     } while (!has_bid(feed, acme, order_id));
-    while (pc_feed_poll(feed, 0, &event) == PC_OK) trades_seen += event.kind == PC_FEED_TRADE;
+    while (pc_feed_poll(feed, 0, &event) == PC_OK) count_trade(&event);
 }
 
 int main(int argc, char **argv) {
@@ -37,7 +45,8 @@ int main(int argc, char **argv) {
         for (; trades < 20; trades++) {
             place(maker, PC_BUY, 3, 50 + trades % 7);
             place(taker, PC_SELL, 1, 50);
-            expect(taker, PC_REPORT_TRADE);
+            uint64_t trade_id = expect(taker, PC_REPORT_TRADE).trade_id;
+            if (trades == 0) first_trade_of_round = trade_id;
             expect(maker, PC_REPORT_TRADE);
         }
         catch_up(maker);
