@@ -82,7 +82,8 @@ impl SubscriberWatch {
             has_new_table: database.exists(NEW_TABLE)?,
         };
         if std::mem::replace(&mut self.rows, rows) != rows {
-            self.position = database.texts("SELECT pg_current_wal_lsn()::text")?.pop();
+            // Commits are asynchronous, so the WAL's write position can be before those rows.
+            self.position = database.texts("SELECT pg_current_wal_insert_lsn()::text")?.pop();
         }
         let Some(position) = &self.position else { return Ok(Vec::new()) };
         database.texts(&format!(
