@@ -14,6 +14,7 @@ use network::{Network, VENUE};
 use reader::{AGE_MAX, Arrivals, Pace, Reader};
 use std::net::Ipv4Addr;
 use std::process::Stdio;
+use std::time::{Duration, Instant};
 use testkit::rig::{Cluster, OwnedChild, URING, command};
 use testkit::{Listener, Veth, is_live, program, wait_until};
 use venue_client::FeedOptions;
@@ -23,6 +24,7 @@ const REPLAY: &str = "10.80.0.1:9104,10.80.0.1:9105,10.80.0.1:9106";
 const FROM_VENUE: &str = "10.81.0.2:20000";
 const FROM_RELAY: &str = "10.81.0.2:20001";
 const CROWD: usize = 24;
+const NARROWING_INTERVAL: Duration = Duration::from_secs(15);
 
 fn start_cluster() -> Cluster {
     let setup = small(URING)
@@ -123,8 +125,16 @@ fn await_books(readers: &[Reader], open: &Orders, seed: u64) {
 
 /// Trades faster than the narrow line can carry, until its subscriber is far behind.
 fn overload_narrow_line(network: &Network, member: &mut Member, narrow: &Reader) {
-    network.limit_narrow_line(64);
+    let mut kbit_per_s = 64;
+    let mut limited_at = Instant::now();
+    network.limit_narrow_line(kbit_per_s);
     wait_until("the narrow line is behind", || {
+        // On a busy machine, the member trades more slowly than the first limit allows.
+        if limited_at.elapsed() > NARROWING_INTERVAL && kbit_per_s > 8 {
+            kbit_per_s /= 2;
+            limited_at = Instant::now();
+            network.limit_narrow_line(kbit_per_s);
+        }
         member.trade(50);
         let seen = narrow.seen();
         seen.oldest_stale_book.max(seen.oldest_live_book) > AGE_MAX * 3 / 2
