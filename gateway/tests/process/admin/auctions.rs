@@ -37,7 +37,9 @@ fn by_default_an_auction_outside_its_range_ends_without_the_operator() {
 
 #[test]
 fn the_file_can_make_it_wait_and_a_command_lets_it_end() {
-    let mut venue = small(URING).set(&format!("venue.{SETTING}"), true).start();
+    // A slow restart must not count as an outage, which would begin a reopening call.
+    let setup = small(URING).set("venue.outage_ms", 3_600_000);
+    let mut venue = setup.set(&format!("venue.{SETTING}"), true).start();
     assert_eq!(
         open_after_a_gap(&venue),
         "the auction of ACME is extended, because 125 is outside its range; `uncross ACME 125` \
