@@ -244,7 +244,7 @@ impl Target<'_> {
             outcome.lost
         );
         // The times include the work with which the shadow engine catches up.
-        let watched = watch.map(|watch| watch.finish(&outcome.measured)).transpose()?;
+        let background = watch.map(|watch| watch.finish(&outcome.measured)).transpose()?;
         let used = before.zip(cpu()?).map(|(before, mut after)| {
             for (thread, time) in &mut after {
                 *time =
@@ -253,13 +253,12 @@ impl Target<'_> {
             after
         });
         // A running venue may have the orders of others too.
-        if let Some((audit, (_, at_rest))) = crew.audit.as_ref().zip(watched)
+        if let Some((audit, probe)) = crew.audit.as_ref().zip(probe.as_ref())
             && args.venue.start
             && outcome.lost == 0
         {
-            audit.lock().verify_open_orders(at_rest.open_orders)?;
+            probe.verify_open_orders(|counted| audit.lock().verify_open_orders(counted))?;
         }
-        let background = watched.map(|(background, _)| background);
         Ok(Step { pace, outcome, times_per_request: used, steal, background })
     }
 }

@@ -35,7 +35,7 @@ pub(super) struct Sample {
     lag_commands: u64,
     snapshot_commands: u64,
     log_bytes: u64,
-    pub(super) open_orders: u64,
+    open_orders: u64,
     /// Requests that have waited for funds, and the sum of their waits.
     pub(super) waits: u64,
     pub(super) waited_us: u64,
@@ -74,6 +74,22 @@ impl Probe {
                     since = Instant::now();
                 }
                 _ => ensure!(since.elapsed() < TIMEOUT, "the shadow engine does not catch up"),
+            }
+            std::thread::sleep(CATCH_UP_POLL_INTERVAL);
+        }
+    }
+
+    /// Verifies the venue's count of open orders, once it is at rest. While its shadow engine is
+    /// busy, a scrape repeats an earlier count, so only a lasting difference is an error.
+    pub(super) fn verify_open_orders(
+        &self,
+        verify: impl Fn(u64) -> anyhow::Result<()>,
+    ) -> anyhow::Result<()> {
+        let began = Instant::now();
+        loop {
+            let result = verify(self.catch_up()?.open_orders);
+            if result.is_ok() || began.elapsed() >= TIMEOUT {
+                return result;
             }
             std::thread::sleep(CATCH_UP_POLL_INTERVAL);
         }
@@ -145,14 +161,14 @@ impl Watch {
         Ok(Self { probe: probe.clone(), stop, thread })
     }
 
-    /// Returns the background of the `measured` time, and the venue's state once it is at rest.
-    pub(super) fn finish(self, measured: &Range<u64>) -> anyhow::Result<(Background, Sample)> {
+    /// Returns the background of the `measured` time, once the venue is at rest.
+    pub(super) fn finish(self, measured: &Range<u64>) -> anyhow::Result<Background> {
         let began = Instant::now();
         drop(self.stop);
         let (samples, segments) = self.thread.join().ok().context("the watch has panicked")??;
-        let last = self.probe.catch_up()?;
+        self.probe.catch_up()?;
         let segments = self.probe.data.is_some().then_some(&segments);
-        Ok((summarise(&samples, measured, segments, began.elapsed()), last))
+        Ok(summarise(&samples, measured, segments, began.elapsed()))
     }
 }
 
@@ -225,23 +241,39 @@ mod tests {
     use std::io::{BufRead, BufReader, Write};
     use std::net::TcpListener;
 
-    #[test]
-    fn catching_up_waits_until_a_busy_shadow_engine_has_reported_its_totals() {
+    /// A venue without lag, which has these totals in its successive scrapes.
+    fn probe_of(totals: [&'static str; 2]) -> Probe {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let probe = Probe { metrics: listener.local_addr().unwrap(), data: None };
+        let metrics = listener.local_addr().unwrap();
+        let head = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n";
         let lag = "portcullis_log_bytes_total 9\nportcullis_snapshot_commands 0\n\
             portcullis_derived_data_behind_commands 0\n";
-        let totals = "portcullis_open_orders 7\nportcullis_funds_waits_total 2\n";
-        let venue = std::thread::spawn(move || {
-            for body in [lag.to_owned(), format!("{lag}{totals}")] {
+        std::thread::spawn(move || {
+            for totals in totals {
                 let (mut stream, _) = listener.accept().unwrap();
                 BufReader::new(&stream).lines().find(|line| line.as_ref().unwrap().is_empty());
-                write!(stream, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{body}").unwrap();
+                write!(stream, "{head}{lag}{totals}").unwrap();
             }
         });
-        let sample = probe.catch_up().unwrap();
+        Probe { metrics, data: None }
+    }
+
+    const TOTALS: &str = "portcullis_open_orders 7\nportcullis_funds_waits_total 2\n";
+
+    #[test]
+    fn catching_up_waits_until_a_busy_shadow_engine_has_reported_its_totals() {
+        let sample = probe_of(["", TOTALS]).catch_up().unwrap();
         assert_eq!((sample.open_orders, sample.waits), (7, 2));
-        venue.join().unwrap();
+    }
+
+    #[test]
+    fn an_outdated_count_of_open_orders_is_read_again() {
+        let outdated = "portcullis_open_orders 9\nportcullis_funds_waits_total 2\n";
+        let verify = |counted| {
+            ensure!(counted == 7, "{counted} open orders");
+            Ok(())
+        };
+        probe_of([outdated, TOTALS]).verify_open_orders(verify).unwrap();
     }
 
     #[test]
