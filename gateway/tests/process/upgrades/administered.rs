@@ -7,6 +7,7 @@ use super::{
 use crate::sbe::client::SbeClient;
 use crate::sbe::schema::{Schema, XML};
 use hmac::{Hmac, KeyInit, Mac};
+use parking_lot::Mutex;
 use serde_json::Value;
 use std::net::TcpListener;
 use std::process::Stdio;
@@ -16,6 +17,9 @@ use testkit::{FixClient, Venue, free_address, wait_until};
 const SHARE: &str = "GB00BK1PKQ95";
 /// Its name has the same hash.
 const OTHER_SHARE: &str = "GB00BMTS0Z37";
+
+/// Most fixtures have the same addresses. Their tests queue here, where no timeout runs.
+static TURN: Mutex<()> = Mutex::new(());
 
 #[test]
 fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
@@ -82,6 +86,7 @@ fn waits_for_operator(host: &Venue) -> Value {
 
 /// The hosts' addresses are in the log. The port `lock` keeps concurrent test runs apart.
 fn continue_cluster(fixture: &str, lock: &str, check_more: impl FnOnce(&Venue)) {
+    let _turn = TURN.lock();
     let mut locked = None;
     wait_until("no other run uses the cluster's addresses", || {
         locked = TcpListener::bind(lock).ok();
