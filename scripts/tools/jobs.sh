@@ -4,6 +4,7 @@
 logs=
 groups=()
 job_timeout_s=
+idle_timeout_factor=2
 
 # With KEEP=true, the logs of the previous run are added to those in DIRECTORY.before.
 open_logs() { # DIRECTORY KEEP
@@ -91,10 +92,10 @@ start() { # FUNCTION...
 }
 
 # The same on CPU time that nothing else wants, so that tests with real timeouts are not delayed.
-# Its jobs may first wait for as long as another job runs, so they have twice the time.
+# Its jobs may first wait for as long as the others run, so they have more time.
 start_idle() { start at_idle_priority "$@"; }
 at_idle_priority() {
-    local shell=$BASHPID job_timeout_s=$((2 * job_timeout_s))
+    local shell=$BASHPID job_timeout_s=$((idle_timeout_factor * job_timeout_s))
     chrt --idle --pid 0 "$shell" || echo "running at normal priority" >&2
     "$@"
 }
