@@ -118,8 +118,8 @@ def start() -> None:
 
 def founding_options(founding: str) -> str:
     """The options of host a, for its first start only."""
-    # In release 0.7.0, --restored does not halt. Hosts b and c get the halt with the log.
-    return "--first-host --restored --halted" if founding == "from-copy" else "--first-host"
+    # --restored halts the venue. Hosts b and c get the halt with the log.
+    return "--first-host --restored" if founding == "from-copy" else "--first-host"
 
 
 def has_joined(needs_vote: bool) -> bool:

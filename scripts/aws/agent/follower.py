@@ -104,11 +104,9 @@ def position(partition: int = 1) -> int:
 
 def verify(data: Path, partition: int) -> int:
     """Checks the log of one partition, and returns its last command."""
-    command = ["portcullis", "journal", "verify"]
-    # Each log names the other partitions, whose directories `verify` would require. Release 0.7.0 lacks the option.
-    if "--partition" in run(*command, "--help"):
-        command += ["--partition", str(partition)]
-    return int(json.loads(run(*command, "--json", data))["lastSeq"])
+    # Each log names the other partitions, whose directories `verify` would require without --partition.
+    report = run("portcullis", "journal", "verify", "--partition", str(partition), "--json", data)
+    return int(json.loads(report)["lastSeq"])
 
 
 def export() -> int | list[int]:

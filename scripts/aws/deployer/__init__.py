@@ -11,7 +11,7 @@ provision.py     `deploy STACK` and `deploy delete`
 core.py          `deploy core`: the stack of each partition, and adding one
 partitions.py    which partitions there are, and what other stacks must know of them
 proxy.py         turns the load balancer's PROXY protocol on when the hosts accept it
-earlier.py       refuses stacks, hosts and packages from before release 0.7.0
+earlier.py       refuses stacks, hosts and packages that are too old to upgrade
 release.py       `deploy files`: validates and publishes package, configuration and secrets
 venue_file.py    reads the operator's configuration
 secrets.py       Secrets Manager

@@ -1,4 +1,4 @@
-"""Refuses a deployment from before release 0.7.0. Only the `deploy` of that release can migrate one.
+"""Refuses a deployment from before release 0.8.0, which the `deploy` of an earlier release must upgrade first.
 
 Changes nothing. Stored data of every release continues, so volumes, archives and topics are not checked.
 """
@@ -14,8 +14,10 @@ from . import stacks
 from .cli import Aws
 from .stacks import Stack
 
-OLDEST_RELEASE = "0.7.0"
+OLDEST_RELEASE = "0.8.0"
 FIX = f"run the upgrade with release {OLDEST_RELEASE}'s `deploy` first"
+OLDEST_STACKS = "0.7.0"
+"""Its templates have the same parameters as those of `OLDEST_RELEASE`, and only its `deploy` migrates older stacks."""
 REQUIRED_PARAMETERS = {
     "core": {"DiskOfA", "ProxyProtocol"},  # Without DiskOfA, an update would detach the volumes from running hosts.
     "web": {"Sessions", "History"},  # Without Sessions, the old services hold the sessions that the new one needs.
@@ -45,8 +47,8 @@ def check_stack(name: str, stack: Stack) -> None:
 
 
 def stack_refusal(name: str) -> Failure:
-    fix = f"{FIX}, and deploy each stack with it"
-    return Failure(f"the stack {name} is from before release {OLDEST_RELEASE}\n  fix: {fix}")
+    fix = f"run the upgrade with release {OLDEST_STACKS}'s `deploy` first, and deploy each stack with it"
+    return Failure(f"the stack {name} is from before release {OLDEST_STACKS}\n  fix: {fix}")
 
 
 def check_release(subject: str, manifest: dict[str, Any]) -> None:
@@ -56,7 +58,7 @@ def check_release(subject: str, manifest: dict[str, Any]) -> None:
 
 
 def check_package(subject: str, version: str) -> None:
-    """The agent gives a package the options and keys of release 0.7.0."""
+    """The agent gives a package the options and keys of release 0.8.0."""
     if is_unsupported(version):
         raise Failure(f"{subject} is version {version}\n  fix: publish a package of release {OLDEST_RELEASE} or later")
 

@@ -459,9 +459,10 @@ class Stacks(Case):
 
 
 class EarlierReleases(Case):
-    """A deployment of release 0.7.0 upgrades. An older one is refused before any change."""
+    """A deployment of release 0.8.0 upgrades. An older one is refused before any change."""
 
-    FIX = "\n  fix: run the upgrade with release 0.7.0's `deploy` first"
+    FIX = "\n  fix: run the upgrade with release 0.8.0's `deploy` first"
+    OLD_STACK = "is from before release 0.7.0\n  fix: run the upgrade with release 0.7.0's `deploy` first"
     COMMANDS = ("files venue.toml", "upgrade Image=web:2", "replace a", "core", "web", "stream", f"standby {SECOND}")
 
     def publish_version(self, cloud: Cloud, version: str) -> None:
@@ -471,12 +472,12 @@ class EarlierReleases(Case):
     def assert_stack_refused(self, cloud: Cloud, name: str) -> None:
         for command in self.COMMANDS:
             with self.subTest(stack=name, command=command):
-                self.assert_refused(cloud, command, f"the stack {name} is from before release 0.7.0{self.FIX}")
+                self.assert_refused(cloud, command, f"the stack {name} {self.OLD_STACK}")
 
-    def test_release_0_7_0_upgrades(self) -> None:
+    def test_release_0_8_0_upgrades(self) -> None:
         cloud = after(*WHOLE, *STREAM)
-        deploy(cloud, "files venue.toml", "upgrade Image=web:2", "replace a", PACKAGE=package("0.7.0"))
-        for version in ("0.8.0", "0.10.0"):
+        deploy(cloud, "files venue.toml", "upgrade Image=web:2", "replace a", PACKAGE=package("0.8.0"))
+        for version in ("0.9.0", "0.10.0"):
             output = deploy(cloud, "files venue.toml", "upgrade Image=web:3", PACKAGE=package(version))
             self.assertIn(f"all hosts run version {version}", output)
 
@@ -507,32 +508,32 @@ class EarlierReleases(Case):
         cloud = after(*WHOLE)
         deploy(cloud, "edge Name=x Zone=Z Certificate=arn:aws:acm:us-east-1:c Origin=o", region="us-east-1")
         del stack(cloud, "edge", "us-east-1").parameters["Venue"]
-        reason = f"the stack edge is from before release 0.7.0{self.FIX}"
+        reason = f"the stack edge {self.OLD_STACK}"
         self.assert_refused(cloud, "web Edge=yes", reason)
         self.assert_refused(cloud, "edge", reason, region="us-east-1")
 
     def test_an_older_published_release_is_refused(self) -> None:
         cloud = after(*CORE)
-        self.publish_version(cloud, "0.6.0")
+        self.publish_version(cloud, "0.7.0")
         for command in self.COMMANDS:
             with self.subTest(command):
-                self.assert_refused(cloud, command, f"the published package is version 0.6.0{self.FIX}")
+                self.assert_refused(cloud, command, f"the published package is version 0.7.0{self.FIX}")
 
     def test_without_a_core_an_older_published_release_can_be_replaced(self) -> None:
         cloud = after(*READY)
-        self.publish_version(cloud, "0.6.0")
-        self.assert_refused(cloud, "core", "fix: publish a package of release 0.7.0 or later")
+        self.publish_version(cloud, "0.7.0")
+        self.assert_refused(cloud, "core", "fix: publish a package of release 0.8.0 or later")
         deploy(cloud, "files venue.toml", "core")
 
     def test_an_older_host_is_refused(self) -> None:
         cloud = after(*CORE)
-        cloud.machines.releases[host(cloud, "b").id]["version"] = "0.6.0"
+        cloud.machines.releases[host(cloud, "b").id]["version"] = "0.7.0"
         for command in ("upgrade", "replace a"):
-            self.assert_refused(cloud, command, f"b runs version 0.6.0{self.FIX}")
+            self.assert_refused(cloud, command, f"b runs version 0.7.0{self.FIX}")
 
     def test_an_older_package_is_refused(self) -> None:
         for command in ("files venue.toml", "try", "bench"):
-            self.assert_refused(Cloud(Model()), command, "is version 0.6.0\n  fix: ", PACKAGE=package("0.6.0"))
+            self.assert_refused(Cloud(Model()), command, "is version 0.7.0\n  fix: ", PACKAGE=package("0.7.0"))
 
 
 class Defaults(Case):

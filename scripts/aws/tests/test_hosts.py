@@ -290,7 +290,7 @@ portcullis_consumer_problem{consumer="recorder records",kind="RetentionFails",se
 class Founding(unittest.TestCase):
     def test_only_a_copy_is_served_as_restored_and_halted(self) -> None:
         self.assertEqual(exchange.founding_options("empty"), "--first-host")
-        self.assertEqual(exchange.founding_options("from-copy"), "--first-host --restored --halted")
+        self.assertEqual(exchange.founding_options("from-copy"), "--first-host --restored")
 
 
 class Export(unittest.TestCase):
