@@ -16,14 +16,14 @@ from scripts.rig.failure import require
 from scripts.rig.waiting import wait_for
 from world import World
 
-OLDEST_RELEASE = (0, 7, 0)
+OLDEST_RELEASE = (0, 8, 0)
 
 
 def start_and_upgrade(world: World, earlier: Path) -> None:
     rig = world.rig
     version = subprocess.check_output([earlier / "portcullis", "--version"], text=True).split()[-1]
     release = tuple(int(part) for part in version.split("."))
-    require(release >= OLDEST_RELEASE, f"{earlier} has release {version}\n  fix: use release 0.7.0 or later")
+    require(release >= OLDEST_RELEASE, f"{earlier} has release {version}\n  fix: use release 0.8.0 or later")
     current = {process: process.command for process in [*rig.all_hosts, *rig.consumers]}
     for process, (program, *options) in current.items():
         process.command = [earlier / Path(program).name, *options]
@@ -47,16 +47,6 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
     for number in reversed(rig.partitions):
         with rig.select(number):
             _upgrade_hosts(world, upgrade)
-    if release == (0, 7, 0):
-        for number in rig.partitions:
-            _await_defaults(world, number)
-
-
-def _await_defaults(world: World, number: int) -> None:
-    """Each partition logs the new defaults, such as that of `auction_rebates`, once."""
-    with world.rig.select(number):
-        wait_for("the new defaults", lambda: "apply-defaults" in str(world.rig.operate(world.rig.leader(), "audit")))
-    world.model.own_commands[number] = ["apply-defaults"]
 
 
 def _upgrade_hosts(world: World, upgrade: Callable[[Server], None]) -> None:
