@@ -15,7 +15,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory, mkdtemp
 
 from scripts.rig.cluster import count_voters
-from scripts.rig.configuration import as_toml, permit_new_log
+from scripts.rig.configuration import as_toml
 from scripts.rig.ports import free_ports
 from scripts.rig.programs import Command
 
@@ -112,10 +112,8 @@ def running(bench: Bench, setup: Setup) -> Iterator[Venue]:
         for number, configuration in enumerate(configurations, 1):
             file = directory / f"host{number}.toml"
             file.write_text(as_toml(configuration))
-            if setup.hosts == 1:
-                permit_new_log(file.with_suffix(""))
             serve: Command = [bench.portcullis, "serve", file, "--data", file.with_suffix(""), *setup.serve_options]
-            founding = ["--first-host"] if number == 1 and setup.hosts > 1 else []
+            founding = ["--first-host"] if number == 1 else []
             command = [*setup.network.server_prefix, *taskset(bench, setup.cores), *serve, *founding]
             hosts.append(stack.enter_context(spawn("portcullis", command)))
         banner = hosts[0].wait_until_ready()

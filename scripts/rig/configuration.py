@@ -25,12 +25,6 @@ def hash_password(program: Path, password: str) -> str:
     return run(program, "hash-password", stdin=password)
 
 
-def permit_new_log(data: Path) -> None:
-    """For a single host beyond loopback. Unlike `--first-host`, this file does not stop an earlier release."""
-    data.mkdir(mode=0o700)
-    (data / "create-log").touch()
-
-
 def with_replacements(text: str, replacements: Mapping[str, str]) -> str:
     """Replaces regular expressions, in their order. Each of them must occur."""
     for pattern, replacement in replacements.items():

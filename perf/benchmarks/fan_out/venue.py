@@ -123,7 +123,7 @@ def read_metrics(*names: str) -> list[int]:
     lines = http_get(METRICS_PORT, "/metrics").decode().splitlines()
     values = dict(line.removeprefix("portcullis_").rsplit(" ", 1) for line in lines if line)
     if missing := set(names) - set(values):
-        fail(f"the venue's metrics lack {', '.join(missing)}", "use release 0.7.0 or later, on an idle machine")
+        fail(f"the venue's metrics lack {', '.join(missing)}", "use release 0.8.0 or later, on an idle machine")
     return [int(values[name]) for name in names]
 
 

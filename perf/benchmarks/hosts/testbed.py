@@ -118,10 +118,8 @@ class Testbed:
             members = []
             for host, file in zip(self.venues, self._files(transport, feed or {}), strict=True):
                 host.call("remove", "data")
-                if len(self.venues) == 1:  # Earlier releases reject --first-host without a cluster.
-                    host.run("create-log", ["sh", "-c", "mkdir -m 700 data && touch data/create-log"])
                 command: Command = [host.programs / "portcullis", "serve", host.put("venue.toml", file.encode())]
-                founding = ["--first-host"] if host is self.leader and len(self.venues) > 1 else []
+                founding = ["--first-host"] if host is self.leader else []
                 members.append(stack.enter_context(host.start("portcullis", [*command, *founding])))
             try:
                 members[0].wait_for("\nready\n")
