@@ -1,7 +1,7 @@
 -- Written by `cargo run -p sbe-generator`; do not edit.
 -- Name, kind, bytes, and names of the values, of every field in the order of the wire.
 local schemas = {
-  [1] = { name = "order_entry", version = 10, messages = {
+  [1] = { name = "order_entry", version = 11, messages = {
     [1] = { name = "Negotiate", length = 104, shortest = 104, fields = {
       { "session", 0, 24, "text" },
       { "versionId", 24, 8, "unsigned" },
@@ -351,7 +351,7 @@ local schemas = {
       { "ordType", 178, 1, "enum", { [1] = "Market", [2] = "Limit", [3] = "Stop", [4] = "StopLimit", [5] = "MarketToLimit", [6] = "MarketIfTouched", [7] = "LimitIfTouched", } },
       { "timeInForce", 179, 1, "enum", { [0] = "Day", [1] = "GoodTillCancel", [2] = "AtTheOpening", [3] = "ImmediateOrCancel", [4] = "FillOrKill", [6] = "GoodTillDate", [7] = "AtTheClose", } },
       { "ordStatus", 180, 1, "enum", { [48] = "New", [49] = "PartiallyFilled", [50] = "Filled", [52] = "Canceled", [56] = "Rejected", [67] = "Expired", } },
-      { "cause", 181, 1, "enum", { [0] = "Client", [1] = "ImmediateOrCancel", [2] = "FillOrKill", [3] = "Disconnect", [4] = "DayEnd", [5] = "ExpireTime", [6] = "MinQty", [7] = "SelfTrade", [8] = "PriceBand", [9] = "AuctionOver", [10] = "MassCancel", [11] = "Operator", [12] = "CapacityReached", [13] = "DeadMan", [14] = "OtherOrder", [15] = "NotCovered", [16] = "InstrumentChanged", [17] = "TooManySlices", [18] = "TooManyFills", } },
+      { "cause", 181, 1, "enum", { [0] = "Client", [1] = "ImmediateOrCancel", [2] = "FillOrKill", [3] = "Disconnect", [4] = "DayEnd", [5] = "ExpireTime", [6] = "MinQty", [7] = "SelfTrade", [8] = "PriceBand", [9] = "AuctionOver", [10] = "MassCancel", [11] = "Operator", [12] = "CapacityReached", [13] = "DeadMan", [14] = "OtherOrder", [15] = "NotCovered", [16] = "InstrumentChanged", [17] = "TooManySlices", [18] = "TooManyFills", [19] = "PriceProtection", } },
       { "copyOf", 182, 4, "unsigned" },
       { "capacity", 186, 1, "unsigned" },
       { "parties", 187, 1, "set", { [0] = "ExecutingFirm", [1] = "OriginationTrader", [2] = "ExecutingTrader", [3] = "CustomerAccount", [4] = "EnteringTrader", } },
@@ -373,7 +373,7 @@ local schemas = {
       { "side", 125, 1, "enum", { [1] = "Buy", [2] = "Sell", } },
       { "ordType", 126, 1, "enum", { [1] = "Market", [2] = "Limit", [3] = "Stop", [4] = "StopLimit", [5] = "MarketToLimit", [6] = "MarketIfTouched", [7] = "LimitIfTouched", } },
       { "timeInForce", 127, 1, "enum", { [0] = "Day", [1] = "GoodTillCancel", [2] = "AtTheOpening", [3] = "ImmediateOrCancel", [4] = "FillOrKill", [6] = "GoodTillDate", [7] = "AtTheClose", } },
-      { "reason", 128, 1, "enum", { [1] = "UnknownSymbol", [2] = "ExchangeClosed", [3] = "OrderExceedsLimit", [4] = "TooLateToEnter", [6] = "DuplicateOrder", [11] = "UnsupportedOrderCharacteristic", [13] = "IncorrectQuantity", [15] = "UnknownAccount", [100] = "InvalidPriceIncrement", [101] = "PriceMissing", [102] = "PriceNotAllowed", [104] = "CapacityReached", [105] = "Halted", [106] = "NotInAuction", [107] = "BlockedSession", [108] = "BlockedUser", [109] = "BlockedAccount", [110] = "BlockedFirm", [111] = "StopPxMissing", [112] = "StopPxNotAllowed", [113] = "PriceAboveMax", [114] = "InvalidDisplayQty", [115] = "InvalidMinQty", [116] = "ConditionsConflict", [117] = "ExpireTimeMissing", [118] = "ExpireTimeNotAllowed", [119] = "ExpireTimePast", [120] = "PriceOutsideBand", [121] = "PriceThroughCollar", [122] = "NoOppositePrice", [123] = "PostOnlyWouldTrade", [124] = "NotionalTooLarge", [125] = "AccountOpenOrders", [126] = "FirmOpenOrders", [127] = "AccountOpenNotional", [128] = "FirmOpenNotional", [129] = "AccountPosition", [130] = "FirmPosition", [131] = "InsufficientBalance", [132] = "NotPermittedInstrument", [133] = "NotPermittedOrderType", [134] = "PartyNotOwn", [135] = "StopPxReached", [136] = "ListConflict", [137] = "OtherOrderRefused", [138] = "QuoteProtection", [139] = "TooManySlices", [140] = "NotionalTooSmall", [141] = "CapacityReserved", [142] = "PriceBelowMin", } },
+      { "reason", 128, 1, "enum", { [1] = "UnknownSymbol", [2] = "ExchangeClosed", [3] = "OrderExceedsLimit", [4] = "TooLateToEnter", [6] = "DuplicateOrder", [11] = "UnsupportedOrderCharacteristic", [13] = "IncorrectQuantity", [15] = "UnknownAccount", [100] = "InvalidPriceIncrement", [101] = "PriceMissing", [102] = "PriceNotAllowed", [104] = "CapacityReached", [105] = "Halted", [106] = "NotInAuction", [107] = "BlockedSession", [108] = "BlockedUser", [109] = "BlockedAccount", [110] = "BlockedFirm", [111] = "StopPxMissing", [112] = "StopPxNotAllowed", [113] = "PriceAboveMax", [114] = "InvalidDisplayQty", [115] = "InvalidMinQty", [116] = "ConditionsConflict", [117] = "ExpireTimeMissing", [118] = "ExpireTimeNotAllowed", [119] = "ExpireTimePast", [120] = "PriceOutsideBand", [121] = "PriceThroughCollar", [122] = "NoOppositePrice", [123] = "PostOnlyWouldTrade", [124] = "NotionalTooLarge", [125] = "AccountOpenOrders", [126] = "FirmOpenOrders", [127] = "AccountOpenNotional", [128] = "FirmOpenNotional", [129] = "AccountPosition", [130] = "FirmPosition", [131] = "InsufficientBalance", [132] = "NotPermittedInstrument", [133] = "NotPermittedOrderType", [134] = "PartyNotOwn", [135] = "StopPxReached", [136] = "ListConflict", [137] = "OtherOrderRefused", [138] = "QuoteProtection", [139] = "TooManySlices", [140] = "NotionalTooSmall", [141] = "CapacityReserved", [142] = "PriceBelowMin", [143] = "OppositePriceTooFar", } },
       { "copyOf", 129, 4, "unsigned" },
       { "capacity", 133, 1, "unsigned" },
       { "parties", 134, 1, "set", { [0] = "ExecutingFirm", [1] = "OriginationTrader", [2] = "ExecutingTrader", [3] = "CustomerAccount", [4] = "EnteringTrader", } },
@@ -471,7 +471,7 @@ local schemas = {
       { "ordType", 150, 1, "enum", { [1] = "Market", [2] = "Limit", [3] = "Stop", [4] = "StopLimit", [5] = "MarketToLimit", [6] = "MarketIfTouched", [7] = "LimitIfTouched", } },
       { "timeInForce", 151, 1, "enum", { [0] = "Day", [1] = "GoodTillCancel", [2] = "AtTheOpening", [3] = "ImmediateOrCancel", [4] = "FillOrKill", [6] = "GoodTillDate", [7] = "AtTheClose", } },
       { "ordStatus", 152, 1, "enum", { [48] = "New", [49] = "PartiallyFilled", [50] = "Filled", [52] = "Canceled", [56] = "Rejected", [67] = "Expired", } },
-      { "cause", 153, 1, "enum", { [0] = "Triggered", [1] = "SelfTradeDecrement", [2] = "Entered", [3] = "ListQuantity", } },
+      { "cause", 153, 1, "enum", { [0] = "Triggered", [1] = "SelfTradeDecrement", [2] = "Entered", [3] = "ListQuantity", [4] = "StopRests", } },
       { "copyOf", 154, 4, "unsigned" },
       { "capacity", 158, 1, "unsigned" },
       { "parties", 159, 1, "set", { [0] = "ExecutingFirm", [1] = "OriginationTrader", [2] = "ExecutingTrader", [3] = "CustomerAccount", [4] = "EnteringTrader", } },
@@ -604,7 +604,7 @@ local schemas = {
       { "ordType", 178, 1, "enum", { [1] = "Market", [2] = "Limit", [3] = "Stop", [4] = "StopLimit", [5] = "MarketToLimit", [6] = "MarketIfTouched", [7] = "LimitIfTouched", } },
       { "timeInForce", 179, 1, "enum", { [0] = "Day", [1] = "GoodTillCancel", [2] = "AtTheOpening", [3] = "ImmediateOrCancel", [4] = "FillOrKill", [6] = "GoodTillDate", [7] = "AtTheClose", } },
       { "ordStatus", 180, 1, "enum", { [48] = "New", [49] = "PartiallyFilled", [50] = "Filled", [52] = "Canceled", [56] = "Rejected", [67] = "Expired", } },
-      { "cause", 181, 1, "enum", { [0] = "Client", [1] = "ImmediateOrCancel", [2] = "FillOrKill", [3] = "Disconnect", [4] = "DayEnd", [5] = "ExpireTime", [6] = "MinQty", [7] = "SelfTrade", [8] = "PriceBand", [9] = "AuctionOver", [10] = "MassCancel", [11] = "Operator", [12] = "CapacityReached", [13] = "DeadMan", [14] = "OtherOrder", [15] = "NotCovered", [16] = "InstrumentChanged", [17] = "TooManySlices", [18] = "TooManyFills", } },
+      { "cause", 181, 1, "enum", { [0] = "Client", [1] = "ImmediateOrCancel", [2] = "FillOrKill", [3] = "Disconnect", [4] = "DayEnd", [5] = "ExpireTime", [6] = "MinQty", [7] = "SelfTrade", [8] = "PriceBand", [9] = "AuctionOver", [10] = "MassCancel", [11] = "Operator", [12] = "CapacityReached", [13] = "DeadMan", [14] = "OtherOrder", [15] = "NotCovered", [16] = "InstrumentChanged", [17] = "TooManySlices", [18] = "TooManyFills", [19] = "PriceProtection", } },
       { "copyOf", 182, 4, "unsigned" },
       { "capacity", 186, 1, "unsigned" },
       { "parties", 187, 1, "set", { [0] = "ExecutingFirm", [1] = "OriginationTrader", [2] = "ExecutingTrader", [3] = "CustomerAccount", [4] = "EnteringTrader", } },

@@ -7,9 +7,9 @@
      if-touched orders. Version 3: order lists. Version 4: stops by quote, accounts told when they change, lowest
      prices. Version 5: the iceberg slice limit. Version 6: work limits. Version 7: disconnects by the operator.
      Version 8: wide amounts, long asset names, fees in the base asset. Version 9: balances by partition, the
-     whole instrument description. Version 10: renames.
+     whole instrument description. Version 10: renames. Version 11: the protection as a cause, stops that rest.
      Earlier versions are kept in published/. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="10"
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="11"
     semanticVersion="1.0" byteOrder="littleEndian" description="Order entry">
   <types>
     <composite name="messageHeader" description="In front of every message">
@@ -228,7 +228,7 @@
       <validValue name="ExpireTimePast">119</validValue>
       <validValue name="PriceOutsideBand">120</validValue>
       <validValue name="PriceThroughCollar">121</validValue>
-      <validValue name="NoOppositePrice" description="Market-to-limit with an empty other side">122</validValue>
+      <validValue name="NoOppositePrice" description="Market-to-limit, or an order by amount, with an empty other side">122</validValue>
       <validValue name="PostOnlyWouldTrade">123</validValue>
       <validValue name="NotionalTooLarge">124</validValue>
       <validValue name="AccountOpenOrders">125</validValue>
@@ -249,6 +249,7 @@
       <validValue name="NotionalTooSmall" sinceVersion="6" description="Price x quantity is below the instrument's minimum">140</validValue>
       <validValue name="CapacityReserved" sinceVersion="6" description="The venue is nearly full, and the rest is reserved for accounts that hold less">141</validValue>
       <validValue name="PriceBelowMin" sinceVersion="8" description="The price is below the instrument's lowest">142</validValue>
+      <validValue name="OppositePriceTooFar" sinceVersion="11" description="Market-to-limit, or an order by amount: the best opposite price is below half of the market, or above twice">143</validValue>
     </enum>
     <enum name="CxlRejReason" encodingType="uint8" description="CxlRejReason (102)">
       <validValue name="TooLateToCancel">0</validValue>
@@ -290,14 +291,14 @@
     </enum>
     <enum name="CancelCause" encodingType="uint8" description="Why an order ended without a trade">
       <validValue name="Client" description="An OrderCancelRequest">0</validValue>
-      <validValue name="ImmediateOrCancel" description="Rest of an IOC or market order">1</validValue>
+      <validValue name="ImmediateOrCancel" description="Rest of an IOC order, or of a market order that has emptied the other side">1</validValue>
       <validValue name="FillOrKill" description="Not enough on the other side">2</validValue>
       <validValue name="Disconnect" description="Cancel on disconnect">3</validValue>
       <validValue name="DayEnd" description="DAY order at the end of the day">4</validValue>
       <validValue name="ExpireTime" description="GTD order at its time">5</validValue>
       <validValue name="MinQty" description="Not enough at once">6</validValue>
       <validValue name="SelfTrade">7</validValue>
-      <validValue name="PriceBand" description="The next trade would have left the band">8</validValue>
+      <validValue name="PriceBand" description="The next trade would have left the band, or a moved band has left the order beyond it">8</validValue>
       <validValue name="AuctionOver" description="Not filled in the auction it was for">9</validValue>
       <validValue name="MassCancel">10</validValue>
       <validValue name="Operator">11</validValue>
@@ -308,12 +309,14 @@
       <validValue name="InstrumentChanged" sinceVersion="4" description="Its price or quantity does not exist any more: the instrument has another tick or lot">16</validValue>
       <validValue name="TooManySlices" sinceVersion="5" description="The iceberg exceeds a slice limit that the venue has introduced or lowered">17</validValue>
       <validValue name="TooManyFills" sinceVersion="6" description="It has reached the venue's limit of fills on arrival, or needs more for its minimum quantity">18</validValue>
+      <validValue name="PriceProtection" sinceVersion="11" description="An order without a price: the next opposite price is beyond its protection">19</validValue>
     </enum>
     <enum name="RestateCause" encodingType="uint8" description="Why the venue changed an order">
       <validValue name="Triggered" description="378=99: the stop price was reached">0</validValue>
       <validValue name="SelfTradeDecrement" description="378=5: less quantity">1</validValue>
       <validValue name="Entered" sinceVersion="3" description="378=99: the entry of its list has traded, and the order is in the market now">2</validValue>
       <validValue name="ListQuantity" sinceVersion="3" description="378=99: the other order of its list has another quantity now">3</validValue>
+      <validValue name="StopRests" sinceVersion="11" description="378=99: the rest of a triggered stop is in the book, with this type and price">4</validValue>
     </enum>
     <enum name="MassRejReason" encodingType="uint8" description="MassCancelRejectReason (532)">
       <validValue name="None">0</validValue>

@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 22;
+pub const RULES_VERSION: u16 = 23;
 
 /// What to do about a peer that knows only rules before [`Rules::OLDEST_SERVED`].
 pub const FIX_FOR_OLD_PEER: &str = "upgrade to 0.7.0 first, or stop all hosts and upgrade them";
@@ -372,4 +372,17 @@ conditions! {
     admits_earlier_days: 22,
     /// A mass status request of a drop copy session covers its firm.
     lists_orders_of_firm: 22,
+
+    /// A triggered stop trades as a market order would, and its rest stays in the book.
+    rests_triggered_stops: 23,
+    /// The bounds of an order without a price follow the quotes, also before the first price.
+    bounds_orders_by_quotes: 23,
+    /// An order that its protection or its bound stops has that as its cause.
+    names_protection_as_cause: 23,
+    /// A static band that rejects follows the market price daily, and no order rests beyond it.
+    moves_price_limits: 23,
+    /// A close that a recovery has hidden is not held after the end of its day.
+    drops_missed_closes: 23,
+    /// A PhaseUpdate can name only the instruments that are listed later.
+    updates_phase_of_listings: 23,
 }

@@ -5,7 +5,7 @@ use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::lookups::EndsWith;
-use crate::state::market::auction_bounds::{Extension, MarketOrders, Widening};
+use crate::state::market::auction_bounds::{Extension, MarketOrders, Span, Widening};
 use crate::state::orders::table::ProtectedLimit;
 use sbe_schemas::types::PhaseCode;
 
@@ -58,7 +58,7 @@ impl Engine {
     /// What rules 19 add for auctions.
     pub(crate) fn save_collars(&self, w: &mut Writer<'_>) {
         for instrument in &self.instruments {
-            let MarketOrders { entered, moved_centre, collar_due } = instrument.market_orders;
+            let MarketOrders { entered, moved_centre, collar_due, .. } = instrument.market_orders;
             w.u64(entered);
             w.ticks(moved_centre.unwrap_or(0));
             w.u64(collar_due);
@@ -72,8 +72,37 @@ impl Engine {
             let centre = r.ticks()?;
             r.check(centre <= definition.ticks_max, "a price out of range")?;
             let moved_centre = (centre != 0).then_some(centre);
-            definition.market_orders = MarketOrders { entered, moved_centre, collar_due: r.u64()? };
+            let collar_due = r.u64()?;
+            definition.market_orders =
+                MarketOrders { entered, moved_centre, quoted_collar: None, collar_due };
             self.schedule_instrument_timers(instrument);
+        }
+        Ok(())
+    }
+
+    /// What rules 23 add: the collars that follow quotes, and what the last end of a day has done.
+    pub(crate) fn save_market_progress(&self, w: &mut Writer<'_>) {
+        w.u64(self.recovery.day_began);
+        for instrument in &self.instruments {
+            w.u64(instrument.band_moved_after);
+            w.flag(instrument.market_orders.quoted_collar.is_some());
+            if let Some(Span { low, high }) = instrument.market_orders.quoted_collar {
+                w.ticks(low);
+                w.ticks(high);
+            }
+        }
+    }
+
+    pub(crate) fn load_market_progress(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
+        self.recovery.day_began = r.u64()?;
+        for instrument in &mut self.instruments {
+            instrument.band_moved_after = r.u64()?;
+            if r.flag()? {
+                let collar = Span { low: r.ticks()?, high: r.ticks()? };
+                let is_valid = |ticks| instrument.all_prices().contains(ticks);
+                r.check(is_valid(collar.low) && is_valid(collar.high), "a price out of range")?;
+                instrument.market_orders.quoted_collar = Some(collar);
+            }
         }
         Ok(())
     }

@@ -170,6 +170,8 @@ pub(crate) struct Recovery {
     /// No timer fires, although the time advances.
     pub(crate) holds_timers: bool,
     pub(crate) calls: BTreeMap<InstrumentIndex, ReopeningCall>,
+    /// The last end of a trading day. Since rules 23.
+    pub(crate) day_began: u64,
 }
 
 impl Default for Recovery {
@@ -181,6 +183,7 @@ impl Default for Recovery {
             isolation: IsolationRule::Unattended,
             holds_timers: false,
             calls: BTreeMap::new(),
+            day_began: 0,
         }
     }
 }
@@ -212,7 +215,8 @@ impl Recovery {
     }
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
-        let Self { causes, outage_ms, reopen_ms, isolation: _, holds_timers, calls } = self;
+        let Self { causes, outage_ms, reopen_ms, isolation: _, holds_timers, calls, day_began: _ } =
+            self;
         w.u8(causes.0);
         w.u32(*outage_ms);
         w.u32(*reopen_ms);
@@ -234,6 +238,7 @@ impl Recovery {
             isolation: IsolationRule::Unattended,
             holds_timers: r.flag()?,
             calls: BTreeMap::new(),
+            day_began: 0,
         };
         for _ in 0..r.u32()? {
             let index = r.u32()?;

@@ -26,6 +26,7 @@ mod partitions;
 mod paths;
 mod play;
 mod probes;
+mod progress;
 mod reference_data;
 mod replay;
 mod rules;

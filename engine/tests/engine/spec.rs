@@ -75,6 +75,10 @@ rules! {
     a_market_to_limit_order_rests_at_the_best_opposite_price
     a_stop_is_triggered_by_a_trade
     a_stop_gets_its_limit_when_it_is_triggered
+    a_triggered_stop_trades_or_stays_in_the_book
+    the_bound_of_a_market_order_follows_the_quotes
+    a_band_that_rejects_follows_the_market_daily
+    a_missed_close_is_not_held_on_a_later_day
     market_orders_come_first_in_an_uncross
     a_quote_never_meets_the_side_that_it_replaces
     no_trade_settles_for_nothing

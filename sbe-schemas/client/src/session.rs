@@ -24,8 +24,6 @@ use zerocopy::FromBytes;
 
 /// Most reports of one RetransmitRequest; the venue accepts no more.
 const RETRANSMIT_MAX: u64 = 1000;
-/// What this library declares in Negotiate and Establish.
-const SCHEMA_VERSION: u16 = oe::InstrumentRenamed::VERSION;
 
 /// The key that signs Negotiate and Establish.
 pub enum Key {
@@ -286,7 +284,7 @@ impl Session {
         self.last_sent = now;
         append_with(size_of::<MessageHeader>() + size_of::<M>(), self.width, out, |out| {
             let length = message.encode(out)?;
-            MessageHeader::mut_from_prefix(out).ok()?.0.version.set(SCHEMA_VERSION);
+            MessageHeader::mut_from_prefix(out).ok()?.0.version.set(oe::SCHEMA_VERSION);
             let (signed, signature) = out.split_last_chunk_mut()?;
             *signature = self.key.sign(signed);
             Some(length)

@@ -6,6 +6,9 @@
 use super::macros::*;
 use super::types::*;
 
+/// The version of the schema. A header has that of its message.
+pub const SCHEMA_VERSION: u16 = 1;
+
 sbe_messages! {
     schema 2, version 0, groups [];
 

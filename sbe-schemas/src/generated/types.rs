@@ -166,7 +166,7 @@ sbe_enums! {
     pub enum CancelCause: u8 as CancelCauseCode {
         /// An OrderCancelRequest.
         Client = 0,
-        /// Rest of an IOC or market order.
+        /// Rest of an IOC order, or of a market order that has emptied the other side.
         ImmediateOrCancel = 1,
         /// Not enough on the other side.
         FillOrKill = 2,
@@ -179,7 +179,7 @@ sbe_enums! {
         /// Not enough at once.
         MinQty = 6,
         SelfTrade = 7,
-        /// The next trade would have left the band.
+        /// The next trade would have left the band, or a moved band has left the order beyond it.
         PriceBand = 8,
         /// Not filled in the auction it was for.
         AuctionOver = 9,
@@ -203,6 +203,9 @@ sbe_enums! {
         /// It has reached the venue's limit of fills on arrival, or needs more for its minimum
         /// quantity. Since version 6.
         TooManyFills = 18,
+        /// An order without a price: the next opposite price is beyond its protection. Since
+        /// version 11.
+        PriceProtection = 19,
     }
 
     /// CancelOnDisconnect.
@@ -540,7 +543,7 @@ sbe_enums! {
         ExpireTimePast = 119,
         PriceOutsideBand = 120,
         PriceThroughCollar = 121,
-        /// Market-to-limit with an empty other side.
+        /// Market-to-limit, or an order by amount, with an empty other side.
         NoOppositePrice = 122,
         PostOnlyWouldTrade = 123,
         NotionalTooLarge = 124,
@@ -575,6 +578,9 @@ sbe_enums! {
         CapacityReserved = 141,
         /// The price is below the instrument's lowest. Since version 8.
         PriceBelowMin = 142,
+        /// Market-to-limit, or an order by amount: the best opposite price is below half of the
+        /// market, or above twice. Since version 11.
+        OppositePriceTooFar = 143,
     }
 
     /// OrdStatus (39).
@@ -663,6 +669,9 @@ sbe_enums! {
         Entered = 2,
         /// 378=99: the other order of its list has another quantity now. Since version 3.
         ListQuantity = 3,
+        /// 378=99: the rest of a triggered stop is in the book, with this type and price. Since
+        /// version 11.
+        StopRests = 4,
     }
 
     /// RetransmitRejectReason.

@@ -29,9 +29,10 @@ impl Engine {
             }
             line.act(self.now, self.rules);
             let Line { instrument, phase, .. } = *line;
+            let reason = self.reason_of_line(phase, due);
             match self.admin.calendar.line_groups.get(&number) {
-                Some(&group) => self.request_group_phase(group, phase, sink),
-                None => self.request_phase(instrument, Some(phase), PhaseReason::Schedule, sink),
+                Some(&group) => self.request_group_phase(group, phase, reason, sink),
+                None => self.request_phase(instrument, Some(phase), reason, sink),
             }
         } else if let Some(expired) = self.admin.calendar.take_expiry(due) {
             self.publish_description(expired, BANDS_MAX, sink);

@@ -7,6 +7,7 @@
 
 use super::auction_side::{reaches, worse_limit};
 use super::collar;
+use crate::log::Rules;
 use crate::state::market::auction_bounds::Span;
 use crate::state::market::instrument::{Indicative, Instrument};
 use crate::state::units::{TickPrice, Ticks};
@@ -32,6 +33,7 @@ pub(super) struct Terms<'a> {
     pub(super) instrument: &'a Instrument,
     pub(super) closes: bool,
     pub(super) waits_for_operator: bool,
+    pub(super) rules: Rules,
 }
 
 #[derive(Clone, Copy)]
@@ -44,14 +46,14 @@ pub(super) struct Outcome {
 }
 
 pub(super) fn price(book: impl CallBook, terms: Terms<'_>) -> Outcome {
-    let Terms { instrument, closes, waits_for_operator } = terms;
+    let Terms { instrument, closes, waits_for_operator, rules } = terms;
     let all_prices = instrument.all_prices();
-    let centre = collar::centre(&book, instrument);
+    let collar = collar::of(&book, instrument, rules);
     let call = Call {
         book,
         instrument,
-        centre,
-        collar: centre.and_then(|centre| instrument.collar_around(centre)).unwrap_or(all_prices),
+        centre: collar.map(|collar| collar.centre),
+        collar: collar.and_then(|collar| collar.span).unwrap_or(all_prices),
         range: instrument.auction_range().map_or(all_prices, Span::from),
         has_market_orders: book.market_lots() != 0,
     };

@@ -51,6 +51,7 @@ impl Engine {
             instrument: definition,
             closes: next_phase == Phase::Closed,
             waits_for_operator: self.auctions_wait_for_operator,
+            rules: self.rules,
         };
         call::price(self.auction_sides(instrument), terms)
     }
@@ -115,9 +116,14 @@ impl Engine {
         limit_of: fn(&Self, &Order) -> Ticks,
     ) {
         let definition = &self.instruments[instrument];
-        let centre = collar::centre(&self.auction_sides(instrument), definition);
-        let moved_centre = centre.filter(|centre| *centre != definition.market);
-        self.instruments[instrument].market_orders.moved_centre = moved_centre;
+        let collar = collar::of(&self.auction_sides(instrument), definition, self.rules);
+        let centre = collar.map_or(definition.market, |collar| collar.centre);
+        let span = collar.and_then(|collar| collar.span);
+        let moved_centre = (centre != definition.market).then_some(centre);
+        let quoted_collar = span.filter(|_| span != definition.collar_around(centre));
+        let market_orders = &mut self.instruments[instrument].market_orders;
+        market_orders.moved_centre = moved_centre;
+        market_orders.quoted_collar = quoted_collar;
         for side in Side::ALL {
             let end = self.market_order_bound(&self.instruments[instrument], side);
             let mut outdated = self.take_call_stack(side);

@@ -6,6 +6,7 @@
 
 use crate::log::output::Output;
 use crate::rules::admin::audit::Unit;
+use crate::state::admin::calendar::LATER_LISTINGS;
 use crate::state::admin::requests::Observed;
 use crate::state::admin::trading::PhaseFacts;
 use crate::state::engine::Engine;
@@ -95,6 +96,10 @@ impl Engine {
         let Some(phase) = command.phase.known() else {
             return self.send_admin_result(AdminResult::OutOfRange, 0, sink);
         };
+        if command.instrument == LATER_LISTINGS && self.rules.updates_phase_of_listings() {
+            self.set_market_phase(phase);
+            return self.send_admin_result(AdminResult::Done, 0, sink);
+        }
         let all = &mut self.admin.trading.instruments;
         let chosen = instrument.map_or(0..all.len(), |index| index.place()..index.place() + 1);
         let Some(chosen) = all.get_mut(chosen) else {

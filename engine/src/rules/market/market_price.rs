@@ -67,6 +67,9 @@ impl Engine {
         let next = self
             .trades
             .first_after(busted.trade_id, newest, |trade| trade.instrument() == instrument);
+        let is_before_day_end = busted.trade_id <= definition.band_moved_after;
+        let has_moved_band = is_before_day_end
+            && next.as_ref().is_none_or(|next| next.trade_id > definition.band_moved_after);
         let reference_after =
             next.as_ref().map_or(definition.reference, |next| next.before.reference);
         match next {
@@ -84,15 +87,21 @@ impl Engine {
             }
         }
 
-        // The trades of auctions change the reference price, and so does one that anchors a band.
+        // The trades of auctions change the reference price. So does one that anchors a band, and
+        // the last one before the end of a day has moved the band.
         let anchors_bands = self.rules.anchors_static_bands();
         let has_anchored = anchors_bands && busted.before.reference == 0 && reference_after != 0;
-        if (busted.is_of_auction() || has_anchored) && !is_overruled {
+        let earlier_reference = if is_before_day_end {
+            has_moved_band.then_some(busted.before.market)
+        } else {
+            (busted.is_of_auction() || has_anchored).then_some(busted.before.reference)
+        };
+        if let Some(reference) = earlier_reference.filter(|_| !is_overruled) {
             let is_own_auction =
                 |trade: &Kept| trade.instrument() == instrument && trade.is_of_auction();
             match self.trades.first_after(busted.trade_id, newest, is_own_auction) {
-                Some(next) => next.before.reference = busted.before.reference,
-                None => definition.reference = busted.before.reference,
+                Some(next) => next.before.reference = reference,
+                None => definition.reference = reference,
             }
             if anchors_bands && definition.reference == 0 {
                 self.forget_references_of_trades(instrument);

@@ -14,6 +14,9 @@ use crate::state::tasks::UncrossPrices;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, Phase, PhaseReason};
 
+/// Tells such a close from other requests. The feed shows it as a part of the recovery.
+const CLOSE_OF_EARLIER_DAY: PhaseReason = PhaseReason::Start;
+
 impl Engine {
     pub(crate) fn on_recovery_define(&mut self, define: &j::RecoveryDefine) -> AdminResult {
         self.recovery.outage_ms = define.outage_ms.get();
@@ -94,7 +97,7 @@ impl Engine {
             {
                 self.recovery.calls.remove(&instrument);
             }
-            Some(Phase::Closed) if was_halted => {
+            Some(Phase::Closed) if was_halted || reason == CLOSE_OF_EARLIER_DAY => {
                 self.recovery.calls.remove(&instrument);
             }
             // The missed close is that of an earlier trading session.
@@ -116,6 +119,30 @@ impl Engine {
         if let Some(call) = self.recovery.calls.get_mut(&instrument) {
             call.is_halted = is_halted || self.admin.trading.market.is_halted;
         }
+    }
+
+    /// The reason of the request that a line of the schedule makes, which was due at this time.
+    pub(super) fn reason_of_line(&self, phase: Phase, due: u64) -> PhaseReason {
+        let is_of_earlier_day = due <= self.recovery.day_began || self.day_ends <= self.now;
+        let is_missed_close = phase == Phase::Closed && self.recovery.is_active();
+        if is_missed_close && is_of_earlier_day && self.rules.drops_missed_closes() {
+            CLOSE_OF_EARLIER_DAY
+        } else {
+            PhaseReason::Schedule
+        }
+    }
+
+    /// The day has ended at this time, and its orders expire. An instrument that is due to be closed
+    /// is owed no call any more.
+    pub(crate) fn drop_missed_closes(&mut self, day_end: u64) {
+        if !self.rules.drops_missed_closes() {
+            return;
+        }
+        self.recovery.day_began = day_end;
+        self.recovery.calls.retain(|instrument, _| {
+            let scheduled = self.admin.trading.instruments[instrument.place()].scheduled;
+            scheduled != Some(Phase::Closed) || is_call(self.instruments[*instrument].phase)
+        });
     }
 
     fn would_uncross(&mut self, instrument: InstrumentIndex) -> bool {
@@ -141,6 +168,11 @@ impl Engine {
         } else if is_call(definition.phase) {
             if !is_call(previous) {
                 call.ends = call.ends.max(earliest_end);
+            }
+            // A missed close must come before the end of the day expires its orders.
+            let scheduled = self.admin.trading.instruments[instrument.place()].scheduled;
+            if scheduled == Some(Phase::Closed) && self.rules.drops_missed_closes() {
+                call.ends = call.ends.min(self.day_ends - 1);
             }
             definition.volatility_ends = call.ends;
             self.schedule_instrument_timers(instrument);

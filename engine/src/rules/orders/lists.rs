@@ -334,6 +334,7 @@ impl Engine {
             self.report_restated(slot, RestateCause::Entered, sink);
         }
         self.tasks_mut().arriving = other;
+        self.check_price_limits_later(self.orders.get(slot).instrument);
         self.place_order(slot, 0, sink);
     }
 

@@ -3,23 +3,55 @@
 //! An order that waits has a provisional limit, for which it reserves. It gets its real one when it
 //! becomes active. A buyer's limit rises only if the risk checks permit it.
 
-use crate::rules::market::auction_side::worse_limit;
+use crate::rules::market::auction_side::{better_limit, reaches, worse_limit};
 use crate::rules::orders::counted_price::Pricing;
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, Resting, opposite};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
+use crate::state::market::auction_bounds::MarketOrders;
 use crate::state::market::instrument::Instrument;
 use crate::state::orders::table::{Order, ProtectedLimit};
 use crate::state::risk::exposure::Exposure;
 use crate::state::units::Ticks;
-use sbe_schemas::types::{CancelCause, Side};
+use sbe_schemas::types::{CancelCause, Phase, Side};
 
 impl Engine {
-    /// Gives a triggered stop the limit that follows from the current band and protection.
+    /// The limit of a market order in continuous trading. `from`: the best opposite price.
+    #[inline]
+    pub(super) fn protected_limit(
+        &self,
+        instrument: InstrumentIndex,
+        side: Side,
+        from: Option<Ticks>,
+    ) -> Ticks {
+        let own_best = move || self.books.best_of(instrument.0, side);
+        self.instruments[instrument].protected(side, from, own_best, self.rules)
+    }
+
+    /// `limit`, as far as an order without a price may go.
+    pub(super) fn bounded_limit(
+        &self,
+        instrument: InstrumentIndex,
+        side: Side,
+        limit: Ticks,
+    ) -> Ticks {
+        let own_best = move || self.books.best_of(instrument.0, side);
+        self.instruments[instrument].bounded(side, limit, own_best, self.rules)
+    }
+
+    /// Gives a triggered stop its limit.
     pub(super) fn renew_limit_of_stop(&mut self, slot: Slot) {
         let order = self.orders.get(slot);
         let Some(limit) = self.current_limit_of_stop(order) else { return };
+        if self.rules.rests_triggered_stops() {
+            let order = self.orders.get_mut(slot);
+            order.protected_limit = ProtectedLimit::of(limit);
+            if self.instruments[order.instrument].phase != Phase::Continuous {
+                return; // It joins the auction, whose collar sets its limit.
+            }
+        }
+        let order = self.orders.get(slot);
         let before = self.exposure_of(order);
         let passes_risk_checks = || {
             let spending =
@@ -31,13 +63,16 @@ impl Engine {
         }
     }
 
-    /// Why the rest of an order without a price is cancelled in continuous trading.
-    #[cold]
+    /// Why an order without a price trades no further in continuous trading.
     pub(super) fn cause_of_unfilled_market_order(&self, order: &Order) -> CancelCause {
+        let next = self.books.best_of(order.instrument.0, opposite(order.side));
+        let is_out_of_reach = next.is_some_and(|next| !reaches(order.side, order.ticks, next));
         if self.rules.names_band_as_cause() && self.is_stopped_by_band(order) {
             CancelCause::PriceBand
-        } else if order.triggered && self.has_outdated_limit(order) {
+        } else if order.triggered && self.is_short_of_its_limit(order, next) {
             CancelCause::NotCovered
+        } else if is_out_of_reach && self.rules.names_protection_as_cause() {
+            CancelCause::PriceProtection
         } else {
             CancelCause::ImmediateOrCancel
         }
@@ -54,16 +89,37 @@ impl Engine {
         })
     }
 
-    /// Whether this is a triggered stop whose limit could not rise.
-    fn has_outdated_limit(&self, order: &Order) -> bool {
-        order.side == Side::Buy
-            && self.current_limit_of_stop(order).is_some_and(|limit| limit > order.ticks)
+    /// Whether a triggered stop would trade on if the risk checks had let its limit rise.
+    fn is_short_of_its_limit(&self, order: &Order, next_offer: Option<Ticks>) -> bool {
+        if order.side == Side::Sell {
+            return false;
+        }
+        if !self.rules.rests_triggered_stops() {
+            return self.current_limit_of_stop(order).is_some_and(|limit| limit > order.ticks);
+        }
+        next_offer.is_some_and(|offer| order.protected_limit.get() >= Some(offer))
     }
 
+    /// That of a market order, and at least the price at which the stop would rest. The trade that has
+    /// triggered it can have any price, so its StopPx bounds it too.
     fn current_limit_of_stop(&self, order: &Order) -> Option<Ticks> {
-        let definition = &self.instruments[order.instrument];
-        let limit = || definition.protected(order.side, Some(order.stop_ticks), self.rules);
-        (order.is_market() && self.rules.sets_limits_on_activation()).then(limit)
+        let Order { instrument, side, stop_ticks, .. } = *order;
+        if !order.is_market() || !self.rules.sets_limits_on_activation() {
+            return None;
+        }
+        if !self.rules.rests_triggered_stops() {
+            return Some(self.protected_limit(instrument, side, Some(stop_ticks)));
+        }
+        let definition = &self.instruments[instrument];
+        let limit = if definition.phase == Phase::Continuous {
+            let resting = self.bounded_limit(instrument, side, self.resting_limit_of_stop(order));
+            let best = self.books.best_of(instrument.0, opposite(side));
+            let at_market = best.map(|best| self.protected_limit(instrument, side, Some(best)));
+            better_limit(side, resting, at_market.unwrap_or(resting))
+        } else {
+            definition.all_prices().end_for(side)
+        };
+        Some(definition.within_factor_two(side, limit, stop_ticks))
     }
 
     /// Gives a market order that enters the closing auction the current limit.
@@ -83,8 +139,9 @@ impl Engine {
         if !self.rules.has_auction_collars() {
             return definition.edge(side);
         }
-        let centre = definition.market_orders.moved_centre.unwrap_or(definition.market);
-        Some(definition.collar_around(centre)?.end_for(side))
+        let MarketOrders { moved_centre, quoted_collar, .. } = definition.market_orders;
+        let centre = moved_centre.unwrap_or(definition.market);
+        Some(quoted_collar.or_else(|| definition.collar_around(centre))?.end_for(side))
     }
 
     /// Precedes each calculation of a call's price.
@@ -109,7 +166,10 @@ impl Engine {
             return self.renew_auction_limits(instrument);
         }
         self.move_market_orders(instrument, |engine, order| {
-            let end = engine.instruments[order.instrument].end_of_range(order.side);
+            // The limit orders of a first call may just have given it a collar.
+            let definition = &engine.instruments[order.instrument];
+            let collar = engine.market_order_bound(definition, order.side);
+            let end = collar.unwrap_or(definition.end_of_range(order.side));
             engine.covered_limit(order, order.ticks, end)
         });
     }
@@ -176,10 +236,12 @@ impl Engine {
     }
 
     /// Notes the limit of a market order that leaves continuous trading, if protection has set it.
+    /// A stop has noted its own when it was triggered.
     pub(super) fn keep_protection(&mut self, slot: Slot) {
         let order = self.orders.get_mut(slot);
         if self.rules.has_market_edges()
             && self.instruments[order.instrument].has_protection(self.rules)
+            && order.protected_limit == ProtectedLimit::NONE
         {
             order.protected_limit = ProtectedLimit::of(order.ticks);
         }
@@ -199,7 +261,9 @@ impl Engine {
     pub(crate) fn first_limit_from(&self, order: &Exposure, least: Ticks) -> Ticks {
         let definition = &self.instruments[InstrumentIndex(order.instrument)];
         let end = definition.end_of_range(order.side);
-        let edge = self.market_order_bound(definition, order.side);
+        // The collar of a first call comes and goes with its limit orders.
+        let is_lasting = definition.market != 0 || !self.rules.bounds_orders_by_quotes();
+        let edge = self.market_order_bound(definition, order.side).filter(|_| is_lasting);
         if order.side == Side::Sell || definition.ticks_below != 0 {
             return edge.unwrap_or(end);
         }

@@ -12,6 +12,9 @@ pub const SCHEDULE_LINES_MAX: usize = 256;
 /// `ScheduleDefine::instrument` of a line for group 0.
 pub const FIRST_GROUP: u32 = 1 << 31;
 
+/// `PhaseUpdate::instrument` that stands for the instruments which are not listed yet.
+pub const LATER_LISTINGS: u32 = u32::MAX;
+
 pub(crate) struct Calendar {
     /// The group of each line that has one.
     pub(crate) line_groups: BTreeMap<u32, u32>,

@@ -18,7 +18,7 @@ pub(crate) const SHORT_EXTENSIONS_MAX: u8 = 2;
 const EQUAL_STEPS_MAX: u8 = 10;
 
 /// The prices from `low` to `high`.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Span {
     pub(crate) low: Ticks,
     pub(crate) high: Ticks,
@@ -69,12 +69,21 @@ pub(crate) struct MarketOrders {
     pub(crate) entered: u64,
     /// The centre of their collar at its last calculation; `None`: the market price.
     pub(crate) moved_centre: Option<Ticks>,
+    /// The collar at that calculation, if the quotes have bounded it and not the market price.
+    pub(crate) quoted_collar: Option<Span>,
     /// When they next follow the collar; `u64::MAX`: there are none.
     pub(crate) collar_due: u64,
 }
 
 impl MarketOrders {
-    pub(crate) const NONE: Self = Self { entered: 0, moved_centre: None, collar_due: u64::MAX };
+    pub(crate) const NONE: Self =
+        Self { entered: 0, moved_centre: None, quoted_collar: None, collar_due: u64::MAX };
+
+    /// Returns the collar to the market price.
+    pub(crate) const fn forget_collar(&mut self) {
+        self.moved_centre = None;
+        self.quoted_collar = None;
+    }
 }
 
 /// An auction whose call continues after it was due to end.

@@ -12,10 +12,16 @@ use sbe_schemas::types::Side;
 const DEFAULT_PROTECTION_DIVISOR: u64 = 10;
 
 impl Instrument {
-    /// The limit of an order that becomes active. `from` is its StopPx, or else the best opposite
-    /// price.
+    /// The limit of an order that becomes active. `from` is the best opposite price, or before
+    /// rules 23 a StopPx. `own_best` gives the best price of the order's own side.
     #[inline]
-    pub(crate) fn protected(&self, side: Side, from: Option<Ticks>, rules: Rules) -> Ticks {
+    pub(crate) fn protected(
+        &self,
+        side: Side,
+        from: Option<Ticks>,
+        own_best: impl FnOnce() -> Option<Ticks>,
+        rules: Rules,
+    ) -> Ticks {
         if !self.is_always_protected(rules) {
             return self.stated_protection(side, from);
         }
@@ -23,7 +29,7 @@ impl Instrument {
             Some(ticks) if self.bands.protection_bps == 0 => self.default_protection(side, ticks),
             _ => self.stated_protection(side, from),
         };
-        self.near_market(side, limit)
+        self.near_market(side, limit, own_best, rules)
     }
 
     /// The limit for which a stop reserves while it waits.
@@ -36,9 +42,30 @@ impl Instrument {
         if side == Side::Buy { default.min(stated) } else { default.max(stated) }
     }
 
-    /// Whether an order of `side` that names no price may take this one.
-    pub(crate) fn is_near_market(&self, side: Side, ticks: Ticks, rules: Rules) -> bool {
-        !self.is_always_protected(rules) || self.near_market(side, ticks) == ticks
+    /// The price at which a stop rests: `from` ± the protection. Without one, or with one that reaches
+    /// half or twice that price, this would give the order away, so it is `from` itself.
+    pub(crate) fn resting_limit(&self, side: Side, from: Ticks) -> Ticks {
+        let factor_two_bps = if side == Side::Buy { 10_000 } else { 5000 };
+        match self.bands.protection_bps {
+            _ if self.ticks_below != 0 => from,
+            0 => self.default_protection(side, from),
+            bps if bps < factor_two_bps => self.through(side, from, bps),
+            _ => from,
+        }
+    }
+
+    /// `limit`, within the bound that follows from the market price and the order's own side.
+    pub(crate) fn bounded(
+        &self,
+        side: Side,
+        limit: Ticks,
+        own_best: impl FnOnce() -> Option<Ticks>,
+        rules: Rules,
+    ) -> Ticks {
+        if !self.is_always_protected(rules) {
+            return limit;
+        }
+        self.near_market(side, limit, own_best, rules)
     }
 
     /// Whether the limits of [`Self::protected`] come from a protection.
@@ -52,6 +79,15 @@ impl Instrument {
         match side {
             Side::Buy => high,
             Side::Sell => low,
+        }
+    }
+
+    /// `limit`, but at most twice `price` for a buyer, and at least half for a seller.
+    pub(crate) fn within_factor_two(&self, side: Side, limit: Ticks, price: Ticks) -> Ticks {
+        match side {
+            _ if self.ticks_below != 0 => limit,
+            Side::Buy => limit.min(2 * price),
+            Side::Sell => limit.max((price + 1) >> 1),
         }
     }
 
@@ -85,13 +121,37 @@ impl Instrument {
         }
     }
 
-    /// `limit`, but at most twice the market price for a buyer, and at least half for a seller.
+    /// Reads the order's own side only if the market price does not permit `limit`.
     #[inline]
-    fn near_market(&self, side: Side, limit: Ticks) -> Ticks {
-        match side {
-            Side::Buy if self.market == 0 => limit,
-            Side::Buy => limit.min(2 * self.market),
-            Side::Sell => limit.max((self.market + 1) >> 1),
-        }
+    fn near_market(
+        &self,
+        side: Side,
+        limit: Ticks,
+        own_best: impl FnOnce() -> Option<Ticks>,
+        rules: Rules,
+    ) -> Ticks {
+        let is_near = match side {
+            Side::Buy => limit <= 2 * self.market,
+            Side::Sell => (1..=2 * limit).contains(&self.market),
+        };
+        if is_near { limit } else { self.near_quotes(side, limit, own_best, rules) }
+    }
+
+    /// An offer below the market price shows that the market has fallen, and a bid above it that it
+    /// has risen. A lone opposite price shows nothing.
+    #[cold]
+    #[inline(never)]
+    fn near_quotes(
+        &self,
+        side: Side,
+        limit: Ticks,
+        own_best: impl FnOnce() -> Option<Ticks>,
+        rules: Rules,
+    ) -> Ticks {
+        let market = (self.market != 0).then_some(self.market);
+        let quote = own_best().filter(|_| rules.bounds_orders_by_quotes());
+        let prices = market.into_iter().chain(quote);
+        let farthest = if side == Side::Buy { prices.max() } else { prices.min() };
+        farthest.map_or(limit, |price| self.within_factor_two(side, limit, price))
     }
 }

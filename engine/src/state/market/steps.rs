@@ -49,10 +49,11 @@ impl Steps {
         to.extension = extension;
         to.widening = from.widening;
         to.market_orders = from.market_orders;
-        to.market_orders.moved_centre = None;
+        to.market_orders.forget_collar();
         to.last = last;
         to.market = market;
         to.reference_set_after = from.reference_set_after;
+        to.band_moved_after = from.band_moved_after;
         to.reference = reference;
         to.traded = traded;
         to.phase = from.phase;

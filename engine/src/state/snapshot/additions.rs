@@ -94,6 +94,11 @@ const ADDITIONS: &[Addition] = &[
             Ok(())
         },
     },
+    Addition {
+        exists: |engine| engine.rules.bounds_orders_by_quotes(),
+        save: Engine::save_market_progress,
+        load: |engine, r, _| engine.load_market_progress(r),
+    },
 ];
 
 impl Engine {

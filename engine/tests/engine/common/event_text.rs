@@ -147,6 +147,9 @@ fn order_text(event: &Event) -> Option<String> {
         return Some(match r.cause.known().unwrap() {
             RestateCause::Triggered => format!("triggered {id}"),
             RestateCause::SelfTradeDecrement => format!("decremented {id} to {qty}"),
+            RestateCause::StopRests => {
+                format!("rests {id} @ {}", decimal(Decimal8::new(r.price.get().unwrap())))
+            }
             RestateCause::Entered => format!("entered {id} {qty}"),
             RestateCause::ListQuantity => format!("now {id} {qty}"),
         });
@@ -264,6 +267,7 @@ fn cancelled(r: &oe::ExecutionReportCanceled) -> String {
         CancelCause::MinQty => format!("cancelled {id} minqty"),
         CancelCause::SelfTrade => format!("cancelled {id} selftrade"),
         CancelCause::PriceBand => format!("cancelled {id} band"),
+        CancelCause::PriceProtection => format!("cancelled {id} protection"),
         CancelCause::AuctionOver => format!("cancelled {id} auction"),
         CancelCause::MassCancel => format!("cancelled {id} mass"),
         CancelCause::DeadMan => format!("cancelled {id} silent"),

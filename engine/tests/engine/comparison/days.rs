@@ -1,7 +1,8 @@
 //! Scripts of short trading days without an operator.
 //!
 //! A seed chooses the bands, the limits, and the parts of the day: an open after an overnight gap,
-//! continuous trading, an outage, a close and the next morning. The script does not depend on any
+//! continuous trading, an outage, and a close or an open night before the next
+//! morning. The script does not depend on any
 //! event, so every rules version gets the same commands. Client 1 has the limits, client 2 is a hub,
 //! and client 3 has session hours.
 
@@ -66,6 +67,8 @@ pub(super) fn script_of_day(seed: u64) -> Vec<String> {
         if day.random.chance(250) {
             day.begin_next_morning();
         }
+    } else if day.random.chance(400) {
+        day.trade_through_night();
     }
     day.script
 }
@@ -125,6 +128,17 @@ impl Day {
         self.minute -= 9 * 60;
         self.add("s3: logon anew");
         self.open();
+    }
+
+    fn trade_through_night(&mut self) {
+        self.move_price(&[0, 60, 90]);
+        self.enter_at(Side::Buy, 500, self.fair_price, " ioc");
+        self.enter_at(Side::Sell, 5, self.fair_price, " gtc");
+        self.enter_at(Side::Buy, 5, self.fair_price, "");
+        self.add("wait 23h");
+        self.add("s3: logon anew");
+        self.move_price(&[0, 30, 90]);
+        self.trade(Period::Continuous);
     }
 
     /// An outage, which the leader ends with a recovery.
@@ -309,13 +323,13 @@ impl Day {
     }
 }
 
-const fn verb(side: Side) -> &'static str {
+pub(crate) const fn verb(side: Side) -> &'static str {
     match side {
         Side::Buy => "buy",
         Side::Sell => "sell",
     }
 }
 
-fn decimal(ticks: i64) -> String {
+pub(crate) fn decimal(ticks: i64) -> String {
     format!("{}.{:02}", ticks / 100, ticks % 100)
 }

@@ -3,11 +3,12 @@
 //! The bounds are far wider than those of the rulebook, so that they hold for any sensible rules.
 
 use super::days::UNTIL_CALL_ENDS;
-use super::record::{Line, ticks_of};
-use sbe_schemas::types::Phase;
+use super::record::{Line, Market, ticks_of};
+use sbe_schemas::types::{Phase, Side};
 use std::collections::BTreeSet;
 
-/// A market order is harmed by a price this many times worse than the market price.
+/// A market order is harmed by a price this many times worse than both the market price and the
+/// quotes of its own side.
 const FACTOR: i64 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,7 +38,7 @@ impl Harm {
     ];
 
     fn is_done_by(self, line: &Line) -> bool {
-        let has_absurd_price = || line.words.iter().any(|word| is_absurd(word, line.before.price));
+        let has_absurd_price = || line.words.iter().any(|word| is_absurd(word, &line.before));
         let is_overdue = line.text == UNTIL_CALL_ENDS
             && line.after.is_extended
             && !line.after.waits_for_operator;
@@ -58,13 +59,14 @@ pub(super) fn harms_of(day: &[Line]) -> BTreeSet<Harm> {
 }
 
 /// For `uncross L1xM2 5 @ 100`. The names of market orders begin with M, and those of stops with S.
-fn is_absurd(event: &str, market_price: i64) -> bool {
+fn is_absurd(event: &str, market: &Market) -> bool {
     let words: Vec<_> = event.split(' ').collect();
     let ["uncross", orders, _, "@", price, ..] = words[..] else { return false };
     let (buyer, seller) = orders.split_once('x').unwrap();
     let price = ticks_of(price);
-    buyer.starts_with(['M', 'S']) && price > market_price * FACTOR
-        || seller.starts_with(['M', 'S']) && price * FACTOR < market_price
+    let quoted = |side| market.call.quoted_price(side, market.price);
+    buyer.starts_with(['M', 'S']) && price > quoted(Side::Buy) * FACTOR
+        || seller.starts_with(['M', 'S']) && price * FACTOR < quoted(Side::Sell)
 }
 
 /// For `s1: buy M1 5 market`.

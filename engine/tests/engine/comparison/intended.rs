@@ -5,6 +5,7 @@
 
 use super::record::{Line, Market};
 use engine::state::market::instrument::{Bands, is_call};
+use sbe_schemas::types::BandAction;
 
 /// The first line of a day whose events differ.
 pub(super) struct Difference<'a> {
@@ -136,9 +137,76 @@ pub(super) const CHANGES: &[Change] = &[
                 || newer.has_ending("band") && older.has_event("phase volatility")
         },
     },
+    Change {
+        rules: 23,
+        name: "a market order that its protection stops has that as its cause",
+        explains: |Difference { older, newer }| {
+            let as_before = |word: &String| word.replace(" protection", " ioc");
+            newer.words.iter().map(as_before).eq(older.words.iter().cloned())
+        },
+    },
+    Change {
+        rules: 23,
+        name: "the rest of a triggered stop stays in the book",
+        explains: |difference| {
+            let [older, newer] = difference.first_words();
+            older.starts_with("cancelled S") && newer.starts_with("rests S")
+        },
+    },
+    Change {
+        rules: 23,
+        name: "a triggered stop trades as far as a market order, also in an auction",
+        explains: |difference| {
+            let [older, newer] = difference.first_words();
+            let trades_on = older.starts_with("cancelled S") && !newer.starts_with("cancelled");
+            let has_stop_in_call = difference.any_market(|market| market.has_triggered_stop)
+                || difference.newer.has_event("triggered S") && difference.has_auction_event();
+            trades_on || has_stop_in_call && difference.newer.agrees_with_model()
+        },
+    },
+    Change {
+        rules: 23,
+        name: "a static band that rejects follows the market price at the end of the day",
+        explains: |Difference { older, newer }| {
+            let has_moved = newer.before.reference != older.before.reference
+                || newer.after.day_ends != newer.before.day_ends
+                    && newer.after.reference != older.after.reference;
+            newer.before.bands.action == BandAction::Reject && has_moved
+        },
+    },
+    Change {
+        rules: 23,
+        name: "no order rests beyond a static band that rejects",
+        explains: |difference| {
+            let Bands { static_bps, action, .. } = difference.newer.before.bands;
+            let [_, newer] = difference.first_words();
+            let is_removed = newer.starts_with("delete") || newer.ends_with(" band");
+            static_bps != 0 && action == BandAction::Reject && is_removed
+        },
+    },
+    Change {
+        rules: 23,
+        name: "the bound of a market order follows the quotes of its side",
+        explains: |difference| {
+            let is_market_order = difference.newer.text.contains(" market");
+            difference.any_market(Market::is_quoted_away)
+                && (is_market_order || difference.any_market(Market::has_market_order))
+                && difference.newer.agrees_with_model()
+        },
+    },
 ];
 
 impl Difference<'_> {
+    /// The first events that differ other than in the cause of a market order; empty: there is none.
+    fn first_words(&self) -> [String; 2] {
+        let word = |line: &Line, at: usize| line.words.get(at).cloned().unwrap_or_default();
+        let count = self.older.words.len().max(self.newer.words.len());
+        let mut pairs = (0..count).map(|at| [word(self.older, at), word(self.newer, at)]);
+        pairs
+            .find(|[older, newer]| *older != newer.replace(" protection", " ioc"))
+            .unwrap_or_default()
+    }
+
     fn has_auction_event(&self) -> bool {
         let has_event = |start| self.older.has_event(start) || self.newer.has_event(start);
         ["indicative", "result", "phase"].into_iter().any(has_event)

@@ -5,11 +5,12 @@
 //! day is searched for harm that only the newer rules do (`harms.rs`). A failure prints a short
 //! script in the language of `spec.rs`.
 //!
-//! `COMPARE_DAYS` sets the number of days, and `COMPARE_SEED` the first seed.
+//! `COMPARE_DAYS` sets the number of days, and `COMPARE_SEED` the first seed. With
+//! `COMPARE_EXAMPLES=1` and `--nocapture`, the test prints a day of each intended change.
 #![allow(clippy::disallowed_methods, reason = "how many days is the caller's choice")]
 
 pub(crate) mod calls;
-mod days;
+pub(crate) mod days;
 mod harms;
 mod intended;
 mod record;
@@ -49,6 +50,7 @@ impl Verdict {
 #[test]
 fn the_newest_rules_change_an_ordinary_day_only_as_intended() {
     let versions = Versions { older: RELEASED_RULES, newer: RULES_VERSION };
+    let shows_examples = std::env::var_os("COMPARE_EXAMPLES").is_some();
     let mut days = BTreeMap::new();
     for seed in seeds(cases(10_000)) {
         let mut script = script_of_day(seed);
@@ -58,6 +60,9 @@ fn the_newest_rules_change_an_ordinary_day_only_as_intended() {
         }
         let verdict = versions.compare(&script);
         assert!(!verdict.is_fault(), "seed {seed}: {}", versions.describe(script, verdict));
+        if shows_examples && !days.contains_key(&verdict) && verdict != Verdict::Same {
+            println!("seed {seed}: {}", versions.describe(script, verdict));
+        }
         *days.entry(verdict).or_insert(0) += 1;
     }
     days.iter().for_each(|(verdict, count)| println!("{count:>6} days: {verdict:?}"));

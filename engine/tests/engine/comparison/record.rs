@@ -40,6 +40,8 @@ pub(super) struct Market {
     pub(super) call: Call,
     /// In the book, or waiting for the close.
     has_market_order: bool,
+    /// In a call, as a market order.
+    pub(super) has_triggered_stop: bool,
     /// By its own choice.
     pub(super) waits_for_operator: bool,
     /// By account: its firm's.
@@ -80,9 +82,11 @@ impl Market {
     fn of(engine: &Engine) -> Self {
         let instrument = &engine.instruments()[ACME as usize];
         let kinds = [Kind::Shown, Kind::Hidden, Kind::Waiting].into_iter();
-        let mut slots = kinds
+        let slots = kinds
             .flat_map(|kind| Side::ALL.map(|side| engine.books().walk(ACME, kind, side)))
             .flatten();
+        let market_orders = slots.map(|slot| engine.order(slot)).filter(|order| order.is_market());
+        let market_orders = Vec::from_iter(market_orders);
         let unit = i128::from(instrument.tick_size) * i128::from(instrument.lot_size);
         let accounts = engine.risk().accounts();
         let credit_of = |account| {
@@ -98,7 +102,8 @@ impl Market {
             bands: instrument.bands,
             reference: instrument.reference,
             call: call_of(engine),
-            has_market_order: slots.any(|slot| engine.order(slot).is_market()),
+            has_market_order: !market_orders.is_empty(),
+            has_triggered_stop: market_orders.iter().any(|order| order.triggered),
             waits_for_operator: engine.rules() >= 18 && waits_for_operator(engine),
             credit: (0..accounts.count()).map(credit_of).collect(),
         }
@@ -113,6 +118,13 @@ impl Market {
         let Some(range) = &self.call.range else { return false };
         let end = |side| if side == Side::Buy { *range.end() } else { *range.start() };
         self.call.orders.iter().any(|order| order.takes(end(order.side)))
+    }
+
+    /// Whether a bid or an offer says that the market is far from its price, or it has none.
+    pub(super) fn is_quoted_away(&self) -> bool {
+        let far = |side| if side == Side::Buy { self.price * 3 / 2 } else { self.price * 2 / 3 };
+        let mut limits = self.call.orders.iter().filter(|order| !order.is_market);
+        self.price == 0 || limits.any(|order| order.takes(far(order.side)))
     }
 
     pub(super) fn credit_in_use(&self) -> i128 {

@@ -1,6 +1,6 @@
 //! What an uncross must not do to the orders that were in the book before it.
 
-use super::{Guarantee, beyond};
+use super::{Guarantee, beyond, factor_two};
 use engine::Engine;
 use engine::state::book::Kind;
 use engine::state::orders::cl_ord_ids::Id;
@@ -91,8 +91,11 @@ impl ObservedBook {
             if unfilled().any(is_passed_over) {
                 broken.insert(Guarantee::MarketOrdersByAge);
             }
-            let worst = |market| if filled.side == Side::Buy { 2 * market } else { market / 2 };
-            if self.market_price.is_some_and(|market| beyond(filled.side, price, worst(market))) {
+            let is_too_far = |from| beyond(filled.side, price, factor_two(filled.side, from));
+            let mut own_limits = orders.iter().filter(|it| it.side == filled.side && !it.is_market);
+            if self.market_price.is_some_and(is_too_far)
+                && own_limits.all(|it| is_too_far(it.limit))
+            {
                 broken.insert(Guarantee::MarketOrderWithinFactorTwo);
             }
         }

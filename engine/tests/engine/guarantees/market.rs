@@ -4,13 +4,14 @@ use super::ONE;
 use super::calls::ObservedBook;
 use engine::Engine;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Phase, Side, TimeInForce};
+use sbe_schemas::types::{BandAction, Phase, Side, TimeInForce};
 
 /// A price from a trade, or with the id 0 from the operator.
 #[derive(Clone, Copy)]
 pub(super) struct Print {
     pub(super) trade_id: u64,
     pub(super) price: i64,
+    /// A static band lies around the newest such price.
     pub(super) is_reference: bool,
 }
 
@@ -30,6 +31,8 @@ pub(super) struct Market {
     /// Whole lengths of an extension for which this call has been seen extended.
     pub(super) extensions_elapsed: u32,
     last_elapsed_at: u64,
+    /// A day has ended, and the feed has yet to show the moved band.
+    is_band_due: bool,
     pub(super) best_bid: Option<i64>,
     pub(super) best_offer: Option<i64>,
     highest_bid_of_call: i64,
@@ -51,6 +54,7 @@ impl Market {
             steps: 0,
             extensions_elapsed: 0,
             last_elapsed_at: 0,
+            is_band_due: false,
             best_bid: None,
             best_offer: None,
             highest_bid_of_call: 0,
@@ -91,10 +95,38 @@ impl Market {
         }
     }
 
-    /// Twice the market price for a buyer, and half of it for a seller.
-    pub(super) fn factor_two(&self, side: Side) -> Option<i64> {
-        let market = self.prints.last()?.price;
-        Some(if side == Side::Buy { 2 * market } else { market / 2 })
+    /// A static band that rejects moves to the market price.
+    pub(super) fn on_day_end(&mut self) {
+        self.is_band_due =
+            self.settings.band_action == BandAction::Reject.into() && self.static_band().is_some();
+        self.move_band_to(self.static_band());
+    }
+
+    pub(super) fn on_bands(&mut self, trades: Option<(i64, i64)>, fixed: Option<(i64, i64)>) {
+        self.published_band = trades;
+        self.move_band_to(fixed);
+    }
+
+    /// The band is moved when it lies around the market price, but for rounding. After a bust, it lies
+    /// around an earlier price of that day.
+    fn move_band_to(&mut self, band: Option<(i64, i64)>) {
+        let (Some((low, high)), Some(last)) = (band, self.prints.last()) else { return };
+        if self.is_band_due && (low + high).abs_diff(2 * last.price) < self.tick() as u64 {
+            self.is_band_due = false;
+            self.prints.iter_mut().for_each(|print| print.is_reference = true);
+        }
+    }
+
+    fn tick(&self) -> i64 {
+        self.settings.tick_size.get()
+    }
+
+    /// How far a market order may go at most: by the market price, or by the best price of its side.
+    pub(super) fn bound(&self, side: Side) -> Option<i64> {
+        let own_best = if side == Side::Buy { self.best_bid } else { self.best_offer };
+        let prices = self.prints.last().map(|print| print.price).into_iter().chain(own_best);
+        let farthest = if side == Side::Buy { prices.max() } else { prices.min() };
+        Some(factor_two(side, farthest?))
     }
 
     pub(super) fn auction_range(&self) -> Option<(i64, i64)> {
@@ -111,7 +143,7 @@ impl Market {
             bps => 2 * bps,
         };
         let (_, high) = around(&centre, bps)?;
-        Some(high.max(centre.price + self.settings.tick_size.get()).min(2 * market.price))
+        Some(high.max(centre.price + self.settings.tick_size.get()).min(2 * centre.price))
     }
 
     fn widened(&self, (low, high): (i64, i64), steps: i64) -> (i64, i64) {
@@ -159,4 +191,9 @@ fn around(print: &Print, bps: u32) -> Option<(i64, i64)> {
 /// Whether a price is worse than a limit for an order of `side`.
 pub(super) fn beyond(side: Side, price: i64, limit: i64) -> bool {
     if side == Side::Buy { price > limit } else { price < limit }
+}
+
+/// Twice the price for a buyer, and half of it for a seller.
+pub(super) fn factor_two(side: Side, price: i64) -> i64 {
+    if side == Side::Buy { 2 * price } else { price / 2 }
 }

@@ -14,7 +14,7 @@ use crate::oracle::setup::SESSIONS;
 use crate::oracle::{Command, Output};
 use credit::Credit;
 use engine::Engine;
-use market::{Market, Print, beyond};
+use market::{Market, Print, beyond, factor_two};
 use sbe_schemas::header::fill_text;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
@@ -52,7 +52,7 @@ struct OpenOrder {
     entered_after_trade: u64,
     /// The price beyond which it must not trade.
     protected_limit: Option<i64>,
-    /// The same by the market price, when it became active in continuous trading.
+    /// The same by the market when it entered continuous trading, or by its StopPx.
     factor_two: Option<i64>,
 }
 
@@ -66,6 +66,7 @@ pub(crate) struct Auditor {
     /// As it was after the previous command.
     credit: Credit,
     waits_for_operator: bool,
+    day_ends: u64,
     broken: BTreeSet<Guarantee>,
 }
 
@@ -78,6 +79,10 @@ impl Auditor {
         engine: &Engine,
     ) -> BTreeSet<Guarantee> {
         self.traded_on_entry.clear();
+        let day_ends = std::mem::replace(&mut self.day_ends, engine.day_ends());
+        if (1..=engine.now()).contains(&day_ends) && engine.active_rules().moves_price_limits() {
+            self.markets.values_mut().for_each(Market::on_day_end);
+        }
         let mut busted_in = None;
         for (position, output) in outputs.iter().enumerate() {
             match (command, output.clone()) {
@@ -171,7 +176,7 @@ impl Auditor {
             let side = order.report.side;
             let best_opposite = if side == Side::Buy { market.best_offer } else { market.best_bid };
             order.protected_limit = best_opposite.map(|price| market.protected(side, price));
-            order.factor_two = market.factor_two(side);
+            order.factor_two = market.bound(side);
         }
     }
 
@@ -210,6 +215,8 @@ impl Auditor {
             }
             Output::Replaced { report, stop_px, .. } => {
                 if let Some(order) = self.orders.get_mut(&report.order_id) {
+                    // A stop that rests has a Price, which its owner can change.
+                    order.factor_two.take_if(|_| report.price.is_some());
                     order.report = report;
                     order.stop_px = order.stop_px.and(stop_px);
                 }
@@ -259,8 +266,8 @@ impl Auditor {
                     market.steps += 1;
                 }
             }
-            Output::PriceBands { instrument, trades, .. } => {
-                self.market(instrument).published_band = trades
+            Output::PriceBands { instrument, trades, fixed } => {
+                self.market(instrument).on_bands(trades, fixed)
             }
             _ => {}
         }
@@ -297,9 +304,7 @@ impl Auditor {
         }
         let Some(stop_px) = order.stop_px else { return };
         if matches!(report.ord_type, OrdType::Stop | OrdType::MarketIfTouched) {
-            let market = &self.markets[&report.instrument];
-            order.protected_limit = Some(market.protected(report.side, stop_px));
-            order.factor_two = market.factor_two(report.side);
+            order.factor_two = Some(factor_two(report.side, stop_px));
         }
         let is_stop = matches!(report.ord_type, OrdType::Stop | OrdType::StopLimit);
         let reaches = |price| {

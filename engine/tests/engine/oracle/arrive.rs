@@ -2,7 +2,7 @@
 //! trades and pro-rata shares of §2, the bands of §5 and the self-trade prevention of §6.
 
 use super::Oracle;
-use super::order::{Class, Order, opposite};
+use super::order::{Class, Order, Place, opposite};
 use super::output::Output;
 use super::risk::Role;
 use super::venue::{PriceSource, ceil};
@@ -45,8 +45,7 @@ impl Oracle {
         }
         // The price at which pro-rata shares have been given.
         let mut shared = None;
-        // The loop ends when the order has ended.
-        while self.orders.contains_key(&slot) {
+        while self.is_arriving(slot) {
             if self.order(slot).open() == 0 {
                 return self.forget(slot, OrdStatus::Filled);
             }
@@ -56,13 +55,15 @@ impl Oracle {
                 let next = self.best(at, opposite(order.side));
                 let band_stops =
                     |next| self.instruments[at].band_stops(order.side, order.limit, next, anchor);
-                let limit_now = self.limit_now(order);
-                let cause = if order.is_market() && next.is_some_and(band_stops) {
+                let is_covered = |next| order.side == Side::Sell || order.protected < Some(next);
+                let cause = if !order.is_market() {
+                    CancelCause::ImmediateOrCancel
+                } else if next.is_some_and(band_stops) {
                     CancelCause::PriceBand
-                } else if limit_now
-                    .is_some_and(|limit| limit > order.limit && order.side == Side::Buy)
-                {
+                } else if !next.is_none_or(is_covered) {
                     CancelCause::NotCovered
+                } else if next.is_some_and(|next| !order.takes(next)) {
+                    CancelCause::PriceProtection
                 } else {
                     CancelCause::ImmediateOrCancel
                 };
@@ -77,6 +78,28 @@ impl Oracle {
                 shared = self.share_out(slot, price).then_some(price);
             } else {
                 self.next_match(slot, maker, i64::MAX);
+            }
+        }
+    }
+
+    /// It has neither ended nor come to rest.
+    fn is_arriving(&self, slot: u32) -> bool {
+        self.orders.get(&slot).is_some_and(|order| order.place != Place::Book)
+    }
+
+    /// §5: in continuous trading no bid rests above a static band that rejects, and no offer below.
+    pub(crate) fn remove_beyond_band(&mut self, at: usize) {
+        let i = self.instruments[at].clone();
+        if !i.has_price_limits() || i.phase != Phase::Continuous {
+            return;
+        }
+        for side in Side::ALL {
+            let is_beyond = |o: &Order| o.takes(i.extreme(side)) && o.limit != i.extreme(side);
+            while let Some(slot) = (self.queue(at, side).into_iter())
+                .filter(|slot| is_beyond(self.order(*slot)))
+                .min_by_key(|slot| self.order(*slot).class())
+            {
+                self.stop_or_end(slot, CancelCause::PriceBand);
             }
         }
     }
@@ -173,7 +196,7 @@ impl Oracle {
 
     /// §1.2.5.
     fn rest_or_cancel(&mut self, slot: u32, cause: CancelCause) {
-        if self.order(slot).may_rest() { self.rest(slot) } else { self.end(slot, cause) }
+        if self.order(slot).may_rest() { self.rest(slot) } else { self.stop_or_end(slot, cause) }
     }
 
     /// §5: the next trade would be outside a band. This check precedes §6, so it also applies to
@@ -181,7 +204,7 @@ impl Oracle {
     fn leave_band(&mut self, slot: u32) {
         let at = self.order(slot).instrument;
         match self.instruments[at].band_action {
-            BandAction::Reject => self.end(slot, CancelCause::PriceBand),
+            BandAction::Reject => self.stop_or_end(slot, CancelCause::PriceBand),
             BandAction::Auction => {
                 let best = self.best(at, opposite(self.order(slot).side));
                 let band = self.instruments[at].static_band();
@@ -203,7 +226,7 @@ impl Oracle {
             return self.end(slot, CancelCause::PriceBand);
         }
         if order.is_market() {
-            self.order_mut(slot).protected = Some(order.limit);
+            self.order_mut(slot).protected = order.protected.or(Some(order.limit));
             match self.auction_limit(slot, 0) {
                 0 => return self.end(slot, CancelCause::NotCovered),
                 limit => self.order_mut(slot).limit = limit,
@@ -241,8 +264,10 @@ impl Oracle {
         if top > 0 {
             self.next_match(slot, stood[0], top);
         }
-        let Some(order) = self.orders.get(&slot) else { return true };
-        let (q, l) = (order.tradable(), self.open_at(&stood));
+        if !self.is_arriving(slot) {
+            return true;
+        }
+        let (q, l) = (self.order(slot).tradable(), self.open_at(&stood));
         for (maker, age) in stood.into_iter().zip(ages) {
             // The order has ended, or its shown part has traded and the next part is at the back.
             let Some(part) = self.orders.get(&maker).filter(|o| o.age == age).map(|o| o.part)
@@ -252,7 +277,8 @@ impl Oracle {
             let share = (i128::from(part) * i128::from(q) / i128::from(l)) as i64;
             if share > 0
                 && share >= minimum
-                && self.orders.get(&slot).is_some_and(|o| o.tradable() > 0)
+                && self.is_arriving(slot)
+                && self.order(slot).tradable() > 0
             {
                 self.next_match(slot, maker, share);
             }
@@ -267,7 +293,7 @@ impl Oracle {
     /// The incoming order meets a resting one: self-trade prevention, or a trade of at most `lots`.
     fn next_match(&mut self, slot: u32, maker: u32, lots: i64) {
         if self.fills >= self.limits.fills_max && self.order(slot).open() <= self.optional {
-            return self.end(slot, CancelCause::TooManyFills);
+            return self.stop_or_end(slot, CancelCause::TooManyFills);
         }
         self.fills += 1;
         let mode = self.self_trade_mode(self.order(slot));

@@ -38,7 +38,16 @@ impl Oracle {
 impl Instrument {
     /// The limit of market orders, by the last calculation.
     pub(crate) fn collar(&self, side: Side) -> Option<i64> {
-        self.empty_call().collar(self.moved_centre.or(self.market), side)
+        match self.quoted_collar {
+            Some([high, low]) => {
+                if side == Side::Buy {
+                    high
+                } else {
+                    low
+                }
+            }
+            None => self.empty_call().collar(self.moved_centre.or(self.market), side),
+        }
     }
 
     fn empty_call(&self) -> Call {

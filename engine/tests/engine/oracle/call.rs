@@ -46,7 +46,9 @@ impl CallOrder {
 
 impl Call {
     pub(crate) fn centre(&self) -> Option<i64> {
-        let market = self.market?;
+        let Some(market) = self.market else {
+            return self.balance().map(|(low, high)| (low + high) / 2);
+        };
         let market_lots = self.lots(|order| order.is_market);
         let limits = self.limits_alone();
         let has_remainders = |price: &i64| {
@@ -60,16 +62,64 @@ impl Call {
         Some(farthest.filter(|_| market_lots > 0).unwrap_or(market))
     }
 
-    /// The limit of market orders.
+    /// The limit of market orders, if only the market price bounds it.
     pub(crate) fn collar(&self, centre: Option<i64>, side: Side) -> Option<i64> {
-        let centre = centre?;
+        self.collar_within(centre?, side, self.market?)
+    }
+
+    /// The limit of market orders.
+    pub(crate) fn quoted_collar(&self, side: Side) -> Option<i64> {
+        let centre = self.centre()?;
+        let bounding = match self.market {
+            Some(market) if centre == market => market,
+            Some(market) => self.quoted_price(side, market),
+            None if side == Side::Buy => self.balance()?.0,
+            None => self.balance()?.1,
+        };
+        self.collar_within(centre, side, bounding)
+    }
+
+    /// The market price, or the best unmatched limit of this side if that has passed it.
+    pub(crate) fn quoted_price(&self, side: Side, market: i64) -> i64 {
+        let own = self.lot_prices(side).get(self.matched_lots()).copied();
+        own.filter(|own| sign(side) * (own - market) > 0).unwrap_or(market)
+    }
+
+    fn collar_within(&self, centre: i64, side: Side, bounding: i64) -> Option<i64> {
         let bps = if self.protection_bps? == 0 { 1000 } else { 2 * self.protection_bps? };
         let tick = (1..).find(|ticks| (self.is_on_tick_table)(centre + sign(side) * ticks))?;
-        let width = tick.max(centre * bps / 10_000);
+        let mut width = tick.max(centre * bps / 10_000);
+        if let (None, Some(best)) = (self.market, self.lot_prices(side).first()) {
+            width = width.max(sign(side) * (best - centre));
+        }
         Some(match side {
-            Side::Buy => (centre + width).min(2 * self.market?).min(self.price_max),
-            Side::Sell => (centre - width).max((self.market? + 1) / 2),
+            Side::Buy => (centre + width).min(2 * bounding).min(self.price_max),
+            Side::Sell => (centre - width).max((bounding + 1) / 2),
         })
+    }
+
+    /// The lowest and the highest price at which the limit orders are in balance. `None` also if no
+    /// market order needs a collar.
+    fn balance(&self) -> Option<(i64, i64)> {
+        self.protection_bps.filter(|_| self.has_market_orders())?;
+        let [bids, offers] = Side::ALL.map(|side| self.lot_prices(side));
+        let matched = self.matched_lots();
+        let low = offers[..matched].iter().chain(bids.get(matched)).max().copied();
+        let high = bids[..matched].iter().chain(offers.get(matched)).min().copied();
+        low.or(high).zip(high.or(low))
+    }
+
+    /// The price of each lot of the limit orders, best first.
+    fn lot_prices(&self, side: Side) -> Vec<i64> {
+        let limits = self.orders.iter().filter(|it| it.side == side && !it.is_market);
+        let mut prices = Vec::from_iter(limits.flat_map(|it| vec![it.limit; it.lots as usize]));
+        prices.sort_by_key(|price| -sign(side) * price);
+        prices
+    }
+
+    fn matched_lots(&self) -> usize {
+        let [bids, offers] = Side::ALL.map(|side| self.lot_prices(side));
+        bids.iter().zip(offers).take_while(|(bid, offer)| *bid >= offer).count()
     }
 
     /// The prices that need no extension.
@@ -81,9 +131,9 @@ impl Call {
     /// The same call with no market order beyond the collar.
     pub(crate) fn collared(&self) -> Self {
         let mut call = self.clone();
-        let centre = self.centre();
+        let [high, low] = Side::ALL.map(|side| self.quoted_collar(side));
         for order in call.orders.iter_mut().filter(|order| order.is_market) {
-            let end = self.collar(centre, order.side);
+            let end = if order.side == Side::Buy { high } else { low };
             order.limit = end.filter(|end| order.takes(*end)).unwrap_or(order.limit);
         }
         call

@@ -313,13 +313,11 @@ impl Oracle {
         if i.phase != Phase::Continuous {
             return Err(No::NotInAuction);
         }
-        let best = self.best(w.at, opposite(w.side));
-        let best =
-            best.filter(|it| i.near_market(w.side, *it) == *it).ok_or(No::NoOppositePrice)?;
+        let best = self.first_price(w.at, w.side)?;
         if !i.takes_trade(best, i.market) {
             return Err(No::PriceOutsideBand);
         }
-        let limit = i.protected(w.side, Some(best));
+        let limit = i.protected(w.side, Some(best), self.best(w.at, w.side));
         // In ticks x lots.
         let all =
             i128::from(c.order_qty.get()) * 100_000_000 / i128::from(i.tick) / i128::from(i.lot);
@@ -445,21 +443,26 @@ impl Oracle {
         }
         let opposite_price = self.best(w.at, opposite(w.side));
         match w.ord_type {
-            OrdType::MarketToLimit => opposite_price
-                .filter(|it| i.near_market(w.side, *it) == *it)
-                .ok_or(No::NoOppositePrice),
+            OrdType::MarketToLimit => self.first_price(w.at, w.side),
             OrdType::Stop | OrdType::MarketIfTouched => Ok(i.provisional(w.side, stop)),
             // The order trades in a call phase, so the current book does not matter.
             OrdType::Market if w.time_in_force == TimeInForce::AtTheClose || is_call(i.phase) => {
-                Ok(i.collar(w.side).unwrap_or(i.last_price(w.side)))
+                Ok(i.market.and(i.collar(w.side)).unwrap_or(i.last_price(w.side)))
             }
-            OrdType::Market => Ok(i.protected(w.side, opposite_price)),
+            OrdType::Market => Ok(i.protected(w.side, opposite_price, self.best(w.at, w.side))),
             OrdType::Limit | OrdType::StopLimit | OrdType::LimitIfTouched => {
                 let price = price.expect("checked");
                 let limit = self.behind(w.at, w.side, w.conditions, price);
                 limit.ok_or(No::PostOnlyWouldTrade)
             }
         }
+    }
+
+    /// §1: the best opposite price, if it is within the bound.
+    fn first_price(&self, at: usize, side: Side) -> Result<i64, No> {
+        let best = self.best(at, opposite(side)).ok_or(No::NoOppositePrice)?;
+        let is_near = self.instruments[at].near_market(side, best, self.best(at, side)) == best;
+        if is_near { Ok(best) } else { Err(No::OppositePriceTooFar) }
     }
 
     /// §5: the band action is Reject, and the price is outside the static band.

@@ -164,6 +164,7 @@ impl Oracle {
         self.now = time;
         self.fire_due();
         self.execute(command);
+        (0..self.instruments.len()).for_each(|at| self.remove_beyond_band(at));
         self.pull_quotes();
         self.look_at_quotes();
         self.enter_exits();

@@ -82,7 +82,7 @@ impl Oracle {
         let i = &mut self.instruments[at];
         i.phase = phase;
         if !is_auction(phase) {
-            i.moved_centre = None;
+            (i.moved_centre, i.quoted_collar) = (None, None);
         }
         i.volatility_ends = None;
         i.indicative_due = None;
@@ -232,7 +232,7 @@ impl Oracle {
                 let is_short = market
                     && o.side == Side::Buy
                     && i.market.is_some_and(|price| o.limit < price.min(wanted));
-                self.end(
+                self.stop_or_end(
                     slot,
                     if is_short { CancelCause::NotCovered } else { CancelCause::AuctionOver },
                 );

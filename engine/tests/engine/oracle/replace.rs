@@ -246,8 +246,9 @@ impl Oracle {
         }
         let (is_market, best) =
             (order.ord_type == OrdType::Market, self.best(order.instrument, opposite(order.side)));
-        let mut limit = price.unwrap_or_else(|| {
-            if is_market { i.protected(order.side, best) } else { i.provisional(order.side, stop) }
+        let mut limit = price.unwrap_or_else(|| match is_market {
+            true => i.protected(order.side, best, self.best(order.instrument, order.side)),
+            false => i.provisional(order.side, stop),
         });
         let is_for_auction = self.order(slot).is_market();
         if is_for_auction {

@@ -1,10 +1,12 @@
 //! §3: stop orders wait for a trade or a best price at their StopPx.
 
 use super::Oracle;
-use super::order::{Order, Place, opposite};
+use super::order::{Order, Place, has_price, opposite};
 use super::risk::RiskQuery;
 use super::venue::{Instrument, PriceSource};
-use sbe_schemas::types::{Conditions, OrdType, Phase, RestateCause, Side};
+use sbe_schemas::types::{
+    BandAction, CancelCause, Conditions, OrdType, Phase, RestateCause, Side, TimeInForce,
+};
 
 impl Oracle {
     /// Puts a new or replaced stop at the back of its StopPx.
@@ -55,6 +57,7 @@ impl Oracle {
     /// prices first, lowest StopPx first; then the others, highest StopPx first; by age at one
     /// StopPx.
     pub(crate) fn look_at_stops(&mut self, at: usize) {
+        self.remove_beyond_band(at);
         while let Some((high, low)) = self.instruments[at].unseen {
             let waits = |o: &&Order| {
                 let by_trade = !o.has(Conditions::BY_QUOTE);
@@ -73,6 +76,7 @@ impl Oracle {
                 Some(slot) => {
                     self.set_trailing_limit(slot);
                     self.trigger(slot);
+                    self.remove_beyond_band(at);
                 }
                 None if self.move_trailing(at, high, low) => {
                     self.instruments[at].unseen = self.instruments[at].market.map(|p| (p, p));
@@ -139,17 +143,65 @@ impl Oracle {
     /// §1: a stop without a price gets its limit when it is triggered, unless a buyer cannot pay.
     fn renew_limit(&mut self, slot: u32) {
         let order = self.order(slot);
-        let Some(limit) = self.limit_now(order) else { return };
-        let farthest = || self.farthest(order.account, order.instrument, limit, order.open());
-        if order.side == Side::Sell || self.covers(slot, farthest()) {
+        let (at, side, i) = (order.instrument, order.side, &self.instruments[order.instrument]);
+        let (false, Some(stop)) = (has_price(order.ord_type), order.stop) else { return };
+        if i.phase != Phase::Continuous {
+            let bound = i.within_factor_two(side, i.last_price(side), stop);
+            return self.order_mut(slot).protected = Some(bound);
+        }
+        let own_best = self.best(at, side);
+        let resting = i.near_market(side, self.resting_limit(order), own_best);
+        let best = self.best(at, opposite(side));
+        let at_market = best.map_or(resting, |best| i.protected(side, Some(best), own_best));
+        let limit = if side == Side::Buy { resting.max(at_market) } else { resting.min(at_market) };
+        let limit = i.within_factor_two(side, limit, stop);
+        let farthest = || self.farthest(order.account, at, limit, order.open());
+        if side == Side::Sell || self.covers(slot, farthest()) {
             self.order_mut(slot).limit = limit;
         }
+        self.order_mut(slot).protected = Some(limit);
     }
 
-    /// `None`: it is no stop without a price.
-    pub(crate) fn limit_now(&self, order: &Order) -> Option<i64> {
-        matches!(order.ord_type, OrdType::Stop | OrdType::MarketIfTouched)
-            .then(|| self.instruments[order.instrument].protected(order.side, order.stop))
+    /// §3: StopPx ± protection; for an if-touched order, from the market price if that is better.
+    fn resting_limit(&self, order: &Order) -> i64 {
+        let i = &self.instruments[order.instrument];
+        let stop = order.stop.expect("a stop has a StopPx");
+        let from = match (order.ord_type, i.market) {
+            (OrdType::MarketIfTouched, Some(market)) => safer(order.side, stop, market),
+            _ => stop,
+        };
+        i.resting(order.side, from)
+    }
+
+    /// §3: the rest of a triggered stop stays in the book. Any other order ends.
+    pub(crate) fn stop_or_end(&mut self, slot: u32, cause: CancelCause) {
+        use TimeInForce::{FillOrKill, ImmediateOrCancel};
+        let order = self.order(slot);
+        let (side, i) = (order.side, &self.instruments[order.instrument]);
+        if !order.triggered || [ImmediateOrCancel, FillOrKill].contains(&order.time_in_force) {
+            return self.end(slot, cause);
+        }
+        let mut price = if order.is_market() { self.resting_limit(order) } else { order.limit };
+        if let (BandAction::Reject, (Some((low, high)), _)) = (i.band_action, i.bands()) {
+            price = safer(side, price, if side == Side::Buy { high } else { low } / i.tick);
+        }
+        if let Some(best) = self.best(order.instrument, opposite(side)) {
+            price = safer(side, price, if side == Side::Buy { best - 1 } else { best + 1 });
+        }
+        if !(1..=i.price_max).contains(&price) {
+            return self.end(slot, cause);
+        }
+        if side == Side::Buy && !self.passes_at(slot, price) {
+            return self.end(slot, CancelCause::NotCovered);
+        }
+        self.unrest(slot);
+        let order = self.order_mut(slot);
+        let is_touched =
+            matches!(order.ord_type, OrdType::MarketIfTouched | OrdType::LimitIfTouched);
+        order.ord_type = if is_touched { OrdType::LimitIfTouched } else { OrdType::StopLimit };
+        (order.limit, order.protected) = (price, None);
+        self.report_restated(slot, RestateCause::StopRests);
+        self.rest(slot);
     }
 
     /// Whether an order without a price may count at this one.
@@ -217,15 +269,22 @@ impl Oracle {
     }
 }
 
+/// The lower of two prices for a buyer, and the higher for a seller.
+fn safer(side: Side, a: i64, b: i64) -> i64 {
+    if side == Side::Buy { a.min(b) } else { a.max(b) }
+}
+
 /// §10: the best price that remains for a trailing stop, and no better one than it had.
 fn remaining_reference(i: &Instrument, order: &Order) -> Option<i64> {
     let is_later = |source: &PriceSource| match *source {
         PriceSource::Trade(id) | PriceSource::Auction(id) => id > order.began_after,
-        PriceSource::Operator | PriceSource::Anchor(_) => false,
+        PriceSource::Operator | PriceSource::Anchor(_) | PriceSource::DayEnd => false,
     };
     let later = i.prices.iter().filter(|(source, _)| is_later(source));
-    let mut prices =
-        i.prices.iter().filter(|(source, _)| !matches!(source, PriceSource::Anchor(_)));
+    let mut prices = i
+        .prices
+        .iter()
+        .filter(|(source, _)| !matches!(source, PriceSource::Anchor(_) | PriceSource::DayEnd));
     let earlier = prices.rfind(|(source, _)| !is_later(source));
     let earlier = earlier.filter(|(source, _)| *source != PriceSource::Operator);
     let prices = later.chain(earlier).map(|(_, price)| *price);

@@ -3,6 +3,7 @@
 use super::Oracle;
 use super::mass::Whom;
 use super::order::is_call;
+use super::venue::PriceSource;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, CancelCause, Phase, PhaseReason, TimeInForce};
 
@@ -114,10 +115,17 @@ impl Oracle {
         })
     }
 
-    /// Cancels DAY orders by the low half of their OrderID, then updates the fee tiers.
+    /// Moves the static bands that reject, cancels DAY orders by the low half of their OrderID, then updates the fee tiers.
     fn end_day(&mut self) {
         let half_a_day = self.day_ends.unwrap_or(0) + NS_PER_DAY / 2;
         self.day_ends = Some(next_after(self.now.max(half_a_day), self.day_end_ns));
+        for at in 0..self.instruments.len() {
+            if self.instruments[at].has_price_limits() {
+                self.instruments[at].set_price(PriceSource::DayEnd, 0);
+                self.publish_bands(at);
+                self.remove_beyond_band(at);
+            }
+        }
         use TimeInForce::{AtTheClose, AtTheOpening, Day};
         let ends = |time_in_force| matches!(time_in_force, Day | AtTheOpening | AtTheClose);
         let day = self.orders.iter().filter(|(_, o)| ends(o.time_in_force));

@@ -51,8 +51,13 @@ impl Oracle {
 
     fn set_market_limits(&mut self, at: usize, limit_of: fn(&Self, &Order) -> i64) {
         let i = &self.instruments[at];
-        let centre = self.call(at, i, Phase::Continuous).centre();
-        self.instruments[at].moved_centre = centre.filter(|_| centre != i.market);
+        let call = self.call(at, i, Phase::Continuous);
+        let centre = call.centre();
+        let collar = Side::ALL.map(|side| call.quoted_collar(side));
+        let is_quoted = collar != Side::ALL.map(|side| call.collar(centre, side));
+        let i = &mut self.instruments[at];
+        i.moved_centre = centre.filter(|_| centre != i.market);
+        i.quoted_collar = is_quoted.then_some(collar);
         for slot in self.market_orders(at) {
             self.order_mut(slot).limit = limit_of(self, self.order(slot));
         }

@@ -56,6 +56,8 @@ pub(crate) struct Instrument {
     pub(crate) range_steps: i64,
     /// §4.3: the centre at its last calculation, unless that is the market price.
     pub(crate) moved_centre: Option<i64>,
+    /// The limits of market buys and sells at that time, if the quotes have bounded them.
+    pub(crate) quoted_collar: Option<[Option<i64>; 2]>,
     pub(crate) collar_due: Option<u64>,
     pub(crate) volatility_ends: Option<u64>,
     pub(crate) indicative_due: Option<u64>,
@@ -71,6 +73,8 @@ pub(crate) enum PriceSource {
     Auction(u64),
     /// §5: the static band has taken the price of this trade as its reference price.
     Anchor(u64),
+    /// §5: the end of a day has moved a static band that rejects to the market price of that time.
+    DayEnd,
 }
 
 /// Lowest and highest price of a trade, and of the static band, on the wire.
@@ -84,13 +88,19 @@ impl Instrument {
 
     /// §5: each price is the newest one from its sources.
     pub(crate) fn derive_prices(&mut self) {
-        let newest = |counts: fn(PriceSource) -> bool| {
-            self.prices.iter().rfind(|(source, _)| counts(*source)).map(|(_, price)| *price)
-        };
-        self.market = newest(|source| !matches!(source, PriceSource::Anchor(_)));
-        self.last_trade =
-            newest(|source| matches!(source, PriceSource::Trade(_) | PriceSource::Auction(_)));
-        self.reference = newest(|source| !matches!(source, PriceSource::Trade(_)));
+        (self.market, self.last_trade, self.reference) = (None, None, None);
+        for &(source, price) in &self.prices {
+            let price = Some(price);
+            match source {
+                PriceSource::Operator => (self.market, self.reference) = (price, price),
+                PriceSource::Trade(_) => (self.market, self.last_trade) = (price, price),
+                PriceSource::Auction(_) => {
+                    (self.market, self.last_trade, self.reference) = (price, price, price)
+                }
+                PriceSource::Anchor(_) => self.reference = price,
+                PriceSource::DayEnd => self.reference = self.market,
+            }
+        }
         if self.lacks_reference()
             && let Some(&(PriceSource::Trade(id), price)) = self.prices.last()
         {
@@ -203,10 +213,16 @@ impl Instrument {
         }
     }
 
-    /// §1: the limit of an active order: `price` ± protection, from half to twice the market price.
-    pub(crate) fn protected(&self, side: Side, price: Option<i64>) -> i64 {
+    /// §1: the limit of an active order: `price` ± protection, within the bound.
+    pub(crate) fn protected(&self, side: Side, price: Option<i64>, own_best: Option<i64>) -> i64 {
         let limit = price.map_or(self.extreme(side), |price| self.with_protection(side, price));
-        self.near_market(side, limit)
+        self.near_market(side, limit, own_best)
+    }
+
+    /// §3: where a stop rests that measures from this price.
+    pub(crate) fn resting(&self, side: Side, price: i64) -> i64 {
+        let factor_two_bps = if side == Side::Buy { WHOLE_BPS } else { WHOLE_BPS / 2 };
+        if self.protection_bps < factor_two_bps { self.with_protection(side, price) } else { price }
     }
 
     /// §1: the limit of a stop that waits.
@@ -227,12 +243,19 @@ impl Instrument {
         }
     }
 
-    pub(crate) fn near_market(&self, side: Side, limit: i64) -> i64 {
-        match (side, self.market) {
+    /// §1: at most twice the higher of market price and best bid, at least half the lower of market
+    /// price and best offer.
+    pub(crate) fn near_market(&self, side: Side, limit: i64, own_best: Option<i64>) -> i64 {
+        let prices = [self.market, own_best].into_iter().flatten();
+        let limits = prices.map(|price| self.within_factor_two(side, limit, price));
+        if side == Side::Buy { limits.max() } else { limits.min() }.unwrap_or(limit)
+    }
+
+    pub(crate) fn within_factor_two(&self, side: Side, limit: i64, price: i64) -> i64 {
+        match side {
             _ if self.protection_bps == i64::from(NO_BOUNDS_BPS) => limit,
-            (_, None) => limit,
-            (Side::Buy, Some(market)) => limit.min(2 * market),
-            (Side::Sell, Some(market)) => limit.max(ceil(market, 2)),
+            Side::Buy => limit.min(2 * price),
+            Side::Sell => limit.max(ceil(price, 2)),
         }
     }
 
@@ -431,6 +454,7 @@ fn new_instrument(
         extensions: 0,
         range_steps: 0,
         moved_centre: None,
+        quoted_collar: None,
         collar_due: None,
         volatility_ends: None,
         indicative_due: None,

@@ -64,7 +64,7 @@ static inline pc_status pc_msg_queue_with_group(
 }
 
 #define PC_MSG_SCHEMA_ID 1
-#define PC_MSG_SCHEMA_VERSION 10
+#define PC_MSG_SCHEMA_VERSION 11
 
 // What is asked about an account
 enum pc_msg_account_part {
@@ -185,7 +185,7 @@ static inline const char *pc_msg_business_reject_reason_name(uint8_t value) {
 enum pc_msg_cancel_cause {
   // An OrderCancelRequest
   PC_MSG_CANCEL_CAUSE_CLIENT = 0,
-  // Rest of an IOC or market order
+  // Rest of an IOC order, or of a market order that has emptied the other side
   PC_MSG_CANCEL_CAUSE_IMMEDIATE_OR_CANCEL = 1,
   // Not enough on the other side
   PC_MSG_CANCEL_CAUSE_FILL_OR_KILL = 2,
@@ -198,7 +198,7 @@ enum pc_msg_cancel_cause {
   // Not enough at once
   PC_MSG_CANCEL_CAUSE_MIN_QTY = 6,
   PC_MSG_CANCEL_CAUSE_SELF_TRADE = 7,
-  // The next trade would have left the band
+  // The next trade would have left the band, or a moved band has left the order beyond it
   PC_MSG_CANCEL_CAUSE_PRICE_BAND = 8,
   // Not filled in the auction it was for
   PC_MSG_CANCEL_CAUSE_AUCTION_OVER = 9,
@@ -219,6 +219,8 @@ enum pc_msg_cancel_cause {
   PC_MSG_CANCEL_CAUSE_TOO_MANY_SLICES = 17,
   // It has reached the venue's limit of fills on arrival, or needs more for its minimum quantity
   PC_MSG_CANCEL_CAUSE_TOO_MANY_FILLS = 18,
+  // An order without a price: the next opposite price is beyond its protection
+  PC_MSG_CANCEL_CAUSE_PRICE_PROTECTION = 19,
 };
 
 static inline const char *pc_msg_cancel_cause_name(uint8_t value) {
@@ -242,6 +244,7 @@ static inline const char *pc_msg_cancel_cause_name(uint8_t value) {
     case PC_MSG_CANCEL_CAUSE_INSTRUMENT_CHANGED: return "InstrumentChanged";
     case PC_MSG_CANCEL_CAUSE_TOO_MANY_SLICES: return "TooManySlices";
     case PC_MSG_CANCEL_CAUSE_TOO_MANY_FILLS: return "TooManyFills";
+    case PC_MSG_CANCEL_CAUSE_PRICE_PROTECTION: return "PriceProtection";
     default: return "Unknown";
   }
 }
@@ -519,7 +522,7 @@ enum pc_msg_ord_rej_reason {
   PC_MSG_ORD_REJ_REASON_EXPIRE_TIME_PAST = 119,
   PC_MSG_ORD_REJ_REASON_PRICE_OUTSIDE_BAND = 120,
   PC_MSG_ORD_REJ_REASON_PRICE_THROUGH_COLLAR = 121,
-  // Market-to-limit with an empty other side
+  // Market-to-limit, or an order by amount, with an empty other side
   PC_MSG_ORD_REJ_REASON_NO_OPPOSITE_PRICE = 122,
   PC_MSG_ORD_REJ_REASON_POST_ONLY_WOULD_TRADE = 123,
   PC_MSG_ORD_REJ_REASON_NOTIONAL_TOO_LARGE = 124,
@@ -552,6 +555,9 @@ enum pc_msg_ord_rej_reason {
   PC_MSG_ORD_REJ_REASON_CAPACITY_RESERVED = 141,
   // The price is below the instrument's lowest
   PC_MSG_ORD_REJ_REASON_PRICE_BELOW_MIN = 142,
+  // Market-to-limit, or an order by amount: the best opposite price is below half of the market, or
+  // above twice
+  PC_MSG_ORD_REJ_REASON_OPPOSITE_PRICE_TOO_FAR = 143,
 };
 
 static inline const char *pc_msg_ord_rej_reason_name(uint8_t value) {
@@ -606,6 +612,7 @@ static inline const char *pc_msg_ord_rej_reason_name(uint8_t value) {
     case PC_MSG_ORD_REJ_REASON_NOTIONAL_TOO_SMALL: return "NotionalTooSmall";
     case PC_MSG_ORD_REJ_REASON_CAPACITY_RESERVED: return "CapacityReserved";
     case PC_MSG_ORD_REJ_REASON_PRICE_BELOW_MIN: return "PriceBelowMin";
+    case PC_MSG_ORD_REJ_REASON_OPPOSITE_PRICE_TOO_FAR: return "OppositePriceTooFar";
     default: return "Unknown";
   }
 }
@@ -709,6 +716,8 @@ enum pc_msg_restate_cause {
   PC_MSG_RESTATE_CAUSE_ENTERED = 2,
   // 378=99: the other order of its list has another quantity now
   PC_MSG_RESTATE_CAUSE_LIST_QUANTITY = 3,
+  // 378=99: the rest of a triggered stop is in the book, with this type and price
+  PC_MSG_RESTATE_CAUSE_STOP_RESTS = 4,
 };
 
 static inline const char *pc_msg_restate_cause_name(uint8_t value) {
@@ -717,6 +726,7 @@ static inline const char *pc_msg_restate_cause_name(uint8_t value) {
     case PC_MSG_RESTATE_CAUSE_SELF_TRADE_DECREMENT: return "SelfTradeDecrement";
     case PC_MSG_RESTATE_CAUSE_ENTERED: return "Entered";
     case PC_MSG_RESTATE_CAUSE_LIST_QUANTITY: return "ListQuantity";
+    case PC_MSG_RESTATE_CAUSE_STOP_RESTS: return "StopRests";
     default: return "Unknown";
   }
 }

@@ -67,6 +67,8 @@ pub(crate) fn messages(schema: &Schema) -> String {
         plain_message(&mut body, message, version);
         constants(&mut tails.constants, &message.level.name, &message.level.fields);
     }
+    out += "\n/// The version of the schema. A header has that of its message.\n";
+    out += &format!("pub const SCHEMA_VERSION: u16 = {};\n", schema.version);
     call(&mut out, "sbe_messages", &body);
     call(&mut out, "sbe_blocks", &tails.blocks);
     out + &tails.calls + &tails.constants

@@ -37,6 +37,7 @@ mod enough;
 mod resting;
 mod stops;
 pub(crate) mod trailing;
+mod unfilled_stops;
 
 /// Messages of the feed that one [`md::TradeSummary`](sbe_schemas::market_data::TradeSummary)
 /// covers, itself included. Further trades at the price get another summary. Bounds what the event
@@ -172,7 +173,7 @@ impl Engine {
                 NextMatch::Nobody => break self.rest_or_cancel(slot, sink),
                 NextMatch::Band => break self.on_band_breach(slot, sink),
                 _ if *fills >= self.venue.work.fills_max && taker.lots <= *optional_lots => {
-                    break self.cancel_taker(slot, CancelCause::TooManyFills, sink);
+                    break self.stop_taker(slot, CancelCause::TooManyFills, sink);
                 }
                 NextMatch::Trade(matched) => {
                     taker.lots -= matched.lots;
@@ -201,15 +202,18 @@ impl Engine {
             self.finish_order(slot, OrdStatus::Filled, sink);
         } else if may_rest(order) {
             self.enter_book(slot, sink);
+        } else if order.is_market() {
+            self.end_market_order(slot, sink);
         } else {
-            let cause = if order.is_market() {
-                self.cause_of_unfilled_market_order(order)
-            } else {
-                CancelCause::ImmediateOrCancel
-            };
-            self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
+            self.end_order(slot, OrdStatus::Canceled, CancelCause::ImmediateOrCancel, None, sink);
         }
         self.update_bands_and_stops(instrument, sink);
+    }
+
+    #[cold]
+    fn end_market_order(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        let cause = self.cause_of_unfilled_market_order(self.orders.get(slot));
+        self.rest_stop_or_cancel(slot, cause, sink);
     }
 
     /// Updates the bands after the last trade, and checks stop orders.
@@ -410,11 +414,19 @@ impl Engine {
         self.update_bands_and_stops(instrument, sink);
     }
 
+    /// Ends the matching of an order that a limit of the venue has stopped.
+    #[cold]
+    fn stop_taker(&mut self, slot: Slot, cause: CancelCause, sink: &mut Output<'_>) {
+        let instrument = self.orders.get(slot).instrument;
+        self.rest_stop_or_cancel(slot, cause, sink);
+        self.update_bands_and_stops(instrument, sink);
+    }
+
     /// Handles a taker whose next trade would be outside the price band (docs/rulebook.md §5).
     fn on_band_breach(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let instrument = self.orders.get(slot).instrument;
         if self.instruments[instrument].bands.action == BandAction::Reject {
-            return self.cancel_taker(slot, CancelCause::PriceBand, sink);
+            return self.stop_taker(slot, CancelCause::PriceBand, sink);
         }
         self.widen_for_static_band(instrument, self.orders.get(slot).side);
         self.begin_call_phase(instrument, Phase::VolatilityAuction, PhaseReason::PriceBand, sink);

@@ -127,7 +127,9 @@ impl Engine {
         order.triggered = true;
         order.enters_late = true;
         self.report_restated(slot, RestateCause::Triggered, sink);
-        if self.instruments[self.orders.get(slot).instrument].phase == Phase::Continuous {
+        let instrument = self.orders.get(slot).instrument;
+        if self.instruments[instrument].phase == Phase::Continuous {
+            self.check_price_limits_later(instrument);
             self.place_in_continuous_trading(slot, 0, sink);
         } else {
             self.join_volatility_auction(slot, sink);

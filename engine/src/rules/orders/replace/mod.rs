@@ -359,7 +359,7 @@ impl Engine {
     fn market_limit(&self, order: &Order, account: u32, lots: i64) -> Ticks {
         let instrument = order.instrument;
         let best = self.books.best_of(instrument.0, opposite(order.side));
-        let limit = self.instruments[instrument].protected(order.side, best, self.rules);
+        let limit = self.protected_limit(instrument, order.side, best);
         if order.side == Side::Sell {
             return limit;
         }

@@ -249,7 +249,7 @@ fn a_collar_and_a_protection_are_around_the_other_sides_best_price() {
         1c sell 1 px=1006      -> ok 1c @ 1006, +1 @ 1006
         3d buy 1 px=1011       -> PriceThroughCollar
         3e buy 3 market        -> ok 3e, 1a 1 @ 1000, 3e 1 @ 1000, 1b 1 @ 1005, 3e 1 @ 1005, \
-            ImmediateOrCancel 3e
+            PriceProtection 3e
         ",
     );
 }

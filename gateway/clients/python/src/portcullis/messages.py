@@ -14,7 +14,7 @@ from decimal import Decimal
 from . import _codec
 
 SCHEMA_ID = 1
-SCHEMA_VERSION = 10
+SCHEMA_VERSION = 11
 
 
 # What is asked about an account
@@ -88,7 +88,7 @@ class BusinessRejectReason(_codec.OpenEnum):
 class CancelCause(_codec.OpenEnum):
     # An OrderCancelRequest
     CLIENT = 0
-    # Rest of an IOC or market order
+    # Rest of an IOC order, or of a market order that has emptied the other side
     IMMEDIATE_OR_CANCEL = 1
     # Not enough on the other side
     FILL_OR_KILL = 2
@@ -101,7 +101,7 @@ class CancelCause(_codec.OpenEnum):
     # Not enough at once
     MIN_QTY = 6
     SELF_TRADE = 7
-    # The next trade would have left the band
+    # The next trade would have left the band, or a moved band has left the order beyond it
     PRICE_BAND = 8
     # Not filled in the auction it was for
     AUCTION_OVER = 9
@@ -122,6 +122,8 @@ class CancelCause(_codec.OpenEnum):
     TOO_MANY_SLICES = 17
     # It has reached the venue's limit of fills on arrival, or needs more for its minimum quantity
     TOO_MANY_FILLS = 18
+    # An order without a price: the next opposite price is beyond its protection
+    PRICE_PROTECTION = 19
 
 
 # Conditions of an order: ExecInst (18) and venue terms
@@ -303,7 +305,7 @@ class OrdRejReason(_codec.OpenEnum):
     EXPIRE_TIME_PAST = 119
     PRICE_OUTSIDE_BAND = 120
     PRICE_THROUGH_COLLAR = 121
-    # Market-to-limit with an empty other side
+    # Market-to-limit, or an order by amount, with an empty other side
     NO_OPPOSITE_PRICE = 122
     POST_ONLY_WOULD_TRADE = 123
     NOTIONAL_TOO_LARGE = 124
@@ -336,6 +338,9 @@ class OrdRejReason(_codec.OpenEnum):
     CAPACITY_RESERVED = 141
     # The price is below the instrument's lowest
     PRICE_BELOW_MIN = 142
+    # Market-to-limit, or an order by amount: the best opposite price is below half of the market,
+    # or above twice
+    OPPOSITE_PRICE_TOO_FAR = 143
 
 
 # OrdStatus (39)
@@ -399,6 +404,8 @@ class RestateCause(_codec.OpenEnum):
     ENTERED = 2
     # 378=99: the other order of its list has another quantity now
     LIST_QUANTITY = 3
+    # 378=99: the rest of a triggered stop is in the book, with this type and price
+    STOP_RESTS = 4
 
 
 # What happens when an order meets one of its own

@@ -14,9 +14,26 @@ use zerocopy::FromBytes;
 
 /// Null value of an enum of one byte. Source: SBE 1.0, "Enumeration encoding".
 pub(super) const NULL: u8 = 255;
-/// Version 8 has the flag FeeInBase, and every value that later ones have. Clients of any version
+
+/// Whether a client of this version may be unable to read an event as it is. Clients of any version
 /// may write 0 or 1, which is that of Establish itself, so these declare nothing.
-pub(super) const ADAPTED_VERSIONS: std::ops::Range<u16> = 2..8;
+#[inline]
+pub(super) fn needs_adapting(event: &Event, version: u16) -> bool {
+    match version {
+        2..8 => true,
+        8..11 => has_value_of_version_11(event),
+        _ => false,
+    }
+}
+
+fn has_value_of_version_11(event: &Event) -> bool {
+    if let Some(report) = event.get::<oe::ExecutionReportCanceled>() {
+        report.cause == CancelCause::PriceProtection.into()
+    } else {
+        event.get::<oe::ExecutionReportRejected>().is_some()
+            || event.get::<oe::ExecutionReportRestated>().is_some()
+    }
+}
 
 /// For each code: the version that has added a value, and what earlier ones get.
 macro_rules! substitutes {
@@ -48,6 +65,7 @@ substitutes! {
         6 NotionalTooSmall => IncorrectQuantity,
         6 CapacityReserved => CapacityReached,
         8 PriceBelowMin => PriceOutsideBand,
+        11 OppositePriceTooFar => NoOppositePrice,
     }
     cancel_reject: CxlRejReasonCode, CxlRejReason {
         5 TooManySlices => InvalidDisplayQty,
@@ -61,10 +79,12 @@ substitutes! {
         4 InstrumentChanged => Operator,
         5 TooManySlices => CapacityReached,
         6 TooManyFills => CapacityReached,
+        11 PriceProtection => ImmediateOrCancel,
     }
     restate_cause: RestateCauseCode, RestateCause {
         3 Entered => Triggered,
         3 ListQuantity => NULL,
+        11 StopRests => Triggered,
     }
     account_result: AccountResultCode, AccountResult {
         4 Changed => Found,
@@ -127,7 +147,7 @@ mod tests {
     use super::*;
     use sbe_schemas::types::Decimal8;
 
-    const NEWEST: u16 = 10;
+    const NEWEST: u16 = oe::SCHEMA_VERSION;
 
     /// The values of an enum in a published schema; none if it lacks the enum.
     fn values(version: u16, name: &str) -> Vec<u8> {
@@ -146,9 +166,9 @@ mod tests {
     fn every_published_version_gets_only_its_own_values_and_keeps_them() {
         macro_rules! check {
             ($($name:literal $code:ident $adapt:ident)*) => { $(
-                for version in ADAPTED_VERSIONS.start..=NEWEST {
+                for version in 2..=NEWEST {
                     let (known, all) = (values(version, $name), values(NEWEST, $name));
-                    assert!(!all.is_empty() && (ADAPTED_VERSIONS.contains(&version) || known == all));
+                    assert!(!all.is_empty());
                     for value in all.into_iter().filter(|_| !known.is_empty()) {
                         let mut code = $code(value);
                         $adapt(&mut code, version);
@@ -165,6 +185,31 @@ mod tests {
             "RestateCause" RestateCauseCode restate_cause
             "AccountResult" AccountResultCode account_result
             "TerminateReason" TerminateReasonCode terminate_reason
+        }
+    }
+
+    #[test]
+    fn the_values_of_version_11_reach_no_earlier_client() {
+        let events = [
+            Event::of(&oe::ExecutionReportCanceled {
+                cause: CancelCause::PriceProtection.into(),
+                ..Message::ZERO
+            }),
+            Event::of(&oe::ExecutionReportRejected {
+                reason: OrdRejReason::OppositePriceTooFar.into(),
+                ..Message::ZERO
+            }),
+            Event::of(&oe::ExecutionReportRestated {
+                cause: RestateCause::StopRests.into(),
+                ..Message::ZERO
+            }),
+        ];
+        for event in &events {
+            for version in 2..11 {
+                assert!(needs_adapting(event, version));
+                assert_ne!(adapted(event, version).message, event.message);
+            }
+            assert!(!needs_adapting(event, 11));
         }
     }
 

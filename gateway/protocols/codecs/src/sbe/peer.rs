@@ -1,7 +1,7 @@
 //! Writes events for one SBE client, in the schema version that its Establish has declared.
 
 use crate::directory::Directory;
-use crate::sbe::earlier::{ADAPTED_VERSIONS, adapted};
+use crate::sbe::earlier::{adapted, needs_adapting};
 use crate::sbe::frame::{self, Width};
 use crate::sbe::outbound::{self, FRAME_BYTES_MAX};
 use engine::Event;
@@ -32,7 +32,7 @@ impl Peer {
     /// Returns the length; `None`: there is no room.
     #[inline]
     pub fn report(self, event: &Event, directory: &Directory, out: &mut [u8]) -> Option<usize> {
-        if ADAPTED_VERSIONS.contains(&self.version) {
+        if needs_adapting(event, self.version) {
             return outbound::report(&adapted(event, self.version), self.width, out);
         }
         let at = if is_instrument(event) { self.tick_table(event, directory, out)? } else { 0 };
@@ -41,8 +41,7 @@ impl Peer {
 
     /// The same for a control event.
     pub fn control(self, event: &Event, out: &mut [u8]) -> Option<usize> {
-        let earlier =
-            ADAPTED_VERSIONS.contains(&self.version).then(|| adapted(event, self.version));
+        let earlier = needs_adapting(event, self.version).then(|| adapted(event, self.version));
         outbound::control(earlier.as_ref().unwrap_or(event), self.width, out)
     }
 

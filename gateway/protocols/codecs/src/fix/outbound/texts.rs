@@ -202,6 +202,7 @@ pub fn rejected(reason: OrdRejReason) -> &'static [u8] {
         R::PriceOutsideBand => b"Price is outside the price band",
         R::PriceThroughCollar => b"Price is too far beyond the best opposite price",
         R::NoOppositePrice => b"no price on the opposite side",
+        R::OppositePriceTooFar => b"the best opposite price is too far from the market",
         R::PostOnlyWouldTrade => b"post-only, and it would trade at once",
         R::NotionalTooLarge => b"price x quantity is above the largest allowed",
         R::AccountOpenOrders => b"limit of the account: open orders",
@@ -310,6 +311,7 @@ pub fn canceled(cause: CancelCause) -> &'static [u8] {
         CancelCause::MinQty => b"less than MinQty would trade at once",
         CancelCause::SelfTrade => b"self-trade prevention",
         CancelCause::PriceBand => b"the next trade would be outside the price band",
+        CancelCause::PriceProtection => b"the next price is beyond the market order protection",
         CancelCause::AuctionOver => b"the auction is over",
         CancelCause::MassCancel => b"mass cancel",
         CancelCause::DeadMan => b"dead-man timer (5023) expired",
@@ -332,6 +334,7 @@ pub(super) const RENAMED: &[u8] = b"the instrument has a new symbol";
 pub fn restated(cause: RestateCause) -> &'static [u8] {
     match cause {
         RestateCause::Triggered => b"StopPx is reached",
+        RestateCause::StopRests => b"the rest of the stop is in the book at this Price",
         RestateCause::Entered => b"the entry of the list has traded",
         RestateCause::ListQuantity => b"the other order of the list has this quantity now",
         RestateCause::SelfTradeDecrement => b"reduced by self-trade prevention",

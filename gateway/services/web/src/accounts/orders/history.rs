@@ -307,6 +307,8 @@ impl History {
         } else {
             let restated = report.get::<oe::ExecutionReportRestated>()?;
             self.change(restated.order_id.get(), when, |order| {
+                order.kind = kind(restated.ord_type);
+                order.price = restated.price.get().unwrap_or(0);
                 order.quantity = restated.order_qty.get();
                 order.status = status(restated.ord_status);
                 order.is_waiting &= restated.cause.known() != Some(RestateCause::Triggered);

@@ -153,7 +153,9 @@ fn expiry_reason(order: &Order) -> Option<&'static str> {
         }
         CancelCause::ImmediateOrCancel | CancelCause::MinQty => "INSUFFICIENT_LIQUIDITY",
         CancelCause::FillOrKill => "UNFILLED_FOK_ORDER_EXPIRED",
-        CancelCause::PriceBand => "EXECUTION_RULE_PRICE_RANGE_EXCEEDED",
+        CancelCause::PriceBand | CancelCause::PriceProtection => {
+            "EXECUTION_RULE_PRICE_RANGE_EXCEEDED"
+        }
         CancelCause::OtherOrder if order.is_pending => "OTO_PHASE_ONE_EXPIRED",
         CancelCause::OtherOrder => "OCO_TRIGGER",
         CancelCause::NotCovered => "REJECTED",
