@@ -15,6 +15,7 @@ use sbe_schemas::types::{
     Conditions, Decimal8, Decimal8Null, FieldFault, Notation, Objection, OrdType, OrdTypeCode,
     SelfTrade, SelfTradeCode, Side, SideCode, TimeInForce, TimeInForceCode,
 };
+use std::ops::RangeInclusive;
 
 /// `Y`: post-only that slides, with or without 18=6. A tag of the venue's own.
 pub const TAG_POST_ONLY_SLIDE: u16 = 5018;
@@ -23,8 +24,8 @@ pub const TAG_POST_ONLY_SLIDE: u16 = 5018;
 pub const TAG_SELF_TRADE: u16 = 5019;
 /// Binance's SelfTradePreventionMode, whose values 1 to 5 are those of [`TAG_SELF_TRADE`].
 pub(super) const TAG_BINANCE_SELF_TRADE: u16 = 25001;
-/// Binance's TriggerTrailingDeltaBips. Ignoring it would leave a stop that does not trail.
-pub(super) const TAG_BINANCE_TRAILING: u16 = 25009;
+/// Binance's further tags. Most restrict an order, so none is ignored.
+pub(super) const BINANCE_TAGS: RangeInclusive<u16> = 25_001..=25_999;
 
 /// TradingSessionID (336): usual names for the one session that an instrument has.
 const WHOLE_DAY: [&[u8]; 5] = [b"1", b"ALL", b"CORE", b"DAY", b"REGULAR"];
@@ -90,9 +91,7 @@ pub(super) fn read_further<'a>(
     order.conditions = instructions(reader, &mut further);
     read_ord_type(reader, directory, order, &mut further);
     read_trigger(reader, order, &mut further);
-    if reader.get(TAG_BINANCE_TRAILING).is_some() {
-        reader.object(TAG_BINANCE_TRAILING, Unsupported);
-    }
+    reader.object_to_any(|tag| BINANCE_TAGS.contains(&tag) && tag != TAG_BINANCE_SELF_TRADE);
     read_quantities(reader, order, &mut further);
     currency(reader, directory, text(&order.symbol), order.conditions);
     order.expire_time = expire_time(reader, directory).into();

@@ -63,10 +63,12 @@ pub(crate) const TAG_DEAD_MAN_MS: u16 = 5023;
 /// tags that stock FIX 4.4 dictionaries know. A tag of the venue's own.
 pub const TAG_VENUE_TAGS: u16 = 5026;
 
+/// Binance's DropCopyFlag. Here only the configuration makes a session a drop copy.
+const TAG_DROP_COPY_FLAG: u16 = 9406;
+
 /// The tags outside FIX 4.4 that the venue reads.
-const OWN_TAGS: [u16; 15] = [
+const OWN_TAGS: [u16; 14] = [
     attributes::TAG_BINANCE_SELF_TRADE,
-    attributes::TAG_BINANCE_TRAILING,
     TAG_CANCEL_RESTRICTIONS,
     TAG_INSTRUMENT_DETAILS,
     TAG_PEG_PRICE_TYPE,
@@ -507,6 +509,9 @@ impl Request<'_> {
 fn logon(fields: &Fields<'_>, head: CommandHead, slot: &mut Slot) -> Result<(), Violation> {
     if fields.get(tag::ENCRYPT_METHOD) != Some(b"0") {
         return Err(reject(Reason::ValueIsIncorrect, tag::ENCRYPT_METHOD));
+    }
+    if fields.iter().any(|field| field.tag == TAG_DROP_COPY_FLAG && field.value != b"N") {
+        return Err(reject(Reason::ValueIsIncorrect, TAG_DROP_COPY_FLAG));
     }
     let heartbeat_s = u32::try_from(number(fields, tag::HEART_BT_INT)?)
         .map_err(|_| reject(Reason::ValueIsIncorrect, tag::HEART_BT_INT))?;

@@ -42,7 +42,7 @@ pub(super) fn cancel_order(request: &Request<'_>, slot: &mut Slot) -> Result<(),
     if reader.is_done() {
         return Ok(());
     }
-    let terms = cancel_terms(&mut reader, request);
+    let terms = cancel_terms(&mut reader);
     let objection = reader.finish(msg_type::ORDER_CANCEL_REQUEST).unwrap_or(Objection::ZERO);
     extend(request, &j::OrderDetails { objection, ..Message::ZERO }, slot)?;
     if let Some(terms) = &terms {
@@ -51,12 +51,8 @@ pub(super) fn cancel_order(request: &Request<'_>, slot: &mut Slot) -> Result<(),
     Ok(())
 }
 
-fn cancel_terms(reader: &mut Reader<Fields<'_>>, request: &Request<'_>) -> Option<j::CancelTerms> {
+fn cancel_terms(reader: &mut Reader<Fields<'_>>) -> Option<j::CancelTerms> {
     let restriction = reader.get(TAG_CANCEL_RESTRICTIONS)?;
-    if !request.directory.rules().checks_cancel_restrictions() {
-        reader.object(TAG_CANCEL_RESTRICTIONS, FieldFault::Unsupported);
-        return None;
-    }
     let has_traded = match restriction {
         b"1" => Boolean::False,
         b"2" => Boolean::True,
@@ -98,9 +94,6 @@ pub(super) fn replace_order(request: &Request<'_>, slot: &mut Slot) -> Result<()
     let Some(Further { mut details, .. }) = further else { return Ok(()) };
     if order.conditions.has(Conditions::BY_AMOUNT) {
         details.objection = objection(tag::CASH_ORDER_QTY, FieldFault::Unsupported);
-    }
-    if reader.get(TAG_CANCEL_RESTRICTIONS).is_some() {
-        details.objection = objection(TAG_CANCEL_RESTRICTIONS, FieldFault::Unsupported);
     }
     extend(request, &details, slot)
 }

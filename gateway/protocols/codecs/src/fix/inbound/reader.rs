@@ -22,6 +22,8 @@ pub(super) trait Source<'a>: Level<'a> {
     fn unsupported(&self) -> Option<u16> {
         None
     }
+    /// The first such tag outside FIX 4.4 in the whole message.
+    fn find_undefined(&self, is_wanted: impl Fn(u16) -> bool) -> Option<u16>;
     /// Whether it certainly has no other tags than these.
     fn is_within(&self, tags: &TagSet) -> bool;
 }
@@ -37,6 +39,11 @@ impl<'a> Source<'a> for Fields<'a> {
 
     fn unsupported(&self) -> Option<u16> {
         Fields::unsupported(self)
+    }
+
+    fn find_undefined(&self, is_wanted: impl Fn(u16) -> bool) -> Option<u16> {
+        self.has_undefined()
+            .then(|| self.iter().map(|field| field.tag).find(|tag| is_wanted(*tag)))?
     }
 
     #[inline]
@@ -66,6 +73,10 @@ impl<'a> Source<'a> for InMessage<'a> {
 
     fn tags(&self) -> TagSet {
         self.0.tags()
+    }
+
+    fn find_undefined(&self, is_wanted: impl Fn(u16) -> bool) -> Option<u16> {
+        self.1.find_undefined(is_wanted)
     }
 
     fn is_within(&self, _: &TagSet) -> bool {
@@ -111,6 +122,13 @@ impl<'a, S: Source<'a>> Reader<S> {
     #[cold]
     pub(super) fn object(&mut self, tag: u16, fault: FieldFault) {
         self.adopt(Some(objection(tag, fault)));
+    }
+
+    /// Objects to such a tag outside FIX 4.4, which would otherwise be ignored.
+    pub(super) fn object_to_any(&mut self, is_unsupported: impl Fn(u16) -> bool) {
+        if let Some(tag) = self.source.find_undefined(is_unsupported) {
+            self.object(tag, FieldFault::Unsupported);
+        }
     }
 
     /// Takes over the objection to one of its entries.

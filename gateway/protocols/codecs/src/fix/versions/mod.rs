@@ -109,6 +109,7 @@ pub fn tag_name(tag: u16) -> Option<&'static str> {
         (5030, "TakerFee"),
         (5031, "InstrumentDetails"),
         (8013, "CancelOnDisconnect"),
+        (9406, "DropCopyFlag"),
         (25001, "SelfTradePreventionMode"),
         (25002, "CancelRestrictions"),
         (25009, "TriggerTrailingDeltaBips"),

@@ -3,6 +3,7 @@
 use crate::fix::dictionary::treatment::{HARMLESS, HARMLESS_IN_CANCEL};
 use crate::fix::dictionary::{self, Kind, Part, TagSet, Values};
 use crate::fix::inbound::OWN_TAGS;
+use crate::fix::inbound::attributes::BINANCE_TAGS;
 use crate::fix::tables::tag;
 use crate::fix::validate::USER_DEFINED;
 use crate::fix::versions::{TAG_DISPLAY_QTY, TAG_TRIGGER_PRICE};
@@ -128,7 +129,8 @@ impl Variable {
     fn ignored(tag: u16, harmless: &TagSet) -> Option<Self> {
         let Some(field) = dictionary::field(tag) else {
             let is_tolerated = USER_DEFINED.contains(&tag) || tag <= FIX_42_TAG_MAX;
-            return (is_tolerated && !OWN_TAGS.contains(&tag)).then_some(Self::IgnoredText);
+            let is_read = OWN_TAGS.contains(&tag) || BINANCE_TAGS.contains(&tag);
+            return (is_tolerated && !is_read).then_some(Self::IgnoredText);
         };
         let is_in_body = dictionary::class(tag).part() == Part::Body;
         let is_ignored = NOTES.contains(&tag) || is_in_body && harmless.contains(tag);
