@@ -1,6 +1,7 @@
 //! Reads the state for monitoring and for the operator's lists. Changes nothing.
 
 use crate::limits::owners_max;
+use crate::state::backlog::Work;
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -144,4 +145,19 @@ pub fn group_members(engine: &Engine) -> &BTreeSet<(u32, u32)> {
 pub fn schedule_lines(engine: &Engine) -> impl Iterator<Item = (u32, bool)> {
     let used = (0..).zip(&engine.timetable).filter(|(_, line)| line.is_some());
     used.map(|(number, _)| (number, engine.admin.calendar.line_groups.contains_key(&number)))
+}
+
+/// The end of the day whose closing auctions are due by this time, and are not over yet.
+pub fn day_with_open_close(engine: &Engine, time: u64) -> Option<u64> {
+    if engine.recovery.is_active() || !engine.rules.uncrosses_before_day_end() {
+        return None;
+    }
+    let has_suspended_phases =
+        engine.backlog.jobs.iter().any(|it| matches!(it.work, Work::Phases(_)));
+    if engine.day_ends <= time {
+        let is_open = engine.schedule_ends_call_at(engine.day_ends) || has_suspended_phases;
+        return is_open.then_some(engine.day_ends);
+    }
+    let is_open = has_suspended_phases && engine.backlog.day_end_cursor().is_some();
+    Some(engine.recovery.day_began).filter(|began| is_open && *began != 0)
 }

@@ -27,7 +27,7 @@ pub(crate) fn apply(
     to: &mut Collected,
     mut on_chunk: impl FnMut(&mut Collected, &Engine),
 ) {
-    days::before_batch(&mut to.changes, engine, batch.header.time.get());
+    let closing = days::before_batch(&mut to.changes, engine, batch.header.time.get());
     let mut rows = BatchRows::default();
     let mut cursor = BatchCursor::begin(engine, batch);
     while let Some(progress) = cursor.advance(engine) {
@@ -45,6 +45,9 @@ pub(crate) fn apply(
                 rows.end_command(&mut to.changes, engine, at, command);
             }
         }
+    }
+    if let Some(day) = closing {
+        day.after_batch(&mut to.changes, engine);
     }
 }
 

@@ -145,6 +145,31 @@ fn each_trade_is_in_one_day_and_no_command_changes_an_ended_one() {
 }
 
 #[test]
+#[ignore = "full tier: libfaketime"]
+fn a_close_at_the_end_of_the_day_is_in_the_statement_of_that_day() {
+    let Some(mut calendar) = Calendar::start() else { return };
+    let mut recorder = Recorder::new(&calendar.venue, "sqlite = \"records.db\"");
+    recorder.start();
+    calendar.operate("set venue day_end=10:00:08");
+    calendar.operate("phase * closing-auction");
+    calendar.operate("set schedule lines=[{time='10:00:08',phase='closed'}]");
+    let mut members = ["CLIENT1", "CLIENT2"].map(|name| calendar.venue.log_on(name));
+    for (side, member) in (1..).zip(&mut members) {
+        member.send("D", &format!("11=a|55=BTC-USD|54={side}|60=NOW|38=0.1|40=2|44=100|"));
+    }
+    members[0].expect_skipping("35=8 150=F");
+    calendar.advance(2, 11).ask();
+    recorder.await_current(&calendar.venue);
+    let trades = [1, 2].map(|day| {
+        let date = calendar.date(day);
+        recorder.run(&format!("report records.toml --day {date}")).unwrap();
+        let files = files(&recorder.directory.join("reports").join(date));
+        files["firm-1/trades.csv"].lines().count() - 1
+    });
+    assert_eq!(trades, [1, 0]);
+}
+
+#[test]
 #[ignore = "full tier: PostgreSQL"]
 fn the_same_holds_in_postgresql() {
     let Some(server) = crate::servers::postgres() else { return };
