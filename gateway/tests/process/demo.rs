@@ -167,6 +167,11 @@ fn it_opens_the_two_partitions_of_release_0_7_0() {
     continue_released_demo("demo-9965fa34");
 }
 
+#[test]
+fn it_opens_the_two_partitions_of_release_0_8_0() {
+    continue_released_demo("demo-3785b1d2");
+}
+
 fn continue_released_demo(fixture: &str) {
     let mut demo = with_services();
     unpack_fixture(fixture, ".", &demo.directory);

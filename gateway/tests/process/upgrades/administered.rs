@@ -80,6 +80,17 @@ fn a_cluster_of_9965fa34_keeps_the_same() {
     });
 }
 
+#[test]
+fn a_cluster_of_3785b1d2_keeps_the_same_and_its_bands_begin_auctions() {
+    continue_cluster("cluster-3785b1d2", "127.77.2.1:19000", |leader| {
+        trade_under_the_new_symbols(leader);
+        continue_reversals_and_approvals(leader, [389, 455], 1_800_139_100);
+        wait_until("no instrument has the earlier default", || {
+            !leader.operate_ok("list instrument").to_string().contains(r#""reject""#)
+        });
+    });
+}
+
 fn waits_for_operator(host: &Venue) -> Value {
     host.operate_ok("get venue")["data"]["auctions_wait_for_operator"].take()
 }
@@ -114,7 +125,7 @@ fn continue_cluster(fixture: &str, lock: &str, check_more: impl FnOnce(&Venue)) 
     let subscriptions =
         [format!("{SHARE} 400 0"), format!("{OTHER_SHARE} 8 0"), "USD 1000 0".into()];
     assert_eq!(funds(leader, "70/DESK"), subscriptions);
-    // Its fee plan has ended.
+    // In the earlier releases, its fee plan has ended.
     leader.operate_ok("suspend account 70/ANN");
     assert_eq!(leader.operate("withdraw 1 USD 70/ANN")["result"], "NotActive");
     check_more(leader);

@@ -14,6 +14,7 @@ const OF_0_4_0: &str = "partitions-db69a91f";
 const OF_0_5_0: &str = "partitions-56fe72d7";
 const OF_0_6_0: &str = "partitions-17ce9a74";
 const OF_0_7_0: &str = "partitions-9965fa34";
+const OF_0_8_0: &str = "partitions-3785b1d2";
 
 fn logs([one, two]: &[Venue; 2]) -> [PathBuf; 2] {
     [one.data(), two.data().join("partition-2")]
@@ -155,6 +156,11 @@ fn the_moved_funds_of_0_7_0_stay_too() {
     continue_with_moved_funds(OF_0_7_0, &start_venue(OF_0_7_0), ["99998998 0", "1002 200.4"]);
 }
 
+#[test]
+fn the_moved_funds_of_0_8_0_stay_too() {
+    continue_with_moved_funds(OF_0_8_0, &start_venue(OF_0_8_0), ["99998998 0", "1002 200.4"]);
+}
+
 /// `after_fetch` is the [`placed_usd`] of CLIENT6 in each partition.
 fn continue_with_moved_funds(fixture: &str, venues: &[Venue; 2], after_fetch: [&str; 2]) {
     let [one, two] = venues;
@@ -214,6 +220,12 @@ fn the_archives_of_0_6_0_restore_as_recorded_and_continue() {
 #[test]
 fn the_archives_of_0_7_0_restore_as_recorded_and_continue() {
     continue_archives(OF_0_7_0, "archive/partition-2", "archive-p2");
+}
+
+#[cfg(feature = "archive")]
+#[test]
+fn the_archives_of_0_8_0_restore_as_recorded_and_continue() {
+    continue_archives(OF_0_8_0, "archive/partition-2", "archive-p2");
 }
 
 /// Partition 2 must stay in `second_archive`, and not begin another one in `unused`.

@@ -8,9 +8,10 @@ use testkit::rig::MIO;
 use testkit::rig::problems::{await_cleared, await_raised};
 use testkit::{Venue, wait_until};
 
-/// The fixtures with the tables of 0.1.0 to 0.7.0. Each has three trades.
-const RELEASES: [&str; 7] =
-    ["135b187a", "caca6806", "84a04c31", "db69a91f", "56fe72d7", "17ce9a74", "9965fa34"];
+/// The fixtures with the tables of 0.1.0 to 0.8.0. Each has three trades.
+const RELEASES: [&str; 8] = [
+    "135b187a", "caca6806", "84a04c31", "db69a91f", "56fe72d7", "17ce9a74", "9965fa34", "3785b1d2",
+];
 const NAMES: &str = "('orders', 'fills', 'executions', 'ledger', 'trading_days')";
 
 /// The running venue of a release, its stopped recorder and its database.
