@@ -80,7 +80,7 @@ impl fmt::Display for LinkError {
                  restored or truncated, raise venue.link_epoch"
             }
             Self::OldRelease => {
-                return write!(f, "the peer runs a release before 0.7.0; {FIX_FOR_OLD_PEER}");
+                return write!(f, "the peer runs a release before 0.8.0; {FIX_FOR_OLD_PEER}");
             }
             Self::Rival => "another process of that partition is linked",
             Self::Definitions => "sessions or instruments differ. See `operate drift`",

@@ -7,9 +7,8 @@ use anyhow::{Context, bail, ensure};
 use app::operator::request;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use std::fs::{DirBuilder, File};
+use std::fs::File;
 use std::net::SocketAddr;
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -56,20 +55,11 @@ impl Hosts {
 
     /// Starts a host for each configuration, and does not wait for them.
     pub(crate) fn start(&mut self, configs: &[Config]) -> anyhow::Result<()> {
-        if configs.len() == 1 {
-            self.permit_new_log()?;
-        }
         for (host, config) in configs.iter().enumerate() {
             std::fs::write(self.data(host).with_extension("toml"), config.text())?;
-            self.processes.push(self.serve(host, host == 0 && configs.len() > 1)?);
+            self.processes.push(self.serve(host, host == 0)?);
         }
         Ok(())
-    }
-
-    /// For a single host. Unlike `--first-host`, this file does not stop the last release.
-    fn permit_new_log(&self) -> std::io::Result<()> {
-        DirBuilder::new().mode(0o700).create(self.data(0))?;
-        File::create(self.data(0).join("create-log")).map(drop)
     }
 
     pub(crate) fn len(&self) -> usize {

@@ -71,5 +71,5 @@ fn a_partition_before_the_last_release_is_refused_with_the_fix() {
     old.run(40);
     let copy = restored(old.engine(1), limits());
     assert_eq!(verdict(&mut rig, &copy, in_term(9)), Err(LinkError::OldRelease));
-    assert!(LinkError::OldRelease.to_string().contains("upgrade to 0.7.0 first"));
+    assert!(LinkError::OldRelease.to_string().contains("upgrade to 0.8.0 first"));
 }

@@ -11,12 +11,9 @@ use serde::{Deserialize, Serialize};
 
 /// A request to a venue. It has no `Debug`, because it can contain secrets.
 #[derive(Clone, Deserialize, Serialize)]
-#[serde(from = "Received")]
 pub struct Request {
     /// Makes retries of a command safe: 1 to 64 printable ASCII characters.
     pub id: String,
-    /// The caller chose the id, so this may be a retry. Release 0.7.0 requires the field.
-    pub is_id_given: bool,
     /// Who sends it.
     pub caller: Caller,
     /// Validate and preview the command, but log nothing.
@@ -74,28 +71,10 @@ pub struct ExportPage {
     pub has_balances: bool,
 }
 
-/// A request of this release or of 0.7.0, which may send its operation as `typed`.
-#[derive(Deserialize)]
-struct Received {
-    id: String,
-    #[serde(default)]
-    is_id_given: bool,
-    caller: Caller,
-    dry_run: bool,
-    operation: Operation,
-    typed: Option<Operation>,
-}
-
 impl Request {
     /// A request with this id, or else with a random one.
     pub fn new(id: Option<String>, caller: Caller, operation: Operation) -> Self {
-        Self {
-            is_id_given: id.is_some(),
-            id: id.unwrap_or_else(crate::secrets::random_id),
-            caller,
-            dry_run: false,
-            operation,
-        }
+        Self { id: id.unwrap_or_else(crate::secrets::random_id), caller, dry_run: false, operation }
     }
 
     /// Whether it can change the exchange.
@@ -133,12 +112,5 @@ impl Operation {
             },
             _ => false,
         }
-    }
-}
-
-impl From<Received> for Request {
-    fn from(received: Received) -> Self {
-        let Received { id, is_id_given, caller, dry_run, operation, typed } = received;
-        Self { id, is_id_given, caller, dry_run, operation: typed.unwrap_or(operation) }
     }
 }

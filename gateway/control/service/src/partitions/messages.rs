@@ -34,7 +34,7 @@ pub(crate) struct Poll {
     pub(super) affected: Vec<(u64, u32)>,
     /// The responses to the delivery's jobs.
     pub(super) results: Vec<(u64, Value)>,
-    /// When the copy begins: true, unless the sender is older than release 0.7.0.
+    /// Always true. Without it, release 0.8.0 refuses to begin a copy.
     #[serde(default)]
     pub(super) has_urgent_poll: bool,
 }
@@ -152,7 +152,6 @@ pub enum Polled {
 #[derive(Default, Deserialize, Serialize)]
 pub struct Delivery {
     pub(super) token: String,
-    #[serde(default)]
     pub(super) reopenings: Vec<Reopening>,
     /// Each with the version of its entry.
     pub(super) entities: Vec<(u64, Copied)>,

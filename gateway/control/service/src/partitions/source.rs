@@ -99,10 +99,6 @@ impl Core {
             // A deposed leader must not bring back what a newer one has revoked.
             self.read(|_| ()).await?;
         }
-        if begins && poll.offer.is_none() && !poll.has_urgent_poll {
-            let cause = format!("partition {partition} runs a release before 0.7.0");
-            return Ok(Polled::Rejected(format!("{cause}; {}", engine::log::FIX_FOR_OLD_PEER)));
-        }
         if !self.further_partitions().contains(&partition) {
             let fix = format!("run `portcullis operate set venue partitions={partition}` there");
             return Ok(Polled::Rejected(format!("it has no partition {partition}; {fix}")));

@@ -46,7 +46,6 @@ pub(super) struct Inquiry {
     pub(super) accounts: Vec<AccountName>,
     pub(super) entry: Option<LedgerEntry>,
     /// The name of an asset, to count the first account's orders that reserve it.
-    #[serde(default)]
     pub(super) counted_asset: Option<String>,
 }
 
@@ -61,8 +60,7 @@ pub(super) struct Findings {
     pub(super) has_hold: bool,
     /// Its engine lets a debit wait for the funds of other partitions.
     pub(super) debits_wait: bool,
-    /// The orders that a debt in the counted asset would cancel. Release 0.7.0 cancels none.
-    #[serde(default)]
+    /// The orders that a debt in the counted asset would cancel.
     pub(super) reserving_orders: u32,
 }
 

@@ -23,9 +23,6 @@ pub struct Hello {
     /// The newest rules that its program knows.
     #[serde(default)]
     pub rules: u16,
-    /// Always true. Without it, release 0.7.0 would not respond on the same connection.
-    #[serde(default)]
-    pub reads_answers: bool,
     /// Its log.
     #[serde(default)]
     pub log: Option<Identity>,

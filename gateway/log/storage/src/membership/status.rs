@@ -129,7 +129,7 @@ impl Status {
             .filter(|(own, its)| own != its);
         Some(match (self.member(other.id), logs) {
             _ if other.is_too_old() => {
-                format!("it runs a release before 0.7.0; {}", engine::log::FIX_FOR_OLD_PEER)
+                format!("it runs a release before 0.8.0; {}", engine::log::FIX_FOR_OLD_PEER)
             }
             _ if other.id == self.id => "it runs on a clone of this data directory".into(),
             _ if self.removed.contains(&other.id) => {
@@ -328,11 +328,11 @@ mod tests {
     #[test]
     fn a_new_host_must_know_the_rules_of_the_log() {
         let objection = |rules| {
-            let hello = Hello { id: 2, rules: 21, ..Hello::default() };
+            let hello = Hello { id: 2, rules: 22, ..Hello::default() };
             Status { rules, ..Status::default() }.objection_to(&hello)
         };
-        assert_eq!(objection(21), None);
-        assert!(objection(22).unwrap().contains("rules 22; upgrade it"));
+        assert_eq!(objection(22), None);
+        assert!(objection(23).unwrap().contains("rules 23; upgrade it"));
     }
 
     #[test]
@@ -341,9 +341,9 @@ mod tests {
             let hello = format!(r#"{{"id": 2, "name": "b", "address": "b:1"{rules}}}"#);
             Status::default().objection_to(&serde_json::from_str(&hello).unwrap())
         };
-        assert_eq!(objection(r#", "rules": 21"#), None);
-        for rules in ["", r#", "rules": 20"#] {
-            assert!(objection(rules).unwrap().contains("upgrade to 0.7.0 first"), "{rules}");
+        assert_eq!(objection(r#", "rules": 22"#), None);
+        for rules in ["", r#", "rules": 21"#] {
+            assert!(objection(rules).unwrap().contains("upgrade to 0.8.0 first"), "{rules}");
         }
     }
 }

@@ -23,9 +23,6 @@ pub(super) const INCREMENTAL: u8 = 1;
 pub(super) const SNAPSHOT: u8 = 2;
 pub(super) const DAY_PARTS: u8 = 4;
 
-/// In a request: always set, because release 0.7.0 sends [`DAY_PARTS`] only then.
-pub(super) const READS_DAY_PARTS: u8 = 1 << 3;
-
 /// A connection ends after this much silence.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(1);
 /// Interval at which a connection's thread checks which data is wanted.
@@ -97,7 +94,7 @@ fn read(
     while !shared.is_replaced.load(Ordering::Relaxed) {
         let wanted = shared.wanted.load(Ordering::Relaxed);
         if std::mem::replace(&mut request, wanted) != wanted {
-            sender.put(&[&[wanted | READS_DAY_PARTS]]).and_then(|()| sender.flush())?;
+            sender.put(&[&[wanted]]).and_then(|()| sender.flush())?;
         }
         match receiver.receive(POLL_INTERVAL)?.and_then(<[u8]>::split_first) {
             Some((&INCREMENTAL, packet)) => report(RemoteEvent::Packet(Line::A, packet.into()))?,

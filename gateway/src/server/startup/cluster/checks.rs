@@ -25,7 +25,7 @@ impl Host {
             let is_too_old = status.hello.as_ref().is_none_or(Hello::is_too_old);
             ensure!(
                 status.leader == 0 || !is_too_old,
-                "host {name} runs a release before 0.7.0\n  fix: {FIX_FOR_OLD_PEER}"
+                "host {name} runs a release before 0.8.0\n  fix: {FIX_FOR_OLD_PEER}"
             );
         }
         Ok(())

@@ -224,17 +224,8 @@ impl Host {
         let id = vote.state.id;
         let name = table.name.clone();
         let rules = RULES_VERSION;
-        let own = Hello {
-            id,
-            name,
-            address,
-            rules,
-            reads_answers: true,
-            log,
-            starts,
-            time: 0,
-            version: app::VERSION.into(),
-        };
+        let own =
+            Hello { id, name, address, rules, log, starts, time: 0, version: app::VERSION.into() };
         let (network, entrance) = TcpNetwork::new(own, key.clone(), bell, Arc::clone(&shared))?;
         let others = table.hosts.iter().filter(|(name, _)| **name != table.name);
         let hosts: Vec<String> = others.map(|(_, address)| address.clone()).collect();

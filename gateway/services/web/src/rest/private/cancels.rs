@@ -15,7 +15,6 @@ use crate::rest::error::ApiError;
 use crate::rest::fields::{ClientId, Symbol, choices, requests};
 use crate::rest::market_data::SymbolRequest;
 use codecs::fix::tables::{msg_type, tag};
-use engine::log::Rules;
 use engine::log::command::TAG_CANCEL_RESTRICTIONS;
 use sbe_schemas::types::CxlRejReason;
 use schemars::JsonSchema;
@@ -38,10 +37,6 @@ choices! {
 }
 
 impl Restriction {
-    fn allows(self, order: &Order) -> bool {
-        (self == Self::OnlyNew) == (order.filled == 0)
-    }
-
     const fn fix_value(self) -> &'static str {
         match self {
             Self::OnlyNew => "1",
@@ -119,13 +114,7 @@ async fn cancel_order(
         let order = order.ok_or_else(ApiError::unknown_order)?;
         let engine = engine_of(exchange)?;
         let mut fields = referring_to(engine, order, request.name(name, step.number));
-        if let Some(restriction) = restriction {
-            if Rules::new(engine.rules()).checks_cancel_restrictions() {
-                fields.push((TAG_CANCEL_RESTRICTIONS, restriction.fix_value().to_owned()));
-            } else if !restriction.allows(order) {
-                return Err(ApiError::restricted());
-            }
-        }
+        fields.extend(restriction.map(|it| (TAG_CANCEL_RESTRICTIONS, it.fix_value().to_owned())));
         Ok((order.owner, fields))
     });
     let outcome = outcome.await.map_err(|error| {
