@@ -13,7 +13,7 @@ use sbe_schemas::order_entry as oe;
 pub const RULES_VERSION: u16 = 23;
 
 /// What to do about a peer that knows only rules before [`Rules::OLDEST_SERVED`].
-pub const FIX_FOR_OLD_PEER: &str = "upgrade to 0.7.0 first, or stop all hosts and upgrade them";
+pub const FIX_FOR_OLD_PEER: &str = "upgrade to 0.8.0 first, or stop all hosts and upgrade them";
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,7 +23,7 @@ impl Rules {
     /// The rules of a log before its first `RulesBegin`.
     pub const FIRST: Self = Self(1);
     /// A venue serves only under these rules or later ones. Earlier ones only replay.
-    pub const OLDEST_SERVED: Self = Self(21);
+    pub const OLDEST_SERVED: Self = Self(22);
     /// The rules of [`RULES_VERSION`].
     pub const NEWEST: Self = Self(RULES_VERSION as u32);
 
@@ -385,4 +385,7 @@ conditions! {
     drops_missed_closes: 23,
     /// A PhaseUpdate can name only the instruments that are listed later.
     updates_phase_of_listings: 23,
+    /// `funded` can change while orders are open, and a funded account without a name is never
+    /// covered.
+    funds_open_orders: 23,
 }

@@ -50,7 +50,7 @@ pub(crate) struct Lookups {
     pub(crate) symbols: OrderedMap<[u8; 16], InstrumentIndex>,
     pub(crate) comp_ids: OrderedMap<[u8; 24], SessionIndex>,
     pub(crate) sessions: Groups<SessionGroup>,
-    /// For every scope but `Everyone` and `Reserving`. User 0 has no `UserOfFirm`.
+    /// For every scope but `Everyone`, `Reserving` and `Uncovered`. User 0 has no `UserOfFirm`.
     pub(crate) owners: Groups<Scope>,
     pub(crate) orders: OrdersByInstrument,
     /// Slots of the orders that end with a phase.

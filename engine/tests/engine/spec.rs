@@ -117,6 +117,7 @@ rules! {
     stops_wait_for_continuous_trading
     a_block_refuses_what_is_new
     a_funded_account_spends_what_it_has
+    an_account_that_becomes_funded_keeps_its_covered_orders
     a_limit_may_not_go_far_through_the_other_side
     a_mass_cancel_ends_what_it_names
     a_replace_is_asked_what_may_change

@@ -5,10 +5,12 @@ use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::steps::Steps;
+use crate::state::partitions::funds::BalanceKey;
 use crate::state::tasks::Scope;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::MassActionType;
+use sbe_schemas::types::{Boolean, MassActionType};
+use std::collections::BTreeMap;
 
 impl Engine {
     /// Open orders that this command would cancel now, without those that end as a consequence.
@@ -16,6 +18,7 @@ impl Engine {
         let count = |inbound: Inbound<'_>| match inbound.template {
             j::MassAction::TEMPLATE_ID => self.count_orders_in_scope(inbound.get()),
             j::InstrumentDefine::TEMPLATE_ID => self.count_orders_outside_steps(&inbound.read()),
+            j::AccountDefine::TEMPLATE_ID => self.count_uncovered_orders(&inbound.read()),
             j::VenueDefine::TEMPLATE_ID => Some(self.count_oversized_icebergs(&inbound.read())),
             _ => None,
         };
@@ -47,6 +50,25 @@ impl Engine {
                 .filter(|slot| !self.order_fits_steps(*slot, &steps))
                 .count(),
         )
+    }
+
+    /// The oldest orders of an account that becomes funded go, until the others are covered.
+    fn count_uncovered_orders(&self, define: &j::AccountDefine) -> Option<usize> {
+        let account = self.risk.find_account(define.firm.get(), &define.account)?;
+        if self.risk.accounts().get(account).funded || define.funded != Boolean::True.into() {
+            return None;
+        }
+        let needs_of = |(_, order, _)| self.risk.needs_of(&self.exposure_of(order));
+        let needs = Vec::from_iter(self.orders_of_account(account).filter_map(needs_of));
+        let mut left = BTreeMap::new();
+        let mut covered = 0;
+        for &(asset, amount) in needs.iter().rev() {
+            let available = || BalanceKey { account, asset }.available(self);
+            let left = left.entry(asset).or_insert_with(available);
+            *left -= amount;
+            covered += usize::from(*left >= 0 || amount == 0);
+        }
+        Some(needs.len() - covered)
     }
 
     fn count_oversized_icebergs(&self, define: &j::VenueDefine) -> usize {

@@ -96,7 +96,7 @@ pub enum ReferenceDataError {
         /// The amount in use.
         used: usize,
     },
-    /// `funded` would change while the account has open orders.
+    /// `funded` would change while the account has open orders, before rules 23.
     AccountHasOrders,
     /// The tick table or the asset of the fees would change, or the lowest price would rise, while
     /// the instrument has open orders.
@@ -360,7 +360,8 @@ impl<'a> Validator<'a> {
         let known =
             accounts.find(define.firm.get(), &define.account).map(|index| accounts.get(index));
         let funded = define.funded.known() == Some(Boolean::True);
-        if known.is_some_and(|known| known.funded != funded && known.party.open_orders > 0) {
+        let switches = known.is_some_and(|it| it.funded != funded && it.party.open_orders > 0);
+        if switches && !self.rules.funds_open_orders() {
             return Err(ReferenceDataError::AccountHasOrders);
         }
         self.add_account(define.firm.get(), define.account)

@@ -118,6 +118,7 @@ impl Engine {
         }
         if let Some(index) = instrument {
             self.audit_phase(index, self.updated_phase(index));
+            self.check_price_limits_later(index);
         }
         self.request_phase(instrument, None, PhaseReason::Operator, sink);
     }

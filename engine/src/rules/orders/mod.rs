@@ -22,5 +22,5 @@ pub(crate) mod rejections;
 pub(crate) mod replace;
 pub(crate) mod reports;
 mod slice_limit;
-mod uncovered;
+pub(crate) mod uncovered;
 pub(crate) mod validation;

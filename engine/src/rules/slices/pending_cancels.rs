@@ -295,9 +295,9 @@ impl Engine {
                 let own = &self.sessions[session];
                 firm == firm_of_user(own.firm) && user == own.user
             }
-            Scope::Account(selected) | Scope::Reserving { account: selected, .. } => {
-                selected == account
-            }
+            Scope::Account(selected)
+            | Scope::Reserving { account: selected, .. }
+            | Scope::Uncovered(selected) => selected == account,
             Scope::Firm(firm) => firm == self.risk.accounts().get(account).firm,
             Scope::Everyone => true,
         }

@@ -30,7 +30,7 @@ impl Engine {
     pub(super) fn cancel_waiting_orders(&mut self, work: &Work) {
         let Some(filter) = work.cancels() else { return };
         // A waiting order has reserved nothing, and is checked when it enters.
-        if matches!(filter.scope, Scope::Reserving { .. }) {
+        if matches!(filter.scope, Scope::Reserving { .. } | Scope::Uncovered(_)) {
             return;
         }
         let hub_firm = self.cancelling_hub_firm(work, self.context.requester());

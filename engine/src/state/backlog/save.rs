@@ -194,6 +194,7 @@ impl Engine {
             4 => Scope::Firm(r.u32()?),
             5 => Scope::UserOfFirm { firm: r.u32()?, user: r.u32()? },
             6 => Scope::Reserving { account: r.u32()?, asset: r.u32()? },
+            7 => Scope::Uncovered(r.u32()?),
             _ => return Err(r.wrong("an unknown code")),
         };
         let instrument = InstrumentIndex::from_number(r.u32()?);
@@ -290,6 +291,7 @@ fn save_mass(w: &mut Writer<'_>, mass: &Mass) {
         Scope::Firm(firm) => words(w, &[4, firm]),
         Scope::UserOfFirm { firm, user } => words(w, &[5, firm, user]),
         Scope::Reserving { account, asset } => words(w, &[6, account, asset]),
+        Scope::Uncovered(account) => words(w, &[7, account]),
     }
     words(w, &[instrument.map_or(0, InstrumentIndex::number), owner, affected]);
     w.bytes(&[side.map_or(0, Side::code), cause.code()]);

@@ -52,7 +52,7 @@ impl Risk {
         let terms = &mut self.instruments[At(instrument)];
         let (account, firm) = self.accounts.both_mut(order.account);
         let mut notional = terms.notional_of(order);
-        if account.is_watched | account.party.is_special() | firm.party.is_special()
+        if account.is_special | account.party.is_special() | firm.party.is_special()
             || notional > terms.plain_notional_max
             || !terms.further.has_room_for(side, lots)
         {
@@ -110,6 +110,11 @@ impl Risk {
             return Err(RiskReject::FirmOpenOrders);
         }
         self.check_totals(&exposure.with_qty(Lots::ZERO), exposure, notional)
+    }
+
+    #[cold]
+    pub(crate) fn is_barred(&self, account: u32) -> bool {
+        self.accounts.get(account).is_barred() && self.rules.funds_open_orders()
     }
 
     /// Whether the account or its firm has a limit of open notional.
@@ -258,7 +263,8 @@ impl Risk {
             && account.funded
         {
             let balance = self.money.balance(new.account, pair.spent(new.side));
-            if pair.needs(new) > balance.available() + pair.needs(old) {
+            let is_short = pair.needs(new) > balance.available() + pair.needs(old);
+            if is_short || account.is_special && self.is_barred(new.account) {
                 return Err(RiskReject::InsufficientBalance);
             }
         }

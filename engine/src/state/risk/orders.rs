@@ -23,6 +23,29 @@ impl Risk {
         self.instruments[instrument as usize].pair.map(|pair| pair.spent(side))
     }
 
+    /// The asset that an order of a funded account reserves, and how much.
+    pub(crate) fn needs_of(&self, order: &Exposure) -> Option<(u32, i128)> {
+        let pair = self.instruments[At(order.instrument)].pair?;
+        Some((pair.spent(order.side), pair.needs(order)))
+    }
+
+    /// Begins or ends the balance checks of an account, given all of its open orders.
+    pub(crate) fn set_funded(&mut self, account: u32, is_funded: bool, orders: &[Exposure]) {
+        for order in orders {
+            self.watch(account, order.instrument);
+            let Some(pair) = &self.instruments[At(order.instrument)].pair else { continue };
+            let none = order.with_qty(Lots::ZERO);
+            if is_funded {
+                self.money.reserve(pair, &none, order);
+            } else {
+                self.money.reserve(pair, order, &none);
+            }
+        }
+        let account = self.accounts.get_mut(account);
+        account.funded = is_funded;
+        account.update_special();
+    }
+
     /// Adds an order that was checked and accepted.
     pub fn take(&mut self, exposure: &Exposure) {
         self.change(&exposure.with_qty(Lots::ZERO), exposure);

@@ -10,6 +10,7 @@ impl Risk {
     pub(crate) fn set_watched(&mut self, account: u32, is_watched: bool) {
         let was_watched =
             std::mem::replace(&mut self.accounts.get_mut(account).is_watched, is_watched);
+        self.accounts.get_mut(account).update_special();
         self.watched = self.watched + u32::from(is_watched) - u32::from(was_watched);
     }
 
