@@ -42,6 +42,7 @@ pub mod result_code;
 pub mod secrets;
 pub mod state_table;
 pub mod stored_names;
+pub mod web_names;
 pub mod words;
 
 pub use entity::{Fields, Key, Kind};

@@ -1,9 +1,10 @@
-//! Gives each instrument a unique name in the API.
+//! Gives each instrument a unique name in the web gateway's API.
 //!
 //! Clients of Binance expect a *short name*: the letters and digits of base and quote, or of the
 //! symbol. Short names can collide (`MET$A` and `META`), so each instrument also owns its *escaped
 //! symbol*, which cannot, and is published under that if another instrument has the stronger claim
 //! to the short name. Names depend only on the instruments in the log, so all instances agree.
+//! The planner refuses an edit by which a listed instrument would lose its name.
 
 use std::collections::HashMap;
 
@@ -20,7 +21,7 @@ enum Claim {
 
 /// The names of all instruments. An instrument is identified by its position in the engine.
 #[derive(Default)]
-pub(super) struct Names {
+pub struct Names {
     owners: HashMap<String, (usize, Claim)>,
     instruments: Vec<Candidates>,
 }
@@ -33,7 +34,7 @@ struct Candidates {
 impl Names {
     /// Adds the next instrument; `assets` is base and quote, or the symbol if it has none. Returns
     /// the earlier instruments that lose their short name to it.
-    pub(super) fn add(&mut self, symbol: &[u8], assets: &str) -> Vec<usize> {
+    pub fn add(&mut self, symbol: &[u8], assets: &str) -> Vec<usize> {
         let at = self.instruments.len();
         let escaped = escape(symbol);
         let short = shorten(assets);
@@ -44,18 +45,18 @@ impl Names {
     }
 
     /// The name of an instrument in responses and stream messages.
-    pub(super) fn published(&self, at: usize) -> &str {
+    pub fn published(&self, at: usize) -> &str {
         let Candidates { short, escaped } = &self.instruments[at];
         if self.has_short_name(at) { short } else { escaped }
     }
 
     /// Whether an instrument owns its short name.
-    pub(super) fn has_short_name(&self, at: usize) -> bool {
+    pub fn has_short_name(&self, at: usize) -> bool {
         self.find(&self.instruments[at].short) == Some(at)
     }
 
     /// The instrument that owns a name.
-    pub(super) fn find(&self, name: &str) -> Option<usize> {
+    pub fn find(&self, name: &str) -> Option<usize> {
         self.owners.get(name).map(|(at, _)| *at)
     }
 
@@ -69,21 +70,22 @@ impl Names {
 }
 
 /// Whether an instrument with this symbol can have had this name.
-pub(super) fn may_name(name: &str, symbol: &[u8]) -> bool {
+pub fn may_name(name: &str, symbol: &[u8]) -> bool {
     name == escape(symbol) || name == shorten(&String::from_utf8_lossy(symbol))
 }
 
-fn shorten(assets: &str) -> String {
+/// The short name for base and quote, or for a symbol.
+pub fn shorten(assets: &str) -> String {
     assets.to_uppercase().chars().filter(char::is_ascii_alphanumeric).collect()
 }
 
 /// Whether a name may contain this byte. None of these needs encoding in a URL.
-pub(crate) fn is_name_byte(byte: u8) -> bool {
+pub fn is_name_byte(byte: u8) -> bool {
     matches!(byte, b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_')
 }
 
 /// `MET$A` becomes `MET_24A`. Lower case is escaped too, because stream names ignore case.
-fn escape(symbol: &[u8]) -> String {
+pub fn escape(symbol: &[u8]) -> String {
     let mut name = String::new();
     for &byte in symbol {
         if is_name_byte(byte) && byte != b'_' {

@@ -176,7 +176,8 @@ impl<'a> Pass<'a> {
     fn check(&mut self, bad_rows: &mut Vec<Fault>) -> anyhow::Result<Vec<Checked<'a>>> {
         let kind = self.import.kind;
         let mut parts = Vec::new();
-        let mut part = Part { kind, others: Added::default(), earlier: Vec::new() };
+        let mut part =
+            Part { kind, others: Added::default(), earlier: Vec::new(), instruments_listed: 0 };
         for chunk in self.import.rows.chunks(part_rows(kind)) {
             let mut rows: Vec<&Row> = chunk.iter().collect();
             while !rows.is_empty() {
@@ -207,7 +208,9 @@ impl<'a> Pass<'a> {
     fn apply(&mut self, parts: &[Checked<'a>]) -> anyhow::Result<()> {
         for (at, (rows, _)) in parts.iter().enumerate() {
             let others = parts[at + 1..].iter().fold(Added::default(), |sum, it| sum.plus(it.1));
-            let part = Part { kind: self.import.kind, others, earlier: Vec::new() };
+            let instruments_listed = parts[..at].iter().map(|it| it.1.instruments).sum();
+            let part =
+                Part { kind: self.import.kind, others, earlier: Vec::new(), instruments_listed };
             if let Err(faults) = self.send(rows, &part)? {
                 self.summary.faults.extend(faults.into_iter().map(|(_, fault)| fault));
                 break;

@@ -171,7 +171,8 @@ fn a_part_is_checked_against_the_room_and_the_assets_of_the_others() {
     let venue = start();
     let check = |kind: Kind, row: &str, instruments, earlier: &str| {
         let others = Added { instruments, ..Added::default() };
-        let part = Part { kind, others, earlier: serde_json::from_str(earlier).unwrap() };
+        let earlier = serde_json::from_str(earlier).unwrap();
+        let part = Part { kind, others, earlier, instruments_listed: 0 };
         send(&venue.data(), Caller::Local("test".into()), true, kind, row, &part)
     };
     let row = r#"{"symbol": "X", "tick": "1", "lot": "1", "quantity_max": "1"}"#;

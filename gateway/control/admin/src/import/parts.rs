@@ -26,6 +26,9 @@ pub struct Part {
     pub others: Added,
     /// In a dry run: the `shared` entities of the earlier parts.
     pub earlier: Vec<(Kind, Fields)>,
+    /// New instruments of the parts that are applied already.
+    #[serde(default, skip_serializing_if = "crate::response::is_default")]
+    pub instruments_listed: u32,
 }
 
 /// New entries of the venue's bounded tables.

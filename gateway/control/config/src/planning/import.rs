@@ -22,6 +22,8 @@ pub(super) struct Place {
     others: Added,
     /// The entities of earlier parts, which are planned again and counted there.
     earlier: BTreeSet<Key>,
+    /// By earlier parts.
+    pub(super) instruments_listed: u32,
     pub(super) result: PartResult,
 }
 
@@ -98,7 +100,7 @@ impl Draft {
             matches!(kind, Kind::Asset | Kind::Session) && !fields.keys().any(|it| is_secret(it))
         };
         let part = Part::deserialize(part).ok().filter(|part| part.earlier.iter().all(is_shared));
-        let Some(Part { kind, others, earlier }) = part else {
+        let Some(Part { kind, others, earlier, instruments_listed }) = part else {
             let problem = "is reserved for `portcullis operate import`";
             return self.problems.push(Problem::new(PART, problem, "remove this table"));
         };
@@ -108,7 +110,8 @@ impl Draft {
             self.patch(store, key.clone(), store.get(&key).unwrap_or_default(), fields);
             keys.insert(key);
         }
-        self.place = Some(Place { kind, others, earlier: keys, result: PartResult::default() });
+        let result = PartResult::default();
+        self.place = Some(Place { kind, others, earlier: keys, instruments_listed, result });
     }
 
     /// Completes the edits of an import. Returns the room that its whole file still needs.

@@ -6,9 +6,10 @@
 use super::former_names::{NameMap, Renames};
 use super::plan::Plan;
 use super::store::{BASELINE, FILE_SYMBOLS, FORMER_ASSETS, Store, document, entity};
+use super::web_names::check_web_names;
 use crate::{Config, ConfigError};
 use admin::audit::Note;
-use admin::reference::Status;
+use admin::reference::{Instrument, Status};
 use admin::response::Change;
 use admin::{Fields, Key, Kind, Problem};
 use engine::Engine;
@@ -124,6 +125,10 @@ impl Renamer<'_> {
             let problem = format!("in the hosts' files, {new} still stands for {other}");
             self.reject(AdminResult::AlreadyExists, &problem, "update the files first")?;
         }
+        if !is_archived {
+            let renamed = Instrument { symbol: new.into(), ..store.instruments[old].clone() };
+            self.check_names(&[(old, renamed)])?;
+        }
         let instrument = store.names.instruments[old].into();
         self.step.push(&j::InstrumentRename { symbol, instrument, ..Message::ZERO });
         if store.baseline.contains_key(self.key) {
@@ -154,6 +159,13 @@ impl Renamer<'_> {
             let problem = format!("another asset has or had the name {other}");
             self.reject(AdminResult::AlreadyExists, &problem, "choose another name")?;
         }
+        let current = |asset: &String| if asset == old { new.into() } else { asset.clone() };
+        let has_it = |it: &&Instrument| it.base.iter().chain(&it.quote).any(|asset| asset == old);
+        let users = store.instruments.values().filter(has_it).map(|it| {
+            let [base, quote] = [&it.base, &it.quote].map(|asset| asset.as_ref().map(current));
+            (&it.symbol, Instrument { base, quote, ..it.clone() })
+        });
+        self.check_names(&Vec::from_iter(users))?;
         self.step.push(&j::AssetRename { asset: store.names.assets[old], name, ..Message::ZERO });
         let mut former = store.former_assets.clone();
         former.insert(old.clone(), old.clone());
@@ -166,6 +178,14 @@ impl Renamer<'_> {
             .effects
             .push(format!("keeps its balances; commands and clients must send {new}"));
         Ok(changes)
+    }
+
+    /// Takes the symbols of instruments, each with its table as it will be.
+    fn check_names(&self, renamed: &[(&String, Instrument)]) -> Result<(), Rejection> {
+        let numbers = &self.store.names.instruments;
+        let edited = renamed.iter().map(|(symbol, table)| (numbers[*symbol] as usize - 1, table));
+        check_web_names(self.store, &edited.collect(), numbers.len())
+            .map_err(|problem| (AdminResult::AlreadyExists, problem))
     }
 
     /// Stores every entity that has the old name with the new one. The first change is its own.

@@ -21,8 +21,7 @@ pub(crate) struct Holdings {
     all: Vec<(String, Holding)>,
     /// In `all`.
     places: HashMap<Holding, usize>,
-    /// An instrument can have the name of an asset.
-    by_name: HashMap<String, Vec<usize>>,
+    by_name: HashMap<String, usize>,
     instrument_count: usize,
     asset_count: u32,
 }
@@ -57,7 +56,7 @@ impl Holdings {
 
     fn add(&mut self, name: String, holding: Holding) {
         self.places.insert(holding, self.all.len());
-        self.by_name.entry(name.clone()).or_default().push(self.all.len());
+        self.by_name.insert(name.clone(), self.all.len());
         self.all.push((name, holding));
     }
 
@@ -79,14 +78,13 @@ impl Holdings {
         self.all.iter().map(|(name, _)| name.as_str())
     }
 
-    /// Nearly always one, or none.
-    pub(crate) fn named(&self, name: &str) -> impl Iterator<Item = Holding> {
-        self.by_name.get(name).into_iter().flatten().map(|place| self.all[*place].1)
+    pub(crate) fn named(&self, name: &str) -> Option<Holding> {
+        Some(self.all[self.place_of(name)?].1)
     }
 
     /// Where the API lists a name.
     pub(crate) fn place_of(&self, name: &str) -> Option<usize> {
-        Some(self.by_name.get(name)?[0])
+        self.by_name.get(name).copied()
     }
 
     pub(crate) fn name_of(&self, holding: Holding) -> Option<&str> {

@@ -4,7 +4,6 @@ pub mod candles;
 pub(crate) mod holdings;
 pub mod levels;
 pub(crate) mod moves;
-pub(crate) mod names;
 mod news;
 pub mod trades;
 
@@ -15,6 +14,7 @@ use crate::accounts::outcomes::{Outcome, Tag};
 use crate::accounts::{Accounts, Restored, Unseeded};
 use crate::gap::Gap;
 use admin::order_numbers::OrderNumbers;
+use admin::web_names::{Names, may_name};
 use candles::{Candles, Earlier};
 use engine::log::BatchRef;
 use engine::state::indices::SessionIndex;
@@ -25,7 +25,6 @@ use holdings::Holdings;
 use levels::{Levels, ShownOrders};
 use marketdata::BookMessage;
 use moves::Stays;
-use names::Names;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
@@ -364,7 +363,7 @@ impl Exchange {
     pub(crate) fn find_for_orders(&self, name: &str) -> Option<usize> {
         self.find(name).or_else(|| {
             let mut former = self.engine.as_ref()?.former_symbols().iter().rev();
-            let former = former.find(|former| names::may_name(name, text(&former.symbol)))?;
+            let former = former.find(|former| may_name(name, text(&former.symbol)))?;
             Some(former.instrument.get() as usize - 1)
         })
     }
@@ -550,9 +549,13 @@ fn describes_instruments(key: &[u8]) -> bool {
 
 /// See [`Names::add`]. An archived instrument claims no short name.
 fn add_name(names: &mut Names, engine: &Engine, at: usize) -> Vec<usize> {
-    let (base, quote) = assets_of(engine, at);
-    let assets = if engine.admin().is_archived(at) { String::new() } else { base + &quote };
-    names.add(text(&engine.instruments()[at].symbol), &assets)
+    let symbol = text(&engine.instruments()[at].symbol);
+    let assets = match assets_of(engine, at) {
+        _ if engine.admin().is_archived(at) => String::new(),
+        (_, quote) if quote.is_empty() => String::from_utf8_lossy(symbol).into(),
+        (base, quote) => base + &quote,
+    };
+    names.add(symbol, &assets)
 }
 
 /// What the reports of a trade have, and the feed lacks.
@@ -565,12 +568,17 @@ struct Parties {
     accounts: [Option<u32>; 2],
 }
 
-/// Base and quote of an instrument; for one without assets its symbol and "".
+/// Base and quote of an instrument; for one without assets the name of its position and "".
 pub fn assets_of(engine: &Engine, at: usize) -> (String, String) {
     let money = engine.risk().instrument(at as u32);
     let of = |padded: &[u8]| String::from_utf8_lossy(text(padded)).into_owned();
     match money.base {
-        [0, ..] => (of(&engine.instruments()[at].symbol), String::new()),
+        [0, ..] => {
+            let symbol = of(&engine.instruments()[at].symbol);
+            let is_taken = engine.risk().money().find_named(symbol.as_bytes()).is_some();
+            // The name of an asset has no space.
+            (if is_taken { symbol + " position" } else { symbol }, String::new())
+        }
         _ => {
             [&money.base, &money.quote].map(|code| of(engine.risk().money().name_for(code))).into()
         }

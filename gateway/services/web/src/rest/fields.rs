@@ -6,7 +6,7 @@ use crate::App;
 use crate::accounts::orders::Name;
 use crate::market::Exchange;
 use crate::market::candles::{INTERVALS, Interval};
-use crate::market::names::is_name_byte;
+use admin::web_names::is_name_byte;
 use codecs::fix::decimal::parse;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::Phase;

@@ -2,7 +2,7 @@
 
 use crate::market::Exchange;
 use crate::market::candles::Interval;
-use crate::market::names::is_name_byte;
+use admin::web_names::is_name_byte;
 use engine::state::indices::SessionIndex;
 
 /// A stream. Numbers are positions of instruments.

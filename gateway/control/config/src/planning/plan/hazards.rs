@@ -7,6 +7,7 @@ use super::super::draft::{Edit, Origin};
 use super::super::funding::{find, undecided_accounts};
 use super::super::member_index::NamedAccount;
 use super::super::store::{entity, name_of, typed};
+use super::super::web_names::check_web_names;
 use super::{Checked, Planner};
 use crate::{Instrument, listed};
 use admin::entity::status_of;
@@ -17,7 +18,7 @@ use engine::rules::admin::ledger::takes_opening_balances;
 use engine::state::risk::accounts::{Party, RiskLimits};
 use sbe_schemas::Amount;
 use sbe_schemas::types::EntityStatus;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 const NOTIONAL_LIMIT: &str = "open_notional_max";
 
@@ -37,6 +38,7 @@ impl Planner<'_> {
             Self::check_fee_plans,
             Self::check_zones,
             Self::check_holidays,
+            Self::check_names,
         ];
         for check in checks {
             match check(self, edits) {
@@ -53,6 +55,25 @@ impl Planner<'_> {
     /// The instruments that are not closed after the edits.
     pub(super) fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> {
         self.instruments.all().filter(|it| it.status != Some(Status::Closed))
+    }
+
+    fn check_names(&self, edits: &[Edit]) -> Checked {
+        let names_anew =
+            |edit: &&Edit| edit.key.kind == Kind::Instrument && edit.changes(&["base", "quote"]);
+        let table = |edit: &Edit| {
+            (self.index.position_of(&edit.key.id), self.instruments.known(&edit.key.id))
+        };
+        let mut edited = BTreeMap::from_iter(edits.iter().filter(names_anew).map(table));
+        if edited.is_empty() {
+            return Ok(());
+        }
+        // The same request may close the instrument whose name it takes.
+        edited.extend(edits.iter().filter(|edit| edit.key.kind == Kind::Instrument).map(table));
+        // The rows of one file settle their names among themselves.
+        let own = self.place.as_ref().map_or(0, |place| place.instruments_listed);
+        let protected = self.store.names.instruments.len().saturating_sub(own as usize);
+        check_web_names(self.store, &edited, protected)
+            .map_err(|it| self.settings.error(it.key, it.problem, &it.fix))
     }
 
     /// With assets, an order that needs no balance can sell what nobody has.

@@ -150,16 +150,16 @@ impl Total {
     /// Adds what one partition has. With its number, that also becomes a part.
     fn add(&mut self, exchange: &Exchange, client: SessionIndex, partition: Option<u8>) {
         let Some((engine, account)) = exchange.account(client) else { return };
-        for holding in exchange.holdings().named(&self.sum.asset) {
-            let Balance { free, locked, .. } = Balance::of(engine, account, holding, String::new());
-            self.sum.free += free;
-            self.sum.locked += locked;
-            let Some(partition) = partition else { continue };
-            // What orders can use there.
-            let money = engine.risk().money();
-            let asset = money.find_named(self.sum.asset.as_bytes());
-            let at_hand = asset.map_or(free, |asset| money.balance(account, asset).available());
-            self.parts.push(BalancePart { partition, free: at_hand.into(), locked: locked.into() });
-        }
+        let Some(holding) = exchange.holdings().named(&self.sum.asset) else { return };
+        let Balance { free, locked, .. } = Balance::of(engine, account, holding, String::new());
+        self.sum.free += free;
+        self.sum.locked += locked;
+        let Some(partition) = partition else { return };
+        // What orders can use there.
+        let at_hand = match holding {
+            Holding::Asset(asset) => engine.risk().money().balance(account, asset).available(),
+            Holding::Position(_) => free,
+        };
+        self.parts.push(BalancePart { partition, free: at_hand.into(), locked: locked.into() });
     }
 }
