@@ -21,6 +21,7 @@ impl<L: Log> Partition<L> {
         self.day_end = 0;
         self.local_lines =
             lines.iter().filter(|line| line.time_ns.get() == BY_CALENDAR).copied().collect();
+        self.are_lines_compared = false;
         if self.live {
             self.add_windows(self.last_time);
             self.calendar_in_flight |= !self.priority_runs.is_empty();
@@ -78,8 +79,8 @@ impl<L: Log> Partition<L> {
         }
     }
 
-    /// Appends the next time of each line of the timetable that has none ahead and follows a local
-    /// clock. Earlier rules know no single times.
+    /// Appends the next time of each line of the timetable that follows a local clock, if it has none
+    /// ahead or one from another calendar. Earlier rules know no single times.
     pub(super) fn push_schedule_lines(&mut self) {
         let Some(calendar) = &self.calendar else { return };
         if self.local_lines.is_empty()
@@ -92,29 +93,35 @@ impl<L: Log> Partition<L> {
         let last_time = self.last_time;
         let pending = &mut self.pending;
         let in_flight = &mut self.calendar_in_flight;
+        let are_compared = std::mem::replace(&mut self.are_lines_compared, true);
+        let stays_compared = &mut self.are_lines_compared;
         self.local_lines.retain(|line| {
-            if engine.is_line_pending(line.line.get()) {
+            let due = engine.due_of_line(line.line.get());
+            if due.is_some_and(|due| are_compared || due <= last_time) {
                 return true;
             }
-            let Some(time) = calendar.line_after(line.line.get(), last_time) else { return false };
-            *in_flight |= pending.push(&j::ScheduleDefine { time_ns: time.into(), ..*line });
-            true
+            let next = calendar.line_after(line.line.get(), last_time);
+            if next != due {
+                let time_ns = next.unwrap_or(BY_CALENDAR).into();
+                let is_pushed = pending.push(&j::ScheduleDefine { time_ns, ..*line });
+                *in_flight |= is_pushed;
+                *stays_compared &= is_pushed;
+            }
+            next.or(due).is_some()
         });
     }
 
-    /// Moves each line that was missed on several days to its last time up to `now`.
+    /// Moves each line that was missed to its last time up to `now`.
     pub(super) fn skip_missed_days(&mut self, now: u64) {
         let Some(calendar) = &self.calendar else { return };
         for line in &self.local_lines {
             let number = line.line.get();
             let next_time = |time: &u64| calendar.line_after(number, *time);
-            let mut missed = std::iter::successors(next_time(&self.last_time), next_time)
-                .take_while(|time| *time <= now);
-            // The file may have changed the line since it was logged.
+            let missed = std::iter::successors(next_time(&self.last_time), next_time);
+            let Some(last) = missed.take_while(|time| *time <= now).last() else { continue };
+            // The file may have changed the line since it was logged. Then its plan sets the phase.
             let logged = self.engine.timetable.get(number as usize).copied().flatten();
-            if missed.next() == logged.map(|logged| logged.due)
-                && let Some(last) = missed.last()
-            {
+            if logged.is_some_and(|it| it.due != last && self.engine.is_logged_as(line)) {
                 self.priority_runs
                     .push_back(run_of(&j::ScheduleDefine { time_ns: last.into(), ..*line }));
             }

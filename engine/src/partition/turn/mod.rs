@@ -117,6 +117,8 @@ pub struct Partition<L> {
     day_end: u64,
     /// Lines of the timetable whose times the calendar knows, until they are over.
     local_lines: Vec<j::ScheduleDefine>,
+    /// Their logged times were compared with the calendar.
+    are_lines_compared: bool,
     last_time: u64,
     batches: u64,
     checkpoint: Option<(u64, u64)>,
@@ -132,6 +134,7 @@ impl<L: Log> Partition<L> {
     pub fn new(limits: Limits, log: L) -> Self {
         Self {
             local_lines: Vec::new(),
+            are_lines_compared: false,
             pacing: Pacing::default(),
             residency: Box::new(Residency::new()),
             engine: Engine::new(limits),

@@ -91,13 +91,19 @@ impl Engine {
                 || (0..).zip(&self.timetable).any(is_due))
     }
 
-    /// Whether a line of the timetable still acts.
-    pub(crate) fn is_line_pending(&self, line: u32) -> bool {
-        self.timetable
-            .get(line as usize)
-            .copied()
-            .flatten()
-            .is_some_and(|entry| entry.due != u64::MAX)
+    /// The next time of a line of the timetable; `None`: it has none.
+    pub(crate) fn due_of_line(&self, line: u32) -> Option<u64> {
+        let line = self.timetable.get(line as usize).copied().flatten()?;
+        Some(line.due).filter(|due| *due != u64::MAX)
+    }
+
+    /// Whether the timetable has a line with this number, phase and target.
+    pub(crate) fn is_logged_as(&self, define: &j::ScheduleDefine) -> bool {
+        let number = define.line.get();
+        let Some(Some(line)) = self.timetable.get(number as usize) else { return false };
+        let group = self.admin.calendar.line_groups.get(&number).map(|group| FIRST_GROUP + group);
+        let target = group.or(line.instrument.map(InstrumentIndex::number));
+        define.phase == line.phase.into() && define.instrument == target.unwrap_or(0)
     }
 
     /// The lines that the timetable can have.

@@ -115,8 +115,8 @@ fn plan_resume(
     }
     let settings = store.settings(host);
     let only = only.and_then(|symbol| store.instruments.get(symbol));
-    let phase =
-        Scheduled::at(&settings, engine, engine.now()).phase(only).unwrap_or(Phase::Continuous);
+    let scheduled = Scheduled::at(&settings, store.listed_instruments(), engine, engine.now());
+    let phase = scheduled.phase(only).unwrap_or(Phase::Continuous);
     let update = j::PhaseUpdate {
         instrument: number.into(),
         phase: phase.into(),

@@ -12,7 +12,6 @@ use codecs::directory::Specification;
 use config::planning::file::{FileKeys, HostFile};
 use config::planning::store::{Store, typed};
 use config::{Session, TableIndex, public_key};
-use engine::Engine;
 use problems::ProblemKind;
 use sbe_schemas::header::fill_text;
 use std::collections::BTreeSet;
@@ -42,8 +41,8 @@ impl Catalog {
     }
 
     /// Publishes the store as it will be with this file.
-    pub(crate) fn publish_file(&mut self, file: &HostFile, engine: &Engine) -> Store {
-        let merged = file.merged_into(&self.store, engine);
+    pub(crate) fn publish_file(&mut self, file: &HostFile) -> Store {
+        let merged = file.merged_into(&self.store);
         self.publish(Some(&merged), &merged.keys());
         merged
     }
@@ -160,6 +159,6 @@ impl Fixed {
             Some((symbol, *store.names.instruments.get(symbol)? as usize - 1))
         });
         let index = TableIndex::of_positions(numbered.collect());
-        Ok((settings.calendar()?, settings.define_schedule(&index)?))
+        Ok((settings.calendar_of(store.listed_instruments())?, settings.define_schedule(&index)?))
     }
 }

@@ -100,15 +100,46 @@ fn a_line_that_opens_must_say_whether_holidays_apply() {
 }
 
 #[test]
-fn a_holiday_that_is_added_for_today_keeps_the_close() {
+fn an_edit_puts_the_market_into_the_phase_that_the_schedule_then_gives() {
     let venue = start();
     let days = format!(",{EVERY_DAY}");
-    done(&venue, &set_schedule(&[line(-1, "continuous", &days), line(1, "closed", &days)]));
-    let dates = [0, 24].map(|hours| (Timestamp::now() + hours.hours()).strftime("%F").to_string());
-    done(&venue, &format!("set venue holidays={}", dates.join(",")));
-    let close_max_ms = (Timestamp::now() + 1.hour()).as_millisecond();
-    testkit::wait_until("the market closes within an hour", || {
-        let market = done(&venue, "status")["markets"][0].take();
-        market["next_phase"] == "closed" && market["next_time_ms"].as_i64() <= Some(close_max_ms)
-    });
+    let day = |close| {
+        let lines = [(-3, "opening-auction"), (-2, "continuous"), (close, "closed")];
+        set_schedule(&lines.map(|(hours, phase)| line(hours, phase, &days)))
+    };
+    let edit = |command: &str, phase: &str| {
+        let preview = done(&venue, &format!("--dry-run {command}"));
+        let effect = format!("puts 3 instruments into the phase {phase}");
+        assert!(preview.to_string().contains(&effect), "{preview}");
+        done(&venue, command);
+        assert_eq!(phases(&venue), [phase; 3]);
+    };
+    let dates = [-24, 0].map(|hours| (Timestamp::now() + hours.hours()).strftime("%F").to_string());
+    let holidays = format!("set venue holidays={}", dates.join(","));
+
+    // A holiday ends the opening auction without a trade.
+    let opening = [(-2, "opening-auction"), (1, "continuous"), (2, "closed")];
+    edit(&set_schedule(&opening.map(|(at, phase)| line(at, phase, &days))), "OpeningAuction");
+    let mut members = ["CLIENT1", "CLIENT2"].map(|name| venue.log_on(name));
+    for (side, member) in (1..).zip(&mut members) {
+        member.send("D", &format!("11=a|55=ACME|54={side}|60=NOW|38=1|40=2|44=100|"));
+        member.expect("35=8 150=0");
+    }
+    edit(&holidays, "Closed");
+    assert_eq!(done(&venue, "show orders")["rows"].as_array().unwrap().len(), 2);
+
+    done(&venue, &day(1));
+    edit("set venue holidays=", "Continuous");
+    edit(&day(-1), "Closed");
+    done(&venue, &format!("create {WIDGET}"));
+    assert_eq!(phases(&venue), ["Closed"; 4]);
+}
+
+#[test]
+fn an_instrument_that_joins_a_group_takes_its_phase() {
+    let venue = start();
+    let group = ",group='shares'";
+    done(&venue, &set_schedule(&[line(-2, "closed", group), line(5, "continuous", group)]));
+    done(&venue, "set instrument ACME groups=shares");
+    assert_eq!(phases(&venue), ["Continuous", "Continuous", "Closed"]);
 }

@@ -8,7 +8,7 @@
 //! clock change skips is read on the clock before the change; one that occurs twice is the first.
 
 use crate::{Config, ConfigError, Label, Session};
-use admin::reference::{Reset, Weekday};
+use admin::reference::{Instrument, Reset, Weekday};
 use codecs::trading_day::TradingDay;
 use engine::state::sessions::hours::{Calendar, HOURS_MAX, Window};
 use jiff::civil::{Date, Time};
@@ -16,10 +16,13 @@ use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp, ToSpan};
 use std::sync::Arc;
 
+mod line;
+mod postponed;
 mod timetable;
 
+use line::LocalLine;
 pub use timetable::Change;
-use timetable::LocalLine;
+pub(crate) use timetable::needs_calendar;
 
 /// Days around a point in time in which the windows that matter for it must lie.
 const DAYS_AROUND: i64 = 8;
@@ -114,16 +117,23 @@ fn plus(date: Date, days: i64) -> Option<Date> {
 impl Config {
     /// Source of the windows and of local trading phases; `None` if there are none.
     pub fn calendar(&self) -> Result<Option<Arc<dyn Calendar>>, ConfigError> {
+        self.calendar_of(self.instrument.iter())
+    }
+
+    /// The same for settings whose instruments are in the catalog.
+    pub fn calendar_of<'a>(
+        &self,
+        instruments: impl Iterator<Item = &'a Instrument>,
+    ) -> Result<Option<Arc<dyn Calendar>>, ConfigError> {
         if self.hours.len() > HOURS_MAX {
             let problem = format!("{} tables", self.hours.len());
             let fix = format!("use at most {HOURS_MAX}");
             return Err(self.error("hours", problem, &fix));
         }
-        self.holidays()?;
         let hours = (0..self.hours.len()).map(|n| self.timetable(n));
         let hours = hours.collect::<Result<Vec<_>, _>>()?;
-        let lines = (0..self.schedule.len()).map(|n| self.local_line(n));
-        let lines = lines.collect::<Result<Vec<_>, _>>()?;
+        let clocks = self.clocks(instruments)?.lines.into_iter();
+        let lines = Vec::from_iter(clocks.map(|(line, it)| needs_calendar(line).then_some(it)));
         let is_local = self.venue.time_zone.is_some();
         let day = if is_local { Some(self.trading_day()?) } else { None };
         let is_needed = is_local || !hours.is_empty() || lines.iter().any(Option::is_some);

@@ -1,57 +1,59 @@
-//! `[[schedule]]` lines that follow the clock of a place, or act on some days only.
+//! The times at which the `[[schedule]]` lines act, as a function of the lines and the holidays.
 //!
-//! The leading partition requests the next time of such a line and writes it to the log. Lines
-//! without these keys act every day at a time in UTC, and the engine repeats them on its own.
+//! The leading partition requests the next time of a line that follows the clock of a place, or acts
+//! on some days only, and writes it to the log. The other lines act every day at a time in UTC, and
+//! the engine repeats them on its own. Next: `line.rs` and `postponed.rs`.
 
-use crate::hours::{date_of, plus, time_of_day, utc_ns};
+use crate::hours::line::LocalLine;
+use crate::hours::postponed::postpone_openings;
+use crate::hours::{date_of, time_of_day};
 use crate::planning::phases::overlap;
 use crate::{Config, ConfigError};
-use admin::reference::{Phase, ScheduleLine};
+use admin::reference::{Instrument, Phase, ScheduleLine};
 use jiff::Timestamp;
-use jiff::civil::{Date, Time, Weekday};
+use jiff::civil::{Date, Weekday};
 use jiff::tz::TimeZone;
-use sbe_schemas::units::NS_PER_DAY;
+use sbe_schemas::units::{NS_PER_DAY, NS_PER_S};
 
-/// Days ahead in which a line must act, or it is over.
-const DAYS_AHEAD: i64 = 400;
-
-/// A line, parsed.
-#[derive(Clone, Debug)]
-pub(crate) struct LocalLine {
-    time: Time,
-    zone: TimeZone,
-    days: Vec<Weekday>,
-    /// Days on which it acts besides `days`.
-    dates: Vec<Date>,
-    /// Days on which `days` do not count.
-    holidays: Vec<Date>,
+/// The lines of a schedule, each with its clock.
+#[derive(Default)]
+pub(crate) struct Clocks<'a> {
+    pub(super) lines: Vec<(&'a ScheduleLine, LocalLine)>,
+    pub(super) holidays: Vec<Date>,
 }
 
-impl LocalLine {
-    /// The first time after `time` at which the line acts; `None`: it is over.
-    pub(crate) fn after(&self, time: u64) -> Option<u64> {
-        let today = date_of(time, &self.zone)?;
-        let dates = (0..=DAYS_AHEAD).filter_map(|day| plus(today, day));
-        let times = dates
-            .filter(|date| self.acts_on(*date))
-            .filter_map(|date| utc_ns(date, self.time, &self.zone));
-        times.into_iter().find(|at| *at > time)
+impl<'a> Clocks<'a> {
+    /// The lines that act after `now`.
+    pub(crate) fn coming_lines(&self, now: u64) -> impl Iterator<Item = &'a ScheduleLine> {
+        let coming = self.lines.iter().filter(move |(_, clock)| clock.after(now).is_some());
+        coming.map(|(line, _)| *line)
     }
 
-    /// The last time up to `time` at which the line has acted.
-    pub(crate) fn until(&self, time: u64) -> Option<u64> {
-        let today = date_of(time, &self.zone)?;
-        let dates = (0..=DAYS_AHEAD).filter_map(|day| plus(today, -day));
-        let mut times = dates
-            .filter(|date| self.acts_on(*date))
-            .filter_map(|date| utc_ns(date, self.time, &self.zone));
-        times.find(|at| *at <= time)
+    /// The lines whose time has come by `now`, each with its last time, and in that order.
+    pub(crate) fn past_lines(&self, now: u64) -> Vec<(u64, &'a ScheduleLine)> {
+        let past = self.lines.iter().filter_map(|(line, clock)| Some((clock.until(now)?, *line)));
+        let mut past = Vec::from_iter(past);
+        past.sort_by_key(|(time, _)| *time);
+        past
     }
 
-    fn acts_on(&self, date: Date) -> bool {
-        let weekly = self.days.contains(&date.weekday()) && !self.holidays.contains(&date);
-        weekly || self.dates.contains(&date)
+    /// Whether this is the close of a later holiday, on which the market is closed already.
+    fn is_idle_close(&self, n: usize, at: u64, now: u64) -> bool {
+        let (line, clock) = &self.lines[n];
+        let date = date_of(at, &clock.zone);
+        let is_later_holiday = date != date_of(now, &clock.zone)
+            && date.is_some_and(|date| self.holidays.contains(&date));
+        let previous = || self.past_lines(at - 1).into_iter().rfind(|(_, it)| overlap(it, line));
+        line.phase == Phase::Closed
+            && line.days.is_some()
+            && is_later_holiday
+            && previous().is_none_or(|(_, previous)| previous.phase == Phase::Closed)
     }
+}
+
+/// Whether the engine cannot repeat a line on its own.
+pub(crate) fn needs_calendar(line: &ScheduleLine) -> bool {
+    line.time_zone.is_some() || line.days.is_some() || !line.dates.is_empty()
 }
 
 /// A change of phase that the timetable will make.
@@ -68,18 +70,22 @@ pub struct Change {
 }
 
 impl Config {
-    /// Line `n`, if it needs a calendar.
-    pub(crate) fn local_line(&self, n: usize) -> Result<Option<LocalLine>, ConfigError> {
-        let line = &self.schedule[n];
-        let is_daily = line.days.is_none() && line.dates.is_empty();
-        if line.time_zone.is_none() && is_daily {
-            return Ok(None);
-        }
-        self.clock_of(line, n).map(Some)
+    /// The schedule of a venue that lists these instruments.
+    pub(crate) fn clocks<'a>(
+        &self,
+        instruments: impl Iterator<Item = &'a Instrument>,
+    ) -> Result<Clocks<'_>, ConfigError> {
+        let lines = self.schedule.iter().enumerate();
+        let lines = lines.map(|(n, line)| Ok((line, self.clock_of(line, n)?)));
+        let mut holidays = self.holidays()?;
+        holidays.sort_unstable();
+        holidays.dedup();
+        let mut clocks = Clocks { lines: lines.collect::<Result<_, _>>()?, holidays };
+        postpone_openings(&mut clocks, instruments);
+        Ok(clocks)
     }
 
-    /// The same for any line.
-    fn clock_of(&self, line: &ScheduleLine, n: usize) -> Result<LocalLine, ConfigError> {
+    pub(crate) fn clock_of(&self, line: &ScheduleLine, n: usize) -> Result<LocalLine, ConfigError> {
         let key = |name: &str| format!("schedule[{n}].{name}");
         let name = line.time_zone.as_deref().unwrap_or("UTC");
         let zone = self.zone(&key("time_zone"), name)?;
@@ -93,7 +99,7 @@ impl Config {
         let dates = line.dates.iter().map(|date| self.date(key("dates"), date));
         let dates = dates.collect::<Result<_, _>>()?;
         let holidays = self.days_off(line)?;
-        Ok(LocalLine { time, zone, days, dates, holidays })
+        Ok(LocalLine { time, zone, days, dates, holidays, postponed: Vec::new() })
     }
 
     /// The holidays on which a line does not act. A market can be open on a holiday, because it has
@@ -114,32 +120,6 @@ impl Config {
         Ok(holidays)
     }
 
-    /// Whether this is the close of a later holiday, on which the market is closed already.
-    fn is_idle_close(&self, line: &ScheduleLine, clock: &LocalLine, at: u64, now: u64) -> bool {
-        let date = date_of(at, &clock.zone);
-        let is_later_holiday = date != date_of(now, &clock.zone)
-            && self.holidays().is_ok_and(|all| date.is_some_and(|date| all.contains(&date)));
-        let previous = || self.past_lines(at - 1).into_iter().rfind(|other| overlap(other, line));
-        line.phase == Phase::Closed
-            && line.days.is_some()
-            && is_later_holiday
-            && previous().is_none_or(|previous| previous.phase == Phase::Closed)
-    }
-
-    /// The valid lines that act after `now`.
-    pub(crate) fn coming_lines(&self, now: u64) -> impl Iterator<Item = &ScheduleLine> {
-        let acts = move |clock: LocalLine| clock.after(now).is_some();
-        self.schedule.iter().filter(move |line| self.clock_of(line, 0).is_ok_and(acts))
-    }
-
-    /// The valid lines whose time has come by `now`, in the order in which they were last due.
-    pub(crate) fn past_lines(&self, now: u64) -> Vec<&ScheduleLine> {
-        let last = |(n, line)| Some((self.clock_of(line, n).ok()?.until(now)?, line));
-        let mut lines: Vec<_> = self.schedule.iter().enumerate().filter_map(last).collect();
-        lines.sort_by_key(|(time, _)| *time);
-        lines.into_iter().map(|(_, line)| line).collect()
-    }
-
     /// `venue.holidays`.
     pub(crate) fn holidays(&self) -> Result<Vec<Date>, ConfigError> {
         let dates = self.venue.holidays.iter();
@@ -158,11 +138,11 @@ impl Config {
     pub fn phase_changes(&self, now: u64, days: u64) -> Result<Vec<Change>, ConfigError> {
         let end = now + days * NS_PER_DAY;
         let mut all = Vec::new();
-        for (n, line) in self.schedule.iter().enumerate() {
-            let clock = self.clock_of(line, n)?;
+        let clocks = self.clocks(self.instrument.iter())?;
+        for (n, (_, clock)) in clocks.lines.iter().enumerate() {
             let mut time = clock.after(now);
             while let Some(at) = time.filter(|at| *at <= end) {
-                if !self.is_idle_close(line, &clock, at, now) {
+                if !clocks.is_idle_close(n, at, now) {
                     all.push((at, n, clock.zone.clone()));
                 }
                 time = clock.after(at);
@@ -170,7 +150,7 @@ impl Config {
         }
         all.sort_by_key(|(at, n, _)| (*at, *n));
         let change = |(at, n, zone): (u64, usize, TimeZone)| {
-            let utc = Timestamp::from_nanosecond(at.into()).ok()?;
+            let utc = Timestamp::from_second((at / NS_PER_S) as i64).ok()?;
             let line = &self.schedule[n];
             Some(Change {
                 time: utc.to_string(),
@@ -282,7 +262,11 @@ phase = "pre-open"
         let overnight = config(&(line("18:00", "continuous") + &line("17:00", "closed")));
         assert_eq!(
             changes(&overnight, "2026-11-25T17:30:00Z", 3),
-            ["2026-11-25T18:00:00Z continuous", "2026-11-26T17:00:00Z closed"]
+            [
+                "2026-11-25T18:00:00Z continuous",
+                "2026-11-26T17:00:00Z closed",
+                "2026-11-28T00:00:00Z continuous"
+            ]
         );
     }
 

@@ -1,4 +1,5 @@
-//! The phase in which an instrument enters the market: when it is listed, activated or resumed.
+//! The phase that the schedule gives an instrument: when it is listed, activated or resumed, and
+//! when its lines or the holidays change.
 //!
 //! The engine remembers each phase that the schedule has set. It cannot know one from before the
 //! schedule was defined or rules 15 began, so the calendar supplies that.
@@ -12,39 +13,48 @@ use sbe_schemas::types::{Boolean, Phase};
 
 /// The schedule at one time.
 pub struct Scheduled<'a> {
-    /// Those that have acted, oldest first.
-    lines: Vec<&'a ScheduleLine>,
+    /// Those that have acted, with their last times, oldest first.
+    lines: Vec<(u64, &'a ScheduleLine)>,
     /// Those that will begin a phase in which orders are accepted.
     openings: Vec<&'a ScheduleLine>,
     /// The phase of the whole market, if the engine knows it.
     market: Option<Phase>,
 }
 
+/// The phase that the last line has begun.
+#[derive(Clone, Copy)]
+pub(super) struct Begun {
+    pub(super) phase: Phase,
+    pub(super) time: u64,
+}
+
 impl<'a> Scheduled<'a> {
-    pub fn at(settings: &'a Config, engine: &Engine, now: u64) -> Self {
+    /// An invalid schedule has no lines.
+    pub fn at<'b>(
+        settings: &'a Config,
+        instruments: impl Iterator<Item = &'b Instrument>,
+        engine: &Engine,
+        now: u64,
+    ) -> Self {
+        let clocks = settings.clocks(instruments).unwrap_or_default();
         Self {
-            lines: settings.past_lines(now),
-            openings: settings.coming_lines(now).filter(|line| opens(line)).collect(),
+            lines: clocks.past_lines(now),
+            openings: clocks.coming_lines(now).filter(|line| opens(line)).collect(),
             market: engine.admin().phase_facts(None).scheduled,
         }
     }
 
-    /// The phase of an instrument that gets its first lines. `None`: none has acted, or none would
+    /// By the lines alone, for an instrument or the market. `None`: none has acted, or none would
     /// open it again.
-    pub(super) fn first_phase(&self, instrument: &Instrument) -> Option<Phase> {
-        if !self.openings.iter().any(|line| concerns(line, instrument)) {
-            return None;
-        }
-        let last = self.lines.iter().rfind(|line| concerns(line, instrument))?;
-        Some(lasting(last.phase.known()))
+    pub(super) fn begun(&self, instrument: Option<&Instrument>) -> Option<Begun> {
+        self.openings.iter().find(|line| applies(line, instrument))?;
+        let (time, last) = self.lines.iter().rfind(|(_, line)| applies(line, instrument))?;
+        Some(Begun { phase: lasting(last.phase.known()), time: *time })
     }
 
     /// The current phase of an instrument, or of the market; `None`: nothing has set one.
     pub fn phase(&self, instrument: Option<&Instrument>) -> Option<Phase> {
-        let applies = |line: &&&ScheduleLine| {
-            instrument.map_or(is_for_all(line), |instrument| concerns(line, instrument))
-        };
-        let last = self.lines.iter().rfind(applies);
+        let last = self.lines.iter().map(|(_, line)| line).rfind(|line| applies(line, instrument));
         let phase = match last.map(|line| line.phase.known()) {
             own if last.is_some_and(|line| !is_for_all(line)) => own,
             common => self.market.or(common),
@@ -58,7 +68,7 @@ impl<'a> Scheduled<'a> {
     }
 
     pub(crate) fn has_own_lines(&self, instrument: &Instrument) -> bool {
-        self.lines.iter().any(|line| names(line, instrument))
+        self.lines.iter().any(|(_, line)| names(line, instrument))
     }
 }
 
@@ -76,6 +86,11 @@ pub(crate) fn opens(line: &ScheduleLine) -> bool {
 pub(crate) fn overlap(one: &ScheduleLine, other: &ScheduleLine) -> bool {
     let has_same_target = one.instrument == other.instrument && one.group == other.group;
     has_same_target || is_for_all(one) || is_for_all(other)
+}
+
+/// Whether a line acts on an instrument, or on the market as a whole.
+pub(super) fn applies(line: &ScheduleLine, instrument: Option<&Instrument>) -> bool {
+    instrument.map_or(is_for_all(line), |instrument| concerns(line, instrument))
 }
 
 /// Whether a line acts on an instrument.

@@ -3,27 +3,24 @@
 //! The engine knows only the groups that the schedule names, by their position in it.
 
 use super::super::draft::{Edit, Origin};
-use super::super::phases::{concerns, is_for_all};
-use super::super::store::typed;
-use super::market::phase_update;
 use super::{Checked, Planner};
 use crate::reference_data::boolean;
-use admin::reference::{Instrument, Schedule, ScheduleLine, Status};
-use admin::stored_names::phase_name;
+use admin::reference::{Instrument, Status};
 use admin::{Key, Kind};
 use engine::state::inspection::{group_members, has_expired, schedule_lines};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Boolean, Phase};
-use std::collections::{BTreeMap, BTreeSet};
+use sbe_schemas::types::Boolean;
+use std::collections::BTreeSet;
 
 impl Planner<'_> {
     /// Defines the lines anew, because their calendar has changed.
     pub(super) fn plan_holidays(&mut self) -> Checked {
-        self.push_all(&self.settings.define_schedule(&self.index)?)
+        self.push_all(&self.settings.define_schedule(&self.index)?)?;
+        self.plan_scheduled_phases(self.engine.instruments().len())
     }
 
-    pub(super) fn plan_schedule(&mut self, edit: &Edit) -> Checked {
+    pub(super) fn plan_schedule(&mut self) -> Checked {
         self.plan.changes_calendar = true;
         let lines = self.settings.define_schedule(&self.index)?;
         let mut wanted = BTreeSet::new();
@@ -47,47 +44,7 @@ impl Planner<'_> {
             self.push_member(group, at, wanted.contains(&(group, at)))?;
         }
         self.push_all(&lines)?;
-        self.plan_first_phases(edit)
-    }
-
-    /// Puts the instruments that get their first lines into the phase of those. Only one that is in
-    /// continuous trading by default changes, so this opens nothing that the operator has closed.
-    fn plan_first_phases(&mut self, edit: &Edit) -> Checked {
-        if self.store.file_digest.is_none() {
-            return Ok(());
-        }
-        let earlier = lines_before(edit);
-        let mut phases = BTreeMap::new();
-        for table in self.listed_instruments() {
-            let at = self.index.position_of(&table.symbol);
-            let follows_default = at < self.engine.instruments().len()
-                && self.engine.admin().phase_facts(Some(at)).scheduled == Some(Phase::Continuous)
-                && table.phase.known() == Phase::Continuous
-                && !earlier.iter().any(|line| concerns(line, table));
-            if follows_default
-                && let Some(phase) = self.scheduled.first_phase(table)
-                && phase != Phase::Continuous
-            {
-                phases.insert(at, phase);
-            }
-        }
-        for phase in Phase::ALL {
-            let count = phases.values().filter(|it| **it == phase).count();
-            if count != 0 {
-                let noun = if count == 1 { "instrument" } else { "instruments" };
-                self.effects
-                    .push(format!("puts {count} {noun} into the phase {}", phase_name(phase)));
-            }
-        }
-
-        // An update of the whole market also holds for the instruments that are listed later.
-        let is_of_market = phases.len() == self.listed_instruments().count()
-            && self.settings.schedule.iter().all(is_for_all);
-        if is_of_market && let Some((&at, &phase)) = phases.first_key_value() {
-            return self
-                .push(&j::PhaseUpdate { instrument: 0.into(), ..phase_update(at, phase, true) });
-        }
-        phases.into_iter().try_for_each(|(at, phase)| self.push(&phase_update(at, phase, true)))
+        self.plan_scheduled_phases(usize::MAX)
     }
 
     /// The groups of an instrument that is defined already.
@@ -141,12 +98,6 @@ impl Planner<'_> {
         let instrument = (at as u32 + 1).into();
         self.push(&j::ExpirySet { time: time.into(), instrument, ..Message::ZERO })
     }
-}
-
-/// The lines of the schedule before its edit.
-fn lines_before(edit: &Edit) -> Vec<ScheduleLine> {
-    let schedule = edit.before.as_ref().map(|before| typed::<Schedule>(Kind::Schedule, before));
-    schedule.map_or_else(Vec::new, |schedule| schedule.lines)
 }
 
 #[cfg(test)]

@@ -83,9 +83,7 @@ impl Planner<'_> {
             self.push(&self.settings.define_auction_fees())?;
         }
         let is_new_partition = is_new && self.settings.is_further_partition();
-        if edit.sets_field("halt_without_first_partition")
-            || is_new_partition && self.rules.protects_routed_orders()
-        {
+        if edit.sets_field("halt_without_first_partition") || is_new_partition {
             let halts = self.settings.venue.halt_without_first_partition;
             self.push(&IsolationRule::of_key(halts).define())?;
         }
@@ -220,7 +218,7 @@ impl Planner<'_> {
         if is_archived {
             self.push(&j::InstrumentArchive { instrument, ..Message::ZERO })?;
         }
-        Ok(())
+        self.plan_own_lines(edit, table)
     }
 
     /// A few orders of the largest size must not use up the 2^61 lots of a book.
@@ -251,7 +249,8 @@ impl Planner<'_> {
         // The first file of an earlier version's log describes a market that exists.
         let is_new_venue = self.engine.instruments().is_empty();
         let states_phase = self.stated.has(&Key::new(Kind::Instrument, &table.symbol), "phase");
-        if is_new_venue && !states_phase { self.scheduled.first_phase(table) } else { None }
+        let begun = self.scheduled.begun(Some(table)).filter(|_| is_new_venue && !states_phase);
+        begun.map(|it| it.phase)
     }
 
     /// The phase in the definition of an active instrument.
