@@ -3,12 +3,13 @@
 //! Checks each table on its own and against the others, and turns it into the command that defines
 //! it. Admin requests use the same functions. The tables are in the `admin` crate.
 
+use crate::hours::needs_calendar;
 use crate::index::TableIndex;
 use crate::price_max::{TABLE_TICKS_DEFAULT, default_price_max};
 use crate::{Config, ConfigError, Label, SessionProtocol, is_name, time_of_day_ns};
 use admin::reference::{
     Account, Allocation, BandAction, Firm, Instrument, ScheduleLine, SelfTrade, SelfTradeScope,
-    Session, customer_session,
+    Session, customer_session, volatility_auction_ms,
 };
 use engine::partition::ReferenceDataError;
 use engine::partition::reference_data::{AS_KNOWN, AS_KNOWN_OR_UNFUNDED, BY_CALENDAR};
@@ -208,7 +209,10 @@ impl Config {
             dynamic_band_bps: i.dynamic_band_bps.into(),
             collar_bps: i.collar_bps.into(),
             protection_bps: i.protection_bps.into(),
-            volatility_auction_ms: i.volatility_auction_ms.into(),
+            volatility_auction_ms: match i.volatility_auction_ms {
+                0 => volatility_auction_ms().into(),
+                length => length.into(),
+            },
             indicative_ms: i.indicative_ms.into(),
             top_order_percent: i.top_order_percent.into(),
             minimum_lots: i.minimum_lots.into(),
@@ -305,10 +309,6 @@ impl Config {
         }
         if i.top_order_percent > 100 {
             return wrong("top_order_percent", "above 100", "choose 0 to 100");
-        }
-        if i.band_action == BandAction::Auction && i.volatility_auction_ms == 0 {
-            let fix = "set the length of the auction in milliseconds, like 30000";
-            return wrong("volatility_auction_ms", "missing with band_action = \"auction\"", fix);
         }
         Ok(())
     }
@@ -513,10 +513,11 @@ impl Config {
         let mut lines = vec![struck_out; LINES_MAX.max(self.schedule.len())];
         for (n, wanted) in self.schedule.iter().enumerate() {
             let instrument = self.target_of(n, wanted, index)?;
-            let time_ns = match self.local_line(n)? {
-                Some(_) => BY_CALENDAR,
-                None => time_of_day_ns(&wanted.time)
-                    .ok_or_else(|| self.no_time(&format!("schedule[{n}].time"), &wanted.time))?,
+            let time_ns = if needs_calendar(wanted) {
+                self.clock_of(wanted, n).map(|_| BY_CALENDAR)?
+            } else {
+                time_of_day_ns(&wanted.time)
+                    .ok_or_else(|| self.no_time(&format!("schedule[{n}].time"), &wanted.time))?
             };
             lines[n] = j::ScheduleDefine {
                 instrument: instrument.into(),

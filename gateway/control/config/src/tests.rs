@@ -37,7 +37,6 @@ fn errors_name_file_key_and_fix() {
         ("quote = \"USD\"", "quote = \"MUCH-TOO-LONG-FOR-AN-ASSET\"", "instrument[0].quote"),
         ("quote = \"USD\"", "quote = \"USD\"\nreference_price = \"1.001\"", "reference_price"),
         ("quote = \"USD\"", "quote = \"USD\"\ntop_order_percent = 101", "top_order_percent"),
-        ("quote = \"USD\"", "quote = \"USD\"\nband_action = \"auction\"", "volatility_auction_ms"),
         ("quote = \"USD\"", "quote = \"USD\"\nallocation = \"lottery\"", "allocation"),
         ("number = 2", "number = 1", "firm[1].number"),
         ("number = 2", "number = 0", "firm[1].number"),

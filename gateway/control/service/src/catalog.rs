@@ -88,7 +88,8 @@ pub(crate) struct View {
 
 impl View {
     pub(crate) fn is_applied(&self, file: &HostFile) -> bool {
-        self.applied_digest.as_ref() == Some(&file.digest)
+        let digests = [&file.digest, file.digest_under(self.rules)];
+        self.applied_digest.as_deref().is_some_and(|applied| digests.contains(&applied))
     }
 }
 
@@ -169,7 +170,7 @@ impl Catalog {
             if is_alone && !is_copy { self.merge_alone(engine, now)? } else { Vec::new() };
         // No client gets in before these runs have been applied, so their result is published now.
         let uses_file = !runs.is_empty() || self.store.file_digest.is_none();
-        let merged = uses_file.then(|| self.publish_file(&Arc::clone(&self.file), engine));
+        let merged = uses_file.then(|| self.publish_file(&Arc::clone(&self.file)));
         let merged = merged.as_ref().unwrap_or(&self.store);
         let (calendar, lines) = self.fixed.timetable(merged)?;
         let symbols = merged.listed_symbols();
@@ -195,7 +196,7 @@ impl Catalog {
     }
 
     fn merge_alone(&self, engine: &Engine, now: u64) -> anyhow::Result<Vec<Vec<u8>>> {
-        let mut draft = self.file.merge(&self.store, engine);
+        let mut draft = self.file.merge(&self.store);
         draft.rules = Some(self.rules);
         draft.now = now;
         let mut plan = self.plan(draft, engine);

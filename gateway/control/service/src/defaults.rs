@@ -8,32 +8,29 @@ use crate::authors::author;
 use crate::catalog::{Catalog, Fixed};
 use crate::commands::Header;
 use crate::{Core, Handled};
-use admin::{Fields, Key, Kind, Outcome, Response};
+use admin::{Fields, Key, Kind};
 use config::listed;
 use config::planning::draft::Draft;
-use config::planning::funding::{is_earlier_account, sessions_without_account, undecided_accounts};
+use config::planning::funding::{
+    end_credit_of_sessions, sessions_without_account, undecided_accounts,
+};
+use config::planning::inherited::{accounts_with_inherited_credit, has_inherited_values};
 use config::planning::store::{fields, name_of};
 use engine::log::admin_request::Change;
-use engine::state::indices::SessionIndex;
+use engine::state::indices::{InstrumentIndex, SessionIndex};
 use engine::state::recovery::{IsolationRule, isolation_rule_of, reopen_ms_of};
 use engine::{Engine, Rules};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{EntityStatus, MassActionScope, MassActionType};
+use sbe_schemas::types::{EntityStatus, MassActionScope, MassActionType, Phase};
 use std::collections::BTreeSet;
 
-/// An account that trades on credit, although no table says so.
-struct UndecidedAccount {
-    id: String,
-    /// Its member may rely on that.
-    keeps_credit: bool,
-}
-
-/// What the leader has to log.
+/// What the leader of partition 1 has to change in the catalog.
+#[derive(Default)]
 struct Outdated {
-    step: Option<Change>,
-    accounts: Vec<UndecidedAccount>,
-    has_assets: bool,
+    /// Those that trade on credit, although no operator has granted it.
+    accounts: BTreeSet<String>,
+    has_inherited_values: bool,
 }
 
 impl Fixed {
@@ -72,6 +69,18 @@ impl Catalog {
                 ..Message::ZERO
             });
         }
+        for define in end_credit_of_sessions(&self.store, engine) {
+            step.push(&define);
+        }
+        // An update of the phase removes the orders that earlier rules have left beyond a band.
+        let instruments = (0..engine.instruments().len() as u32).map(InstrumentIndex);
+        for instrument in instruments.filter(|it| engine.first_order_beyond_band(*it).is_some()) {
+            step.push(&j::PhaseUpdate {
+                instrument: instrument.number().into(),
+                phase: Phase::Continuous.into(),
+                ..Message::ZERO
+            });
+        }
         let is_needed = step.commands().next().is_some();
         is_needed.then_some(step)
     }
@@ -90,27 +99,23 @@ impl Catalog {
     }
 
     fn find_outdated(&self, engine: &Engine) -> Outdated {
-        let mut ids = BTreeSet::new();
-        // Further partitions copy the accounts, and an earlier host may still become the leader.
-        if !self.fixed.config.is_further_partition() && self.rules == Rules::NEWEST {
-            ids = undecided_accounts(&self.store, engine);
+        // Further partitions copy the catalog, and an earlier host may still become the leader.
+        let is_due = !self.fixed.config.is_further_partition() && self.rules == Rules::NEWEST;
+        if !is_due || self.store.file_digest.is_none() {
+            return Outdated::default();
+        }
+        let mut accounts = undecided_accounts(&self.store, engine);
+        let has_inherited_values = has_inherited_values(engine);
+        if has_inherited_values {
+            accounts.extend(accounts_with_inherited_credit(&self.store, engine));
         }
         // This host's file may be about to state it.
         for (key, table) in &self.file.entities {
-            if key.kind == Kind::Account && ids.contains(&key.id) && states_funded(table) {
-                ids.remove(&key.id);
+            if key.kind == Kind::Account && accounts.contains(&key.id) && states_funded(table) {
+                accounts.remove(&key.id);
             }
         }
-        let has_assets = self.store.has_listed_assets();
-        let account = |id: String| UndecidedAccount {
-            keeps_credit: has_assets && is_earlier_account(engine, &id),
-            id,
-        };
-        Outdated {
-            step: self.step_to_defaults(engine),
-            accounts: ids.into_iter().map(account).collect(),
-            has_assets,
-        }
+        Outdated { accounts, has_inherited_values }
     }
 
     /// Only the operator can give these sessions an account.
@@ -125,7 +130,7 @@ impl Catalog {
         }
         if !sessions.is_empty() && !self.fixed.config.is_further_partition() {
             tracing::warn!(
-                "these sessions have no account, and so can sell what they do not have: {}\n  \
+                "these sessions have no account, and so trade no instrument with assets: {}\n  \
                  fix: create an account for each, and set its `firm` and `account`",
                 listed(sessions.iter())
             );
@@ -136,30 +141,16 @@ impl Catalog {
 impl Core {
     /// `false`: something has to wait, so call it again later.
     pub(crate) async fn apply_defaults(&self) -> Handled<bool> {
-        let Outdated { step, accounts, has_assets } =
-            self.on_engine(|catalog, engine| catalog.find_outdated(engine)).await?;
+        let outdated = self.on_engine(|catalog, engine| catalog.find_outdated(engine)).await?;
         let mut is_complete = true;
-        if step.is_some() {
-            is_complete &= self.log_step_to_defaults().await?;
+        for id in outdated.accounts {
+            is_complete &= self.fund(id).await?;
         }
-        for UndecidedAccount { id, keeps_credit } in accounts {
-            // The dry run finds open orders in every partition, and keeps a rejection out of the log.
-            let trial = self.state_funded(&id, true, true).await?;
-            let has_orders = trial.outcome == Outcome::Rejected;
-            if has_orders && !has_assets {
-                is_complete = false;
-                continue;
-            }
-            let is_funded = !keeps_credit && !has_orders;
-            let is_stated = self.state_funded(&id, is_funded, false).await?.ok;
-            is_complete &= is_stated;
-            if is_stated && !is_funded {
-                tracing::warn!(
-                    "account {id} now states funded = false, because it may rely on credit\n  fix: \
-                     to check its balance, run `portcullis operate cancel account {id}`, then `set \
-                     account {id} funded=true`"
-                );
-            }
+        if outdated.has_inherited_values {
+            is_complete &= self.replace_inherited_band_actions(is_complete).await?;
+        }
+        if self.on_engine(|catalog, engine| catalog.step_to_defaults(engine).is_some()).await? {
+            is_complete &= self.log_step_to_defaults().await?;
         }
         Ok(is_complete)
     }
@@ -173,18 +164,50 @@ impl Core {
         Ok(self.log(self.fixed.defaults_header(), vec![step]).await?.ok)
     }
 
-    async fn state_funded(&self, id: &str, is_funded: bool, is_dry_run: bool) -> Handled<Response> {
-        let id = id.to_owned();
-        let draft = move |catalog: &Catalog, _: &Engine| {
+    async fn fund(&self, id: String) -> Handled<bool> {
+        let key = Key::new(Kind::Account, &id);
+        let draft = move |catalog: &Catalog, engine: &Engine| {
             let mut draft = Draft::default();
-            // Another command may have stated it meanwhile.
-            let table = catalog.store.get(&Key::new(Kind::Account, &id));
-            if table.is_none_or(|table| !table.contains_key("funded")) {
-                draft.state_funded(&catalog.store, &id, is_funded);
+            // An operator may have granted credit meanwhile.
+            let is_stated = catalog.store.get(&key).is_some_and(|it| it.contains_key("funded"));
+            if !is_stated || catalog.find_outdated(engine).accounts.contains(&key.id) {
+                draft.fund(&catalog.store, &key.id);
             }
             draft
         };
-        self.change(self.fixed.defaults_header(), is_dry_run, draft).await
+        let is_funded = self.change_if_accepted(draft).await?;
+        if is_funded && self.on_engine(|catalog, _| catalog.store.has_listed_assets()).await? {
+            tracing::warn!(
+                "account {id} now has balance checks, because no operator has granted it credit\n  \
+                 fix: if it is to trade on credit, run `portcullis operate set account {id} \
+                 funded=false`"
+            );
+        }
+        Ok(is_funded)
+    }
+
+    /// `is_last`: no inherited credit is left.
+    async fn replace_inherited_band_actions(&self, is_last: bool) -> Handled<bool> {
+        let draft = move |catalog: &Catalog, engine: &Engine| {
+            let mut draft = Draft::default();
+            draft.replace_inherited_band_actions(&catalog.store, engine);
+            draft.ends_inherited_values = is_last;
+            draft
+        };
+        let edits = self.on_engine(move |catalog, engine| draft(catalog, engine).edits.len());
+        if edits.await? == 0 && !is_last {
+            return Ok(true);
+        }
+        self.change_if_accepted(draft).await
+    }
+
+    /// The dry run keeps a change that is rejected again and again out of the audit trail.
+    async fn change_if_accepted(
+        &self,
+        draft: impl FnOnce(&Catalog, &Engine) -> Draft + Clone + Send + 'static,
+    ) -> Handled<bool> {
+        let trial = self.change(self.fixed.defaults_header(), true, draft.clone()).await?;
+        Ok(trial.ok && self.change(self.fixed.defaults_header(), false, draft).await?.ok)
     }
 }
 

@@ -52,7 +52,7 @@ impl Core {
 
     pub(crate) async fn report(&self) -> Report {
         let available = self.on_host(|host| host.available_memory()).await;
-        let file_digest = self.settled_file().map(|file| file.digest.clone()).unwrap_or_default();
+        let file_digest = self.settled_file().map(|file| self.digest_of(&file)).unwrap_or_default();
         Report { file_digest, ..self.fixed.report(available) }
     }
 

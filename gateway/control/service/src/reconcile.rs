@@ -183,13 +183,16 @@ impl Core {
             let header = self.fixed.merge_header(&file);
             let file = Arc::clone(&file);
             let baseline = Arc::clone(&baseline);
-            let draft = move |catalog: &Catalog, engine: &Engine| {
-                // Otherwise a reload came in between, and the next turn decides again.
-                if catalog.store.baseline == *baseline {
-                    file.merge(&catalog.store, engine)
-                } else {
-                    Draft::default()
+            let draft = move |catalog: &Catalog, _: &Engine| {
+                // A reload came in between, and the next turn decides again.
+                if catalog.store.baseline != *baseline {
+                    return Draft::default();
                 }
+                let mut draft = file.merge(&catalog.store);
+                if !is_first {
+                    draft.file_digest = Some(file.digest_under(catalog.rules).into());
+                }
+                draft
             };
             let response = self.change(header, dry_run, draft).await?;
             if !response.ok {
@@ -201,7 +204,12 @@ impl Core {
 
     async fn agreed_file(&self, is_first: bool) -> Option<Arc<HostFile>> {
         let file = self.settled_file().filter(|file| !self.view().is_applied(file))?;
-        (is_first || self.voters_have(&file.digest).await).then_some(file)
+        (is_first || self.voters_have(&self.digest_of(&file)).await).then_some(file)
+    }
+
+    /// The digest by which hosts compare their files.
+    pub(crate) fn digest_of(&self, file: &HostFile) -> String {
+        file.digest_under(self.view().rules).into()
     }
 
     /// The tables of one kind in the file as it is on disk now. Also learns its HMAC keys.
@@ -235,12 +243,12 @@ impl Core {
         let content = Arc::clone(&tables);
         let header = move || Header::new(&id, &author, name.into(), Fields::new(), &content.1);
         let header = self.io.work(header).await?;
-        let draft = move |Catalog { store, .. }: &Catalog, engine: &Engine| {
+        let draft = move |Catalog { store, .. }: &Catalog, _: &Engine| {
             let baseline = HostFile::new(
                 store.baseline.clone().into_iter().collect(),
                 config::StatedKeys::default(),
             );
-            let mut draft = baseline.reloaded(kind, &tables.1).merge(store, engine);
+            let mut draft = baseline.reloaded(kind, &tables.1).merge(store);
             draft.file_digest = None;
             draft
         };
@@ -290,7 +298,7 @@ impl Core {
         let agrees = self.on_engine(move |catalog, engine| {
             let file = catalog.file.reloaded(Kind::Session, &sessions);
             let file = file.reloaded(Kind::Instrument, &instruments);
-            catalog.plan(file.merge(&catalog.store, engine), engine).changes.is_empty()
+            catalog.plan(file.merge(&catalog.store), engine).changes.is_empty()
         });
         agrees.await.is_ok_and(|agrees| agrees)
     }
@@ -298,7 +306,7 @@ impl Core {
     pub(crate) async fn own_drift(&self) -> HostDrift {
         let mut drift = HostDrift {
             host: self.fixed.name().into(),
-            file: Some(self.view().file.digest.clone()),
+            file: Some(self.digest_of(&self.view().file)),
             ..HostDrift::default()
         };
         if self.is_copy() {
@@ -330,7 +338,7 @@ impl Core {
 impl Catalog {
     /// What a merge of the file would change, and its problems and warnings.
     fn pending_edits(&self, engine: &Engine) -> (Vec<Change>, Vec<String>) {
-        let mut plan = self.plan(self.file.merge(&self.store, engine), engine);
+        let mut plan = self.plan(self.file.merge(&self.store), engine);
         self.fixed.check_own_host(&mut plan);
         plan.changes.truncate(DRIFT_CHANGES_MAX);
         let problems = plan.problems.iter().take(DRIFT_CHANGES_MAX).map(Problem::to_string);

@@ -1,7 +1,6 @@
 //! Nobody trades on credit unless a table says so.
 
 use super::*;
-use testkit::wait_until;
 
 /// Accounts of firm 1 with these keys.
 fn start_with(accounts: &[(&str, &str)]) -> Venue {
@@ -31,23 +30,29 @@ fn an_account_of_the_file_is_funded_unless_it_states_otherwise() {
     client.send("D", &bid("b", "CREDIT"));
     client.expect("35=8 150=0");
 
-    rejected(&venue, "set account 1/CREDIT funded=", "open orders");
-    done(&venue, "cancel account 1/CREDIT");
-    done(&venue, "set account 1/CREDIT funded=");
+    // The older bid goes, and the other one is covered.
+    done(&venue, "deposit 1500 USD 1/CREDIT");
+    client.send("D", &bid("c", "CREDIT"));
+    client.expect("35=8 150=0");
+    for option in ["--dry-run ", ""] {
+        let response = done(&venue, &format!("{option}set account 1/CREDIT funded="));
+        assert_eq!(response["changes"][0]["effects"][0], "cancels 1 open orders", "{response}");
+    }
+    client.expect("35=8 150=4 11=b");
+    assert_eq!(done(&venue, "show orders")["rows"].as_array().unwrap().len(), 1);
     assert!(is_funded(&venue, "1/CREDIT"));
 }
 
 #[test]
-fn a_file_that_stops_stating_credit_ends_it_unless_orders_are_open() {
+fn a_file_that_stops_stating_credit_ends_it() {
     let mut venue = start_with(&[("IDLE", "funded = false"), ("BUSY", "funded = false")]);
     let mut client = venue.log_on("CLIENT1");
     client.send("D", &bid("a", "BUSY"));
     client.expect("35=8 150=0");
     venue.configure(|it| it.remove("account[IDLE].funded").remove("account[BUSY].funded"));
     restart(&mut venue);
-    wait_until("the idle account is funded", || is_funded(&venue, "1/IDLE"));
-    assert_eq!(get(&venue, "account 1/BUSY")["funded"], false);
-    assert!(venue.stderr().contains("account 1/BUSY now states funded = false"));
+    assert!(is_funded(&venue, "1/IDLE") && is_funded(&venue, "1/BUSY"));
+    assert_eq!(done(&venue, "show orders")["rows"], serde_json::json!([]));
 }
 
 #[test]

@@ -170,8 +170,7 @@ table! {
         /// Default: no limit.
         /// See docs/markets.md#rates-and-limits.
         pub position_max: Option<String> = [Decimal, Operational, Term, OutsideDefinition],
-        /// First market price, and centre of the static band until an auction has set a price. Without
-        /// it, that is the first trade.
+        /// First market price, and first centre of the static band. Without it, that is the first trade.
         ///
         /// Type: a decimal.
         /// Default: none.
@@ -192,18 +191,17 @@ table! {
         /// Default: 0 (any distance).
         #[serde(default)]
         pub collar_bps: u32,
-        /// How far a market order trades through the best opposite price, or a stop through its StopPx;
-        /// without a static band, also the first price range of auctions.
+        /// How far a market order or a triggered stop trades through the best opposite price; without a
+        /// static band, also the first price range of auctions.
         ///
         /// Default: 0 (10 %, and no range).
         /// See docs/rulebook.md#1-orders and docs/rulebook.md#43-the-uncross.
         #[serde(default)]
         pub protection_bps: u32,
-        /// Length of a volatility auction, and of an extension, which with 0 is 30 s.
+        /// Length of a volatility auction, and of an extension.
         ///
-        /// Default: 0.
-        /// Range: above 0 with `band_action = "auction"`.
-        #[serde(default)]
+        /// Default: 30000, also for 0.
+        #[serde(default = "volatility_auction_ms")]
         pub volatility_auction_ms: u32,
         /// Interval of indicative auction prices.
         ///
@@ -227,9 +225,10 @@ table! {
         /// Default: 0.
         #[serde(default)]
         pub minimum_lots: u32,
-        /// When a trade would leave a band: `reject` the order, or hold a volatility `auction`.
+        /// When a trade would leave a band: hold a volatility `auction`, or `reject` the order.
         ///
-        /// Default: `reject`.
+        /// Default: `auction`.
+        /// See docs/rulebook.md#5-price-bands.
         #[serde(default)]
         pub band_action: BandAction,
         /// Every replace moves the order to the back of its price.
@@ -304,10 +303,15 @@ pub enum Allocation {
 #[serde(rename_all = "kebab-case")]
 pub enum BandAction {
     /// Reject or cancel the order.
-    #[default]
     Reject,
     /// Start a volatility auction.
+    #[default]
     Auction,
+}
+
+/// The default length of a volatility auction.
+pub const fn volatility_auction_ms() -> u32 {
+    30_000
 }
 
 /// Phase of an instrument (docs/rulebook.md §4).

@@ -54,12 +54,8 @@ impl Config {
         }
         let engine = Engine::new(Limits::default());
         let store = Store::default();
-        let plan = Plan::new(
-            HostFile::of(&config).merge(&store, &engine),
-            &store,
-            &engine,
-            &host_part(self),
-        );
+        let plan =
+            Plan::new(HostFile::of(&config).merge(&store), &store, &engine, &host_part(self));
         plan.problems
             .into_iter()
             .map(|Problem { key, problem, fix }| self.error(key, problem, &fix))

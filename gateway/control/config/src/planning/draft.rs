@@ -144,6 +144,8 @@ pub struct Draft {
     pub approval: Option<[Change; 2]>,
     /// The time at which it is logged, if the engine's may be much earlier.
     pub now: u64,
+    /// It replaces the last values that an earlier release has chosen (`inherited.rs`).
+    pub ends_inherited_values: bool,
     /// The fields of each kind.
     properties: BTreeMap<Kind, Fields>,
 }

@@ -7,7 +7,7 @@
 use super::draft::{Draft, Origin};
 use super::former_names::FileSymbols;
 use super::lists::{self, Merged};
-use super::store::{Document, Store, document, fields, firm_of};
+use super::store::{Document, Store, document, fields};
 use crate::{Config, ConfigError, StatedKeys};
 use acceptors::auth::Secret;
 use admin::entity::{CREDENTIALS, fields_of};
@@ -15,10 +15,9 @@ use admin::reference::{Fees, Schedule};
 use admin::response::difference;
 use admin::secrets::{fingerprint, sha256};
 use admin::{Fields, Key, Kind};
-use engine::Engine;
-use sbe_schemas::header::fill_text;
+use engine::Rules;
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// HMAC keys of a file's sessions by fingerprint. They never enter the log.
@@ -29,6 +28,8 @@ pub struct HostFile {
     pub entities: Vec<(Key, Document)>,
     /// Independent of order, layout and the host's own tables.
     pub digest: String,
+    /// The same with the defaults of release 0.8.0, whose hosts compare their files with this one.
+    earlier_digest: String,
     stated: StatedKeys,
 }
 
@@ -90,10 +91,15 @@ impl HostFile {
     }
 
     pub fn new(entities: Vec<(Key, Document)>, stated: StatedKeys) -> Self {
-        let sorted: BTreeMap<_, _> =
-            entities.iter().map(|(key, document)| (key, &document[..])).collect();
-        let digest = hex::encode(&sha256(&sorted.into_values().collect::<Vec<_>>().concat())[..8]);
-        Self { entities, digest, stated }
+        let digest = digest_of(entities.iter().map(|(key, table)| (key, table.clone())));
+        let earlier = |(key, table)| (key, with_earlier_defaults(key, table, &stated));
+        let earlier_digest = digest_of(entities.iter().map(|it| (&it.0, &it.1)).map(earlier));
+        Self { entities, digest, earlier_digest, stated }
+    }
+
+    /// The digest that all hosts of a cluster with these rules compute.
+    pub fn digest_under(&self, rules: Rules) -> &str {
+        if rules.moves_price_limits() { &self.digest } else { &self.earlier_digest }
     }
 
     /// This file with the credentials of `fresh` sessions, or with the `fresh` instruments that it
@@ -127,15 +133,15 @@ impl HostFile {
     }
 
     /// A copy of the store as it will be once this file has been applied.
-    pub fn merged_into(&self, store: &Store, engine: &Engine) -> Store {
-        let draft = self.merge(store, engine);
+    pub fn merged_into(&self, store: &Store) -> Store {
+        let draft = self.merge(store);
         let mut merged = store.with(draft.edits.iter().map(|edit| (&edit.key, &edit.after)));
         merged.baseline.extend(draft.baseline);
         merged
     }
 
     /// The draft that applies this file's differences from the baseline.
-    pub fn merge(&self, store: &Store, engine: &Engine) -> Draft {
+    pub fn merge(&self, store: &Store) -> Draft {
         let mut draft = Draft::default();
         draft.origin = Origin::File;
         draft.file_digest = Some(self.digest.clone());
@@ -149,9 +155,6 @@ impl HostFile {
                 continue;
             }
             let mut wanted = fields(wanted);
-            if key.kind == Kind::Account {
-                postpone_funding(&mut wanted, engine, &mut draft.warnings);
-            }
             let earlier = store.baseline.get(key).map(|it| fields(it));
             let patch = if earlier.is_some() || store.has(key) {
                 // The baseline of a table that came after its entity has no default that it has not
@@ -213,26 +216,23 @@ fn merge_entity(draft: &mut Draft, store: &Store, key: &Key, wanted: &Fields, mu
     }
 }
 
-/// Open orders must not prevent a start, because only a running venue can cancel them.
-fn postpone_funding(wanted: &mut Fields, engine: &Engine, warnings: &mut Vec<String>) {
-    let name = wanted["name"].as_str().and_then(|name| fill_text(name.as_bytes()));
-    let Some(at) = name.and_then(|name| engine.risk().find_account(firm_of(wanted), &name)) else {
-        return;
-    };
-    let account = engine.risk().accounts().get(at);
-    let key = Key::of(Kind::Account, wanted);
-    let funded = account.funded;
-    if let Some(value) = wanted.get_mut("funded")
-        && *value != funded
-        && account.party.open_orders > 0
-    {
-        *value = funded.into();
-        warnings.push(format!(
-            "{key} keeps funded = {funded}, because it has open orders. Run `portcullis \
-             operate cancel {key}`, then `set {key} funded={}`",
-            !funded
-        ));
+fn digest_of<'a>(entities: impl Iterator<Item = (&'a Key, Document)>) -> String {
+    let sorted = BTreeMap::from_iter(entities);
+    hex::encode(&sha256(&Vec::from_iter(sorted.into_values()).concat())[..8])
+}
+
+/// A table as release 0.8.0 completes it.
+fn with_earlier_defaults(key: &Key, table: &Document, stated: &StatedKeys) -> Document {
+    if key.kind != Kind::Instrument {
+        return table.clone();
     }
+    let mut table = fields(table);
+    for (name, default) in [("band_action", json!("reject")), ("volatility_auction_ms", json!(0))] {
+        if !stated.has(key, name) {
+            table.insert(name.into(), default);
+        }
+    }
+    document(&table)
 }
 
 /// A configuration without its reference data tables.

@@ -1,8 +1,7 @@
 //! Finds the accounts that trade on credit although no table says `funded = false`.
 //!
-//! A new account is funded, so these come from an earlier release, from a venue without assets, or
-//! from a file that has stopped stating the key. Next: the service's `defaults.rs` states it for
-//! them.
+//! A new account is funded, so these come from an earlier release, or from a venue without assets.
+//! Next: the service's `defaults.rs` funds them.
 
 use super::draft::Draft;
 use super::plan::firm_and_name;
@@ -11,11 +10,11 @@ use admin::entity::fields_of;
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::risk::accounts::Account;
+use sbe_schemas::header::{Message, fill_text};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::Boolean;
 use serde_json::json;
 use std::collections::BTreeSet;
-
-/// Catalog key of the number of accounts that are older than release 0.6.0. Absent: all are.
-pub(super) const EARLIER_ACCOUNTS: &str = "earlier-accounts";
 
 /// The ids of these accounts, if they can have a table. Without assets, a session needs none.
 pub fn undecided_accounts(store: &Store, engine: &Engine) -> BTreeSet<String> {
@@ -30,7 +29,7 @@ pub fn undecided_accounts(store: &Store, engine: &Engine) -> BTreeSet<String> {
     ids
 }
 
-/// The sessions that trade assets on credit, for an account that cannot have a table.
+/// The sessions whose account cannot have a table, in a venue with assets.
 pub fn sessions_without_account(store: &Store) -> BTreeSet<String> {
     if !store.has_listed_assets() {
         return BTreeSet::new();
@@ -39,20 +38,28 @@ pub fn sessions_without_account(store: &Store) -> BTreeSet<String> {
     implicit.filter(|(_, it)| !it.can_have_table()).map(|(comp_id, _)| comp_id.clone()).collect()
 }
 
-/// Whether an account has never been promised balance checks, so that its member may rely on
-/// credit.
-pub fn is_earlier_account(engine: &Engine, id: &str) -> bool {
-    let entry = engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes());
-    let count = entry.map(|it| serde_json::from_slice(it.value()).expect("a leader wrote it"));
-    find(engine, id).is_some_and(|(at, _)| count.is_none_or(|count: u32| at < count))
+/// The definitions that end the credit of these sessions. No table can grant it.
+pub fn end_credit_of_sessions(store: &Store, engine: &Engine) -> Vec<j::AccountDefine> {
+    let define = |comp_id: String| {
+        let index = engine.find_session(&fill_text(comp_id.as_bytes())?)?;
+        let session = &engine.sessions()[index.place()];
+        let account = engine.risk().find_account(session.firm, &session.account)?;
+        (!engine.risk().accounts().get(account).funded).then_some(j::AccountDefine {
+            firm: session.firm.into(),
+            account: session.account,
+            funded: Boolean::True.into(),
+            ..Message::ZERO
+        })
+    };
+    sessions_without_account(store).into_iter().filter_map(define).collect()
 }
 
 impl Draft {
-    /// Adds the edit that states `funded` for an account, which may be an implicit one.
-    pub fn state_funded(&mut self, store: &Store, id: &str, is_funded: bool) {
+    /// Adds the edit that gives an account balance checks. It may be an implicit one.
+    pub fn fund(&mut self, store: &Store, id: &str) {
         let key = Key::new(Kind::Account, id);
         let Some(current) = store.get(&key).or_else(|| table_of_implicit(id)) else { return };
-        self.patch(store, key, current, &Fields::from_iter([("funded".into(), is_funded.into())]));
+        self.patch(store, key, current, &Fields::from_iter([("funded".into(), true.into())]));
     }
 }
 

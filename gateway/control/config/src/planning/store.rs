@@ -367,7 +367,7 @@ impl Store {
     }
 
     /// The instruments that are not closed, by symbol.
-    pub(crate) fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> + Clone {
+    pub fn listed_instruments(&self) -> impl Iterator<Item = &Instrument> + Clone {
         self.instruments.values().filter(|it| it.status != Some(Status::Closed))
     }
 

@@ -213,7 +213,7 @@ impl Venue {
 
     pub(crate) fn restart_with(&mut self, file: &HostFile) -> Result<AdminResult, String> {
         self.execute(&Step::Restart)?;
-        self.change(file.merge(&self.store, &self.engine))
+        self.change(file.merge(&self.store))
     }
 
     pub(crate) fn apply(&mut self, tables: &Fields) -> Result<AdminResult, String> {
@@ -237,8 +237,7 @@ impl Venue {
     fn merge(&mut self, file: BTreeMap<Key, Fields>) -> Result<AdminResult, String> {
         let tables = file.iter().map(|(key, fields)| (key.clone(), document(fields)));
         let result = self.change(
-            HostFile::new(tables.collect(), config::StatedKeys::default())
-                .merge(&self.store, &self.engine),
+            HostFile::new(tables.collect(), config::StatedKeys::default()).merge(&self.store),
         )?;
         if result == AdminResult::Done {
             self.file = file;

@@ -3,7 +3,7 @@
 use super::super::draft::{Edit, Origin};
 use super::super::store::{fields, is_drop_copy, name_of, typed};
 use super::{Checked, Planner};
-use crate::{Account, ConfigError, Firm, Session, SessionProtocol, is_usable, public_key};
+use crate::{Account, Firm, Session, SessionProtocol, is_usable, public_key};
 use admin::audit::decimal;
 use admin::entity::{CREDENTIALS, status_of};
 use admin::key_restrictions::KeyRestrictions;
@@ -11,7 +11,6 @@ use admin::properties::Property;
 use admin::reference::{ApiKey, Status, customer_session};
 use admin::secrets::FINGERPRINT;
 use admin::{Fields, Key, Kind};
-use engine::partition::ReferenceDataError;
 use engine::state::risk::accounts::Blocks;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -62,18 +61,11 @@ impl Planner<'_> {
         let risk = self.engine.risk();
         let at = risk.find_account(account.firm, &define.account);
         let known = at.map(|at| risk.accounts().get(at));
-        // Open orders must not keep a file from starting, so the service decides for that.
-        let returns_to_default = self.origin.is_request() && edit.sets_field("funded");
+        let returns_to_default = edit.sets_field("funded");
         let funded =
             account.funded.unwrap_or(returns_to_default || known.is_none_or(|known| known.funded));
         define.funded = if funded { Boolean::True } else { Boolean::False }.into();
-        self.try_push(&define).map_err(|error| match error {
-            ReferenceDataError::AccountHasOrders => ConfigError {
-                key: format!("account[{id}].funded"),
-                ..self.settings.rejection_error(&error)
-            },
-            _ => self.settings.rejection_error(&error),
-        })?;
+        self.push(&define)?;
         if !funded && edit.changes(&["funded"]) {
             self.effects.push("its orders are not checked against a balance".into());
         }

@@ -5,7 +5,7 @@
 //! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
 //!
 //! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
-//! `calendar.rs`, `deposits.rs`, `balances.rs`, `loosening.rs`, `partitions.rs`,
+//! `calendar.rs`, `scheduled_phases.rs`, `deposits.rs`, `balances.rs`, `loosening.rs`, `partitions.rs`,
 //! `rebalancing.rs`, `session_account.rs`, `hazards.rs` and `old_logs.rs`.
 
 mod ambiguous_lines;
@@ -20,6 +20,7 @@ mod members;
 mod old_logs;
 mod partitions;
 mod rebalancing;
+mod scheduled_phases;
 mod session_account;
 
 pub(super) use balances::firm_and_name;
@@ -53,6 +54,7 @@ use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, EntityKind, EntityStatus, MassActionScope, MassActionType};
+use scheduled_phases::{Earlier, can_change_phases};
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -105,6 +107,7 @@ impl Plan {
             is_export,
             approval,
             now,
+            ends_inherited_values,
             ..
         } = draft;
         let now = now.max(engine.now());
@@ -113,6 +116,14 @@ impl Plan {
         let instruments = edits.iter().filter(|edit| edit.key.kind == Kind::Instrument);
         let instruments: Vec<Instrument> =
             instruments.map(|e| typed(e.key.kind, &e.after)).collect();
+        let instruments = Instruments::new(store, &instruments);
+        let listed = instruments.all().filter(|it| it.status != Some(Status::Closed));
+        let scheduled = Scheduled::at(&settings, listed, engine, now);
+        let before = edits.iter().any(can_change_phases).then(|| store.settings(host));
+        let earlier = before.as_ref().map(|settings| Earlier {
+            settings,
+            scheduled: Scheduled::at(settings, store.listed_instruments(), engine, now),
+        });
         let mut planner = Planner {
             store,
             engine,
@@ -121,12 +132,13 @@ impl Plan {
             place,
             is_dry_run,
             is_trial,
-            scheduled: Scheduled::at(&settings, engine, now),
+            scheduled,
+            earlier,
             stated,
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
-            instruments: Instruments::new(store, &instruments),
+            instruments,
             index: TableIndex::over(store),
             asset_spellings: OnceCell::new(),
             deposit_gates: BTreeMap::new(),
@@ -140,7 +152,7 @@ impl Plan {
             plan: Self { problems, rejection, warnings, ..Self::default() },
         };
         planner.note_first_orders_max();
-        planner.note_earlier_accounts();
+        planner.note_new_log();
         planner.build_index(&edits);
         planner.admit_balances(&balances);
         planner.plan_edits(&edits);
@@ -153,6 +165,10 @@ impl Plan {
         }
         if origin == Origin::File && store.file_digest.is_none() {
             planner.close_unlisted();
+        }
+        if ends_inherited_values {
+            planner.note_own_defaults();
+            planner.end_step();
         }
         let mut plan = planner.plan;
         plan.summary = planner.place.map(|place| place.result);
@@ -223,6 +239,8 @@ struct Planner<'a> {
     is_dry_run: bool,
     is_trial: bool,
     scheduled: Scheduled<'a>,
+    /// Set if an edit can change a scheduled phase.
+    earlier: Option<Earlier<'a>>,
     /// Of a host's file.
     stated: StatedKeys,
     /// The rules that all hosts know.
@@ -326,7 +344,7 @@ impl<'a> Planner<'a> {
             Kind::Account => self.plan_account(edit),
             Kind::Session => self.plan_session(edit),
             Kind::Fees => self.plan_fees(edit),
-            Kind::Schedule => self.plan_schedule(edit),
+            Kind::Schedule => self.plan_schedule(),
             Kind::ApiKey => self.plan_api_key(edit),
             Kind::AdminKey => self.plan_admin_key(edit),
             Kind::Venue | Kind::Limits | Kind::Hours => unreachable!("they are planned together"),

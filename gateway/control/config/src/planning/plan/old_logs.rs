@@ -1,7 +1,7 @@
 //! Plans what a log needs if an earlier release has begun it, with a smaller catalog or none.
 
 use super::Planner;
-use crate::planning::funding::EARLIER_ACCOUNTS;
+use crate::planning::inherited::OWN_DEFAULTS;
 use crate::planning::store::name_of;
 use admin::entity::FIRST_ORDERS_MAX;
 use admin::{Key, Kind};
@@ -21,11 +21,16 @@ impl Planner<'_> {
         }
     }
 
-    pub(super) fn note_earlier_accounts(&mut self) {
-        if self.engine.admin().catalog.get(EARLIER_ACCOUNTS.as_bytes()).is_none() {
-            let count = self.engine.risk().accounts().count();
-            self.step.put(EARLIER_ACCOUNTS.as_bytes(), count.to_string().as_bytes());
+    /// A new log inherits nothing.
+    pub(super) fn note_new_log(&mut self) {
+        let is_empty = self.engine.sessions().is_empty() && self.engine.instruments().is_empty();
+        if is_empty && self.store.file_digest.is_none() {
+            self.note_own_defaults();
         }
+    }
+
+    pub(super) fn note_own_defaults(&mut self) {
+        self.step.put(OWN_DEFAULTS.as_bytes(), b"true");
     }
 
     /// A log of an earlier version can have instruments and sessions that its first file lacks.
