@@ -6,6 +6,7 @@ use crate::members::Members;
 use crate::values::Decimal;
 use crate::venue::Venue;
 use admin::command::Command;
+use admin::import::parts::listing_on_demand;
 use admin::{Fields, Kind};
 use anyhow::ensure;
 use serde_json::{Value, json};
@@ -32,17 +33,16 @@ pub(crate) fn list(
             funded_assets.push(asset);
         }
     }
-    let tables_of =
-        |table: &Value| serde_json::from_value::<Fields>(json!({"instrument": [table]}));
     let mut imported = table.clone();
     if fineness == Fineness::Open {
         imported["quantity_max"] = json!("1");
     }
-    venue.command(Command::Import(tables_of(&imported)?))?;
+    venue.command(Command::Import(listing_on_demand(&[imported])))?;
     if fineness == Fineness::Open {
         // Only an import raises the venue's limits, and only `apply` accepts so many lots. A side
         // of the book then has room for 23 billion units.
-        venue.command_without_warnings(Command::Apply(tables_of(&table)?))?;
+        let tables = Fields::from_iter([("instrument".into(), json!([table]))]);
+        venue.command_without_warnings(Command::Apply(tables))?;
         market.open_symbols.insert(symbol.into());
         venue.ample_assets.extend(funded_assets.iter().map(ToString::to_string));
     }

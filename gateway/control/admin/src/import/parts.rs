@@ -31,6 +31,18 @@ pub struct Part {
     pub instruments_listed: u32,
 }
 
+/// The tables of an import with which a simulation lists instruments as they turn up. They settle
+/// their names in the web API with the earlier ones like rows of one file, so none is refused.
+pub fn listing_on_demand(instruments: &[serde_json::Value]) -> Fields {
+    let others = Added::default();
+    let part =
+        Part { kind: Kind::Instrument, others, earlier: Vec::new(), instruments_listed: u32::MAX };
+    Fields::from_iter([
+        ("instrument".into(), instruments.into()),
+        (PART.into(), serde_json::json!(part)),
+    ])
+}
+
 /// New entries of the venue's bounded tables.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Added {

@@ -10,13 +10,14 @@ use crate::file::MarketFile;
 use crate::history::{History, Request};
 use crate::record::{ONE, Price};
 use admin::command::Command;
+use admin::import::parts::listing_on_demand;
 use admin::reference::Phase;
 use admin::request::Operation;
 use admin::request::{SetPhase, SetReferencePrice};
 use admin::{Fields, Key, Kind, Query};
 use anyhow::Context;
 use sbe_schemas::amount::Amount;
-use serde_json::{Value, json};
+use serde_json::json;
 
 /// Largest order. Most formats have sizes of 32 bits.
 const QUANTITY_MAX: i64 = ONE << 32;
@@ -165,8 +166,8 @@ impl Listings {
             }
             table
         };
-        let tables = json!({"instrument": wanted.iter().map(table).collect::<Vec<_>>()});
-        execute(Command::Import(fields(tables)), link, venue)
+        let tables = listing_on_demand(&Vec::from_iter(wanted.iter().map(table)));
+        execute(Command::Import(tables), link, venue)
             .context("cannot list the file's instruments")?;
         let numbers = link.instrument_numbers()?;
         self.all.resize(symbols.len(), None);
@@ -236,10 +237,6 @@ fn execute(command: Command, link: &mut Link, venue: &mut dyn Venue) -> anyhow::
 
 fn decimal(price: Price) -> String {
     Amount::from_mantissa(price.into()).to_string()
-}
-
-fn fields(object: Value) -> Fields {
-    serde_json::from_value(object).expect("written as an object")
 }
 
 fn greatest_common_divisor(a: i64, b: i64) -> i64 {
