@@ -35,11 +35,10 @@ fn an_account_stays_funded_without_its_deposit_line() {
     client.expect("35=8 150=0");
     assert!(!venue.stderr().contains("1/CASH"), "{}", venue.stderr());
 
-    // Neither can turn the check on again, because an order is open.
-    restart(&mut venue, |config| config.remove(funded));
-    venue.await_log("account 1/CASH now states funded = false");
-    restart(&mut venue, |config| config.set(funded, true));
-    assert!(venue.stderr().contains("account 1/CASH keeps funded = false"), "{}", venue.stderr());
+    // The check begins again, and the open order has no cover.
+    let mut client = restart(&mut venue, |config| config.set(funded, true));
+    client.send("H", "11=c|55=BTC-USD|54=1|");
+    client.expect("35=8 150=I 39=4");
 }
 
 #[test]

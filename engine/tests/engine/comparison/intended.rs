@@ -142,7 +142,8 @@ pub(super) const CHANGES: &[Change] = &[
         name: "a market order that its protection stops has that as its cause",
         explains: |Difference { older, newer }| {
             let as_before = |word: &String| word.replace(" protection", " ioc");
-            newer.words.iter().map(as_before).eq(older.words.iter().cloned())
+            newer.has_ending("protection")
+                && newer.words.iter().map(as_before).eq(older.words.iter().cloned())
         },
     },
     Change {

@@ -85,7 +85,6 @@ fn a_suspension_freezes_a_firm_and_closing_it_leaves_only_withdrawals() {
     let mut client = venue.log_on("NEW");
     done(&venue, "ledger hold 600 USD from=70/MAIN reference=hold");
     assert!(!bids(&mut client, "BTC-USD", "401") && bids(&mut client, "BTC-USD", "100"));
-    rejected(&venue, "set account 70/MAIN funded=false position_max=1", "open orders");
     done(&venue, "suspend firm 70");
     done(&venue, "unblock everyone");
     assert!(!bids(&mut client, "BTC-USD", "1"));

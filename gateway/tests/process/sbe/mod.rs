@@ -153,14 +153,14 @@ fn without(text: &str) -> String {
 /// shorter than it knows. A request with an unknown template is rejected.
 #[test]
 fn rules_hold_for_a_client_of_a_later_version() {
-    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="11"/>"#;
+    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="12"/>"#;
     let grown = |xml: String, message: &str| {
         let (before, at) = xml.split_once(&format!("name=\"{message}\" id=")).expect("a message");
         let end = at.find("<group").unwrap_or(usize::MAX);
         let end = end.min(at.find("</sbe:message>").expect("its end"));
         format!("{before}name=\"{message}\" id={}{later}{}", &at[..end], &at[end..])
     };
-    let mut xml = XML.replacen("id=\"1\" version=\"10\"", "id=\"1\" version=\"11\"", 1);
+    let mut xml = XML.replacen("id=\"1\" version=\"11\"", "id=\"1\" version=\"12\"", 1);
     assert_ne!(xml, XML);
     for message in
         ["NewOrder", "Cancel", "CancelReplace", "MassQuote", "ExecutionReportNew", "InstrumentInfo"]

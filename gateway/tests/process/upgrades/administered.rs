@@ -23,7 +23,7 @@ static TURN: Mutex<()> = Mutex::new(());
 
 #[test]
 fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
-    continue_cluster("cluster-135b187a", "127.77.1.1:19000", repair_the_implicit_account);
+    continue_cluster("cluster-135b187a", "127.77.1.1:19000", check_the_implicit_account);
 }
 
 #[test]
@@ -215,16 +215,12 @@ fn continue_the_order(host: &Venue) {
 }
 
 /// What 135b187a has left of a session that came before its account.
-fn repair_the_implicit_account(host: &Venue) {
-    let mut early = host.log_on("EARLY");
-    let bid = |id: &str| format!("11={id}|55=SHARE|54=1|60=NOW|38=1|40=2|44=1|59=3|");
-    early.send("D", &bid("unchecked"));
-    early.expect_skipping("35=8 150=0 11=unchecked");
-    wait_until("the credit is stated", || {
-        host.operate("get account 71/MAIN")["data"]["funded"] == false
+fn check_the_implicit_account(host: &Venue) {
+    wait_until("its credit has ended", || {
+        host.operate("get account 71/MAIN")["data"]["funded"] == true
     });
-    host.operate_ok("set account 71/MAIN funded=true");
-    early.send("D", &bid("checked"));
+    let mut early = host.log_on("EARLY");
+    early.send("D", "11=checked|55=SHARE|54=1|60=NOW|38=1|40=2|44=1|59=3|");
     early.expect_skipping("35=8 150=8 11=checked");
 }
 

@@ -740,7 +740,7 @@ table! {
         /// Default: UTC, unless the venue has another zone; then it is required.
         /// Example: `America/New_York`.
         pub time_zone: Option<String>,
-        /// Days of the week on which it acts. Only a close also acts on `venue.holidays`.
+        /// Days of the week on which it acts. On `venue.holidays` a close acts, and an opening is postponed.
         ///
         /// Default: every day, or only `dates`.
         pub days: Option<Vec<Weekday>>,

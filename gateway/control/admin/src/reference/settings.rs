@@ -63,7 +63,7 @@ table! {
         ///
         /// Default: always open.
         pub hours: Option<String>,
-        /// Dates on which `[[schedule]]` lines with `days` open nothing.
+        /// Dates on which `[[schedule]]` lines with `days` open nothing before midnight.
         ///
         /// Default: none.
         /// Example: `["2026-12-25"]`.

@@ -125,7 +125,7 @@ def a_failed_replacement_outlives_its_dialog(page):
 
 
 def a_rejection_names_the_band(page):
-    administer("PATCH", "instruments/ETH-USD", {"static_band_bps": 100})
+    administer("PATCH", "instruments/ETH-USD", {"static_band_bps": 100, "band_action": "reject"})
     administer("POST", "reference-price", {"instrument": "ETH-USD", "price": "93"})
     request("await log")
     place(page, "Buy", "94.5", "1")

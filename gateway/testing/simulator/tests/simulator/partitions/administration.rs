@@ -50,20 +50,20 @@ fn closing_a_firm_reports_its_balances_in_every_partition() {
 fn what_a_partition_cannot_apply_is_rejected_or_held_and_delays_nothing_else() {
     let mut venue = Venue::start(2, 1);
     assert!(is_accepted(&mut venue, 1, "TWO"));
-    let unfund = "set account 1/CLIENT1 funded=false";
-    assert_rejected(&mut venue, unfund, "in partition 2: ");
+    let raise = "set instrument TWO price_min=1000";
+    assert_rejected(&mut venue, raise, "in partition 2: ");
     cut(&mut venue, 1);
-    defer(&mut venue, unfund);
+    defer(&mut venue, raise);
     defer(&mut venue, "set firm 2 open_orders_max=7");
     venue.rig.settle();
     apply(&mut venue, "set firm 3 open_orders_max=8", &[1, 2]);
     assert_eq!(venue.operate_ok("--partition 2 get firm 2")["data"]["open_orders_max"], 7);
     let drift =
         |venue: &mut Venue| venue.operate_ok("drift")["data"]["hosts"][1]["problems"].to_string();
-    assert!(drift(&mut venue).contains("account 1/CLIENT1: "));
+    assert!(drift(&mut venue).contains("instrument TWO: "));
     apply(&mut venue, "cancel firm 1", &[1, 2]);
     venue.wait_until("it is applied", |venue| drift(venue) == "[]");
-    assert_eq!(venue.operate_ok("--partition 2 get account 1/CLIENT1")["data"]["funded"], false);
+    assert_eq!(venue.operate_ok("--partition 2 get instrument TWO")["data"]["price_min"], "1000");
 }
 
 #[test]

@@ -10,7 +10,7 @@ import { createFrame, openRowForm, planEdits, VERBATIM } from "./rows.js";
 /** @typedef {import("./rows.js").Row<string>} Row */
 
 const TITLES = ["Date", "Day"];
-const HINT = "On a holiday, the schedule's lines with days open nothing. Write a date as 2026-12-25.";
+const HINT = "On a holiday, the schedule's lines with days open nothing before its end. Write a date as 2026-12-25.";
 
 /**
  * @param {string} date
