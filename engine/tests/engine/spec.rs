@@ -203,9 +203,10 @@ fn every_reject_reason_is_reached_by_a_script() {
         ),
     ]
     .concat();
-    // Only an admin request sets a lowest price.
-    let is_missing =
-        |reason: &&String| !reported.contains(*reason) && !reason.ends_with("PriceBelowMin");
+    // Only an admin request sets a lowest price, or changes what open orders depend on.
+    let needs_request =
+        |reason: &str| reason.ends_with("PriceBelowMin") || reason.ends_with("InUse");
+    let is_missing = |reason: &&String| !reported.contains(*reason) && !needs_request(reason);
     let missing: Vec<_> = all.iter().filter(is_missing).collect();
     assert!(missing.is_empty(), "nobody was told {missing:?}");
 }

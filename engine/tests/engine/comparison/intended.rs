@@ -177,16 +177,6 @@ pub(super) const CHANGES: &[Change] = &[
     },
     Change {
         rules: 23,
-        name: "no order rests beyond a static band that rejects",
-        explains: |difference| {
-            let Bands { static_bps, action, .. } = difference.newer.before.bands;
-            let [_, newer] = difference.first_words();
-            let is_removed = newer.starts_with("delete") || newer.ends_with(" band");
-            static_bps != 0 && action == BandAction::Reject && is_removed
-        },
-    },
-    Change {
-        rules: 23,
         name: "the bound of a market order follows the quotes of its side",
         explains: |difference| {
             let is_market_order = difference.newer.text.contains(" market");
