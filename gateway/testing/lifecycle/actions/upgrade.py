@@ -8,10 +8,10 @@ from pathlib import Path
 from actions.funds import fund
 from actions.members import admit_first_member
 from actions.trading import cross, trade, while_trading
-from checks import feed, records, web
+from checks import feed, problems, records, web
 from deployment import Rig
 from deployment.servers import Host, Server
-from expect import eventually
+from expect import eventually, same
 from scripts.rig.failure import require
 from scripts.rig.waiting import wait_for
 from world import World
@@ -47,6 +47,23 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
     for number in reversed(rig.partitions):
         with rig.select(number):
             _upgrade_hosts(world, upgrade)
+    if release == (0, 8, 0):
+        _await_defaults(world)
+
+
+def _await_defaults(world: World) -> None:
+    """Partition 1 logs once that it has replaced the defaults of the earlier release. The others copy its catalog."""
+    rig = world.rig
+    wait_for("the new defaults", lambda: "apply-defaults" in str(rig.operate(rig.leader(1), "audit")))
+    world.model.own_commands[1] = ["apply-defaults"]
+
+    def has_new_defaults(symbol: str) -> None:
+        fields = rig.operate(rig.leader(1), "get", "instrument", symbol).get("data", {})
+        found = (fields.get("band_action"), fields.get("volatility_auction_ms"))
+        same(f"`band_action` and `volatility_auction_ms` of {symbol}", found, ("auction", 30_000))
+
+    for symbol in world.symbols:
+        eventually(partial(has_new_defaults, symbol))
 
 
 def _upgrade_hosts(world: World, upgrade: Callable[[Server], None]) -> None:
@@ -75,8 +92,9 @@ def _move_leadership(rig: Rig, successor: Host) -> None:
 
 
 def _trade_and_compare(world: World) -> None:
-    """Uses checks that need no admin requests."""
+    """Uses checks that need no admin key."""
     trade(world, 10)
     cross(world)
     for check in (feed.books_and_trades, web.books, web.balances, records.balances, records.trades, records.orders):
         eventually(partial(check, world))
+    eventually(partial(problems.none_remain, world))

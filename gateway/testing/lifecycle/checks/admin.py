@@ -120,7 +120,8 @@ def compare_audit(subject: str, world: World, entries: list[Json]) -> None:
     if len(world.rig.partitions) > 1:
         entries = [entry for entry in entries if not entry["author"].startswith("partition-1@")]
     own_commands = [entry["command"] for entry in entries if entry["author"].startswith("venue@")]
-    same(f"{subject}, the venue's own entries", own_commands, [])
+    same(f"{subject}, the venue's own entries", own_commands, world.model.own_commands.get(world.partition, []))
+    entries = [entry for entry in entries if not entry["author"].startswith("venue@")]
     expected = [name for name, request in world.model.requests.items() if world.partition in request.partitions]
     if world.partition > 1:
         # A revocation overtakes a copy that is late, and then has an entry of its own.

@@ -39,6 +39,7 @@ class Model:
         self.trading = Trading(self.reference, self.funds)
         self.requests: dict[str, Request] = {}
         self.revoked: list[Credential] = []
+        self.own_commands: dict[int, list[str]] = {}  # What the venue itself adds to each partition's audit trail.
 
     def balances(self) -> Counter[tuple[str, str]]:
         """Of the venue, by account and asset."""
