@@ -22,7 +22,10 @@ from portcullis import (
 )
 from venue import GROUPS, TIMEOUT_S, Host, expect, log_on, next_report, read_until
 
-BANDS = (r"^# reference_price = .*\n# static_band_bps = \d+", 'reference_price = "100"\nstatic_band_bps = 2000\nband_action = "reject"')
+BANDS = (
+    r"^# reference_price = .*\n# static_band_bps = \d+",
+    'reference_price = "100"\nstatic_band_bps = 2000\nband_action = "reject"',
+)
 
 
 def next_event(feed: Feed, kind: EventKind) -> Event:
