@@ -13,6 +13,7 @@
 //! A member of a group is never found on the top level. In this example 54 is found there, because
 //! no entry of 453 has it.
 
+use std::ops::RangeInclusive;
 use crate::fix::SOH;
 use crate::fix::decimal::{parse_int, parse_uint};
 use crate::fix::dictionary::{self, Class, Field, Group, Kind, Layout, Message, Part, TagSet};
@@ -60,8 +61,8 @@ pub struct Scanner {
     /// Tags of the top level, with the index in `slots` of the first of each. Old indices are never
     /// cleared; an index is valid only if its tag is in the set.
     seen: TagSet,
-    /// The message has tags that FIX 4.4 does not define.
-    has_undefined: bool,
+    /// Of the tags that FIX 4.4 does not define; 0 if the message has none.
+    highest_undefined: u16,
     /// Bit `tag % 64` of each of them, which saves most searches for an absent one.
     undefined_bits: u64,
     /// One of them is a standard tag of another version.
@@ -95,7 +96,7 @@ impl Scanner {
             len: 0,
             message: None,
             seen: TagSet::EMPTY,
-            has_undefined: false,
+            highest_undefined: 0,
             undefined_bits: 0,
             has_borrowed: false,
             slot_by_tag: Box::new([0; TAG_MAX as usize + 1]),
@@ -187,7 +188,7 @@ impl Scanner {
         self.version = version;
         self.translated = translated;
         self.unsupported = unsupported;
-        self.has_undefined |= unsupported.is_some();
+        self.highest_undefined = self.highest_undefined.max(unsupported.unwrap_or(0));
         self.fault = self.fault.or(fault.map(|fault| (self.len, fault)));
         Fields { scanner: self, body: &self.translated }
     }
@@ -233,7 +234,7 @@ impl Scanner {
         self.len = 0;
         self.message = None;
         self.seen = TagSet::EMPTY;
-        self.has_undefined = false;
+        self.highest_undefined = 0;
         self.undefined_bits = 0;
         self.has_borrowed = false;
         // The frame has these fields already, so another one in the body is a duplicate.
@@ -294,7 +295,7 @@ impl Scanner {
         }
         // Undefined tags belong to the venue and its clients, and may occur anywhere.
         if defined.is_none() {
-            self.has_undefined = true;
+            self.highest_undefined = self.highest_undefined.max(tag);
             self.undefined_bits |= 1 << (tag % 64);
             self.has_borrowed |= !USER_DEFINED.contains(&tag);
         }
@@ -509,7 +510,7 @@ impl<'a> Fields<'a> {
     /// Whether `tag`, which FIX 4.4 does not define, occurs more than once.
     #[inline]
     pub(super) fn is_repeated(&self, tag: u16) -> bool {
-        self.scanner.has_undefined && self.tags().filter(|other| *other == tag).count() > 1
+        self.has_undefined() && self.tags().filter(|other| *other == tag).count() > 1
     }
 
     /// The entries of a group on the top level, by its NumInGroup tag.
@@ -552,7 +553,16 @@ impl<'a> Fields<'a> {
 
     /// Whether the message has tags that FIX 4.4 does not define.
     pub(super) fn has_undefined(&self) -> bool {
-        self.scanner.has_undefined
+        self.scanner.highest_undefined > 0
+    }
+
+    /// The first of these tags, which FIX 4.4 does not define, other than `except`.
+    #[inline]
+    pub(super) fn find_undefined(&self, tags: RangeInclusive<u16>, except: u16) -> Option<u16> {
+        if self.scanner.highest_undefined < *tags.start() {
+            return None;
+        }
+        self.iter().map(|field| field.tag).find(|tag| tags.contains(tag) && *tag != except)
     }
 
     /// Whether the message has a standard tag of another version than FIX 4.4.

@@ -91,7 +91,7 @@ pub(super) fn read_further<'a>(
     order.conditions = instructions(reader, &mut further);
     read_ord_type(reader, directory, order, &mut further);
     read_trigger(reader, order, &mut further);
-    reader.object_to_any(|tag| BINANCE_TAGS.contains(&tag) && tag != TAG_BINANCE_SELF_TRADE);
+    reader.object_to_any(BINANCE_TAGS, TAG_BINANCE_SELF_TRADE);
     read_quantities(reader, order, &mut further);
     currency(reader, directory, text(&order.symbol), order.conditions);
     order.expire_time = expire_time(reader, directory).into();

@@ -1,6 +1,7 @@
 //! Reads the fields of a request and tracks which it has consumed. A field that nobody has read,
 //! and that `dictionary/treatment.rs` does not list as harmless, rejects the request by its name.
 
+use std::ops::RangeInclusive;
 use crate::directory::{Directory, Symbol};
 use crate::fix::decimal::{parse, parse_uint};
 use crate::fix::dictionary::TagSet;
@@ -22,8 +23,8 @@ pub(super) trait Source<'a>: Level<'a> {
     fn unsupported(&self) -> Option<u16> {
         None
     }
-    /// The first such tag outside FIX 4.4 in the whole message.
-    fn find_undefined(&self, is_wanted: impl Fn(u16) -> bool) -> Option<u16>;
+    /// The whole message.
+    fn whole(&self) -> &Fields<'a>;
     /// Whether it certainly has no other tags than these.
     fn is_within(&self, tags: &TagSet) -> bool;
 }
@@ -41,9 +42,8 @@ impl<'a> Source<'a> for Fields<'a> {
         Fields::unsupported(self)
     }
 
-    fn find_undefined(&self, is_wanted: impl Fn(u16) -> bool) -> Option<u16> {
-        self.has_undefined()
-            .then(|| self.iter().map(|field| field.tag).find(|tag| is_wanted(*tag)))?
+    fn whole(&self) -> &Fields<'a> {
+        self
     }
 
     #[inline]
@@ -75,8 +75,8 @@ impl<'a> Source<'a> for InMessage<'a> {
         self.0.tags()
     }
 
-    fn find_undefined(&self, is_wanted: impl Fn(u16) -> bool) -> Option<u16> {
-        self.1.find_undefined(is_wanted)
+    fn whole(&self) -> &Fields<'a> {
+        &self.1
     }
 
     fn is_within(&self, _: &TagSet) -> bool {
@@ -124,9 +124,9 @@ impl<'a, S: Source<'a>> Reader<S> {
         self.adopt(Some(objection(tag, fault)));
     }
 
-    /// Objects to such a tag outside FIX 4.4, which would otherwise be ignored.
-    pub(super) fn object_to_any(&mut self, is_unsupported: impl Fn(u16) -> bool) {
-        if let Some(tag) = self.source.find_undefined(is_unsupported) {
+    /// Objects to one of these tags outside FIX 4.4, which would otherwise be ignored.
+    pub(super) fn object_to_any(&mut self, tags: RangeInclusive<u16>, except: u16) {
+        if let Some(tag) = self.source.whole().find_undefined(tags, except) {
             self.object(tag, FieldFault::Unsupported);
         }
     }
