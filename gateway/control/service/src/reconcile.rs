@@ -188,11 +188,7 @@ impl Core {
                 if catalog.store.baseline != *baseline {
                     return Draft::default();
                 }
-                let mut draft = file.merge(&catalog.store);
-                if !is_first {
-                    draft.file_digest = Some(file.digest_under(catalog.rules).into());
-                }
-                draft
+                file.merge_under(catalog.rules, &catalog.store)
             };
             let response = self.change(header, dry_run, draft).await?;
             if !response.ok {
@@ -298,7 +294,7 @@ impl Core {
         let agrees = self.on_engine(move |catalog, engine| {
             let file = catalog.file.reloaded(Kind::Session, &sessions);
             let file = file.reloaded(Kind::Instrument, &instruments);
-            catalog.plan(file.merge(&catalog.store), engine).changes.is_empty()
+            catalog.plan(file.merge_under(catalog.rules, &catalog.store), engine).changes.is_empty()
         });
         agrees.await.is_ok_and(|agrees| agrees)
     }
@@ -338,7 +334,7 @@ impl Core {
 impl Catalog {
     /// What a merge of the file would change, and its problems and warnings.
     fn pending_edits(&self, engine: &Engine) -> (Vec<Change>, Vec<String>) {
-        let mut plan = self.plan(self.file.merge(&self.store), engine);
+        let mut plan = self.plan(self.file.merge_under(self.rules, &self.store), engine);
         self.fixed.check_own_host(&mut plan);
         plan.changes.truncate(DRIFT_CHANGES_MAX);
         let problems = plan.problems.iter().take(DRIFT_CHANGES_MAX).map(Problem::to_string);

@@ -97,4 +97,14 @@ def _trade_and_compare(world: World) -> None:
     cross(world)
     for check in (feed.books_and_trades, web.books, web.balances, records.balances, records.trades, records.orders):
         eventually(partial(check, world))
+    eventually(partial(_require_no_drift, world.rig))
     eventually(partial(problems.none_remain, world))
+
+
+def _require_no_drift(rig: Rig) -> None:
+    """The hosts have the same reference data in their files, whatever defaults their releases add."""
+    for number in rig.partitions:
+        response = rig.operate(rig.leader(number), "drift")
+        same(f"the result of `drift` in partition {number}", response["result"], "Done")
+        found = {host["host"]: host["problems"] + host["pending"] for host in response["data"]["hosts"]}
+        same(f"drift in partition {number}", found, {name: [] for name in found})

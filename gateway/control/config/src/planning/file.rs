@@ -140,6 +140,18 @@ impl HostFile {
         merged
     }
 
+    /// [`Self::merge`] with the defaults that all hosts of a cluster with these rules have.
+    pub fn merge_under(&self, rules: Rules, store: &Store) -> Draft {
+        let has_own_defaults = store.file_digest.as_ref().is_none_or(|it| *it == self.digest);
+        if rules.moves_price_limits() || has_own_defaults {
+            return self.merge(store);
+        }
+        let earlier = |(key, table): &(Key, Document)| {
+            (key.clone(), with_earlier_defaults(key, table, &self.stated))
+        };
+        Self::new(self.entities.iter().map(earlier).collect(), self.stated.clone()).merge(store)
+    }
+
     /// The draft that applies this file's differences from the baseline.
     pub fn merge(&self, store: &Store) -> Draft {
         let mut draft = Draft::default();
