@@ -9,7 +9,7 @@ import { market } from "./market.js";
 const EXPIRY_REASONS = {
   OCO_TRIGGER: "its linked order has traded or was triggered",
   OTO_PHASE_ONE_EXPIRED: "the order for which it waited has ended",
-  EXECUTION_RULE_PRICE_RANGE_EXCEEDED: "its price is outside the band",
+  EXECUTION_RULE_PRICE_RANGE_EXCEEDED: "the next price is outside the band, or beyond its protection",
   REJECTED: "the balance no longer covers it",
   EXCHANGE_CANCELED: "the exchange has ended it",
 };

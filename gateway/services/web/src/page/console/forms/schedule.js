@@ -12,7 +12,7 @@ import { createRow, TIME_ZONES_ID, TITLES } from "./schedule-row.js";
 /** The engine's `SCHEDULE_LINES_MAX`. */
 const LINES_MAX = 256;
 const HINT =
-  "A line without days or dates acts every day. Days skip the venue's holidays, and dates do not. " +
+  "A line without days or dates acts every day. A holiday postpones an opening, except on a date. " +
   "Write dates as 2026-11-27, 2026-12-24. Lines with the same time act in their order.";
 const OVERWRITES = "The schedule has changed since you opened the form. Applying your lines undoes that change.";
 
