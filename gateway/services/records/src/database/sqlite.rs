@@ -5,9 +5,12 @@ use crate::facts::encoding::Encode;
 use crate::facts::table::{Column, Kind, Merge, Table};
 use crate::facts::{Row, Value};
 use crate::failure::Failure;
+use percent_encoding::{NON_ALPHANUMERIC, percent_encode};
+use rusqlite::config::DbConfig;
 use rusqlite::functions::{Aggregate, Context, FunctionFlags};
 use rusqlite::types::{Assign, ValueRef};
 use rusqlite::{Connection, ErrorCode, FileControl, OpenFlags, ToSql, params_from_iter};
+use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::time::Duration;
 
@@ -38,11 +41,34 @@ impl Sqlite {
         database.0.pragma_update(None, "cache_size", -CACHE_KIB)?;
         // In a folder that is read-only to it, a reader needs the -wal and -shm files to exist.
         database.0.file_control(Some("main"), FileControl::PersistWal(&mut 1))?;
+        // Only the holder of the lock knows that the WAL belongs to this file (`sqlite_file.rs`).
+        database.0.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
         Ok(database)
     }
 
     pub(crate) fn read_only(path: &Path) -> Result<Self, Failure> {
         Self::with(path, OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX)
+    }
+
+    /// The file alone, read-only and without locks.
+    pub(crate) fn without_wal(path: &Path) -> Result<Self, Failure> {
+        let path = percent_encode(path.as_os_str().as_bytes(), NON_ALPHANUMERIC);
+        let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI;
+        Self::with(format!("file:{path}?immutable=1").as_ref(), flags)
+    }
+
+    /// Reads every page, and describes the first fault.
+    pub(crate) fn damage(&self) -> Result<Option<String>, Failure> {
+        use ErrorCode::{DatabaseCorrupt, NotADatabase};
+        match self.0.query_row("PRAGMA quick_check(1)", [], |row| row.get::<_, String>(0)) {
+            Ok(found) => Ok(found.lines().last().filter(|line| *line != "ok").map(Into::into)),
+            Err(error)
+                if matches!(error.sqlite_error_code(), Some(DatabaseCorrupt | NotADatabase)) =>
+            {
+                Ok(Some(error.to_string()))
+            }
+            Err(error) => Err(error.into()),
+        }
     }
 
     fn with(path: &Path, flags: OpenFlags) -> Result<Self, Failure> {

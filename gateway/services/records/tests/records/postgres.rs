@@ -125,6 +125,23 @@ fn partitions_share_a_database_by_namespace_and_a_second_writer_is_rejected() {
 
 #[test]
 #[ignore = "full tier: PostgreSQL"]
+fn a_holder_of_the_lock_that_is_lost_within_a_copy_is_ended() {
+    let Some(server) = postgres() else { return };
+    let address = url(server.port, "postgres");
+    let mut lost = Client::connect(&address, NoTls).unwrap();
+    let lock = "SELECT pg_advisory_lock(hashtext('portcullis-records'), hashtext('public'))";
+    lost.batch_execute(&format!("{lock}; CREATE TABLE unfinished (a int)")).unwrap();
+    let _copy = lost.copy_in("COPY unfinished FROM STDIN").unwrap();
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, &format!("postgres = \"{address}\""));
+    recorder.start();
+    recorder.await_trouble("another recorder writes");
+    std::thread::sleep(std::time::Duration::from_secs(25));
+    recorder.await_current(&venue);
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
 fn a_long_reader_stops_nothing_and_a_silent_server_is_reported() {
     let Some(server) = postgres() else { return };
     let (port, venue) = (server.port, venue(URING));

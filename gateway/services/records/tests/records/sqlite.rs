@@ -82,6 +82,61 @@ fn every_row_is_there_once_whoever_is_killed() {
 }
 
 #[test]
+fn a_restored_file_is_whole_however_it_was_copied_and_the_recorder_ended() {
+    let venue = venue(URING);
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    let [file, backup] = ["records.db", "backup.db"].map(|name| recorder.directory.join(name));
+    let mut trades = 0;
+    let mut record = |recorder: &mut Recorder, count| {
+        recorder.start();
+        for _ in 0..count {
+            trades += 1;
+            members.trade(&format!("t{trades}-"));
+        }
+        recorder.await_current(&venue);
+        trades
+    };
+    for end in [Recorder::stop, Recorder::kill] {
+        for is_vacuumed in [false, true] {
+            record(&mut recorder, 2);
+            recorder.stop();
+            std::fs::copy(&file, &backup).unwrap();
+            if is_vacuumed {
+                Connection::open(&backup).unwrap().execute_batch("VACUUM").unwrap();
+            }
+            record(&mut recorder, 60);
+            recorder.stop();
+            record(&mut recorder, 3);
+            end(&mut recorder);
+            std::fs::copy(&backup, &file).unwrap();
+            let trades = record(&mut recorder, 1);
+            wait_for(&recorder, "SELECT COUNT(*) FROM trades", trades);
+            wait_for(&recorder, "SELECT COUNT(*) FROM executions", 4 * trades);
+            wait_for(&recorder, "SELECT integrity_check = 'ok' FROM pragma_integrity_check", 1);
+            recorder.stop();
+        }
+    }
+}
+
+#[test]
+fn a_damaged_file_is_not_healthy() {
+    use std::os::unix::fs::FileExt;
+    let venue = venue(URING);
+    Members::of(&venue).trade("a");
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.start();
+    recorder.await_current(&venue);
+    recorder.stop();
+    let page = "SELECT rootpage FROM sqlite_schema WHERE tbl_name = 'auctions' AND rootpage > 0";
+    let offset = 4096 * (select(&recorder, page).unwrap()[0] as u64 - 1);
+    let file = std::fs::File::options().write(true).open(recorder.directory.join("records.db"));
+    file.unwrap().write_all_at(&[0xFF; 64], offset).unwrap();
+    recorder.start();
+    recorder.await_trouble("records.db is damaged");
+}
+
+#[test]
 fn tables_of_a_newer_program_are_left_alone() {
     let venue = venue(URING);
     let mut members = Members::of(&venue);

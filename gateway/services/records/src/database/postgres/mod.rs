@@ -17,6 +17,7 @@ use crate::failure::Failure;
 use futures_util::{FutureExt, SinkExt, TryStreamExt};
 use std::collections::BTreeSet;
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::runtime::Runtime;
 use tokio_postgres::error::SqlState;
@@ -37,10 +38,15 @@ const ROW_BYTES: usize = 320;
 const BINARY_HEADER: &[u8] = b"PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0";
 const BINARY_TRAILER: &[u8] = &[0xFF; 2];
 const LOCKED: &str = "another transaction holds a lock, such as a backup or a long query";
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
 
-pub(crate) struct Postgres {
+struct Session {
     client: Client,
     runtime: Runtime,
+}
+
+pub(crate) struct Postgres {
+    session: Arc<Session>,
     timeout: Duration,
     /// After a timeout the state of the session is unknown.
     is_lost: bool,
@@ -63,17 +69,32 @@ impl Postgres {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let client = runtime.block_on(hosts::connect(&address, timeout))?;
         let (staging, staged) = Default::default();
-        let mut database = Self { client, runtime, timeout, is_lost: false, staging, staged };
+        let session = Arc::new(Session { client, runtime });
+        let mut database = Self { session, timeout, is_lost: false, staging, staged };
         database.set_timeout(timeout)?;
         Ok(database)
+    }
+
+    /// Keeps the session from being idle while its owner reads the log or the archive.
+    pub(crate) fn start_heartbeat(&self) -> std::io::Result<()> {
+        let session = Arc::downgrade(&self.session);
+        let beat = move || {
+            loop {
+                std::thread::sleep(HEARTBEAT_INTERVAL);
+                let Some(session) = session.upgrade() else { return };
+                session.runtime.block_on(within(GRACE, session.client.batch_execute("")));
+            }
+        };
+        std::thread::Builder::new().name("heartbeat".into()).spawn(beat).map(drop)
     }
 
     fn wait<T>(
         &mut self,
         request: impl AsyncFnOnce(&Client) -> Result<T, tokio_postgres::Error>,
     ) -> Result<T, Failure> {
-        let waiting = within(self.timeout + GRACE, request(&self.client));
-        let response = if self.is_lost { None } else { self.runtime.block_on(waiting) };
+        let Session { client, runtime } = &*self.session;
+        let waiting = within(self.timeout + GRACE, request(client));
+        let response = if self.is_lost { None } else { runtime.block_on(waiting) };
         self.is_lost = response.is_none();
         Ok(response.ok_or_else(|| no_response(self.timeout))??)
     }

@@ -2,7 +2,7 @@
 //!
 //! | file | job |
 //! | --- | --- |
-//! | `connection.rs` | connects as the only writer |
+//! | `connection.rs`, `sqlite_file.rs` | connects as the only writer; notices a restored or damaged file |
 //! | `store.rs`, `rows.rs` | transactions; their rows |
 //! | `layout.rs` | the tables of the plain and the compact layout |
 //! | `schema.rs`, `indexes.rs`, `views.rs`, `views.sql`, `trading_days.rs` | definitions |
@@ -32,6 +32,7 @@ pub(crate) mod partitions;
 mod reconcile;
 mod rows;
 pub(crate) mod schema;
+mod sqlite_file;
 mod store;
 pub(crate) mod subscribers;
 pub(crate) mod trading_days;

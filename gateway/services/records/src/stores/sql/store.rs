@@ -3,6 +3,7 @@
 use super::housekeeping::Schedule;
 use super::partitions::Partitions;
 use super::rows::RowWriter;
+use super::sqlite_file::SqliteFile;
 use super::{candles, connection, dead_letters, jumps, reconcile, schema};
 use crate::config::{Layout, StoreTable};
 use crate::database::{Arrival, Database};
@@ -14,7 +15,6 @@ use crate::migrations::sql::{Share, Upgrade};
 use crate::position::Position;
 use crate::stores::lost::Lost;
 use crate::stores::{Connect, End, Failure, Findings, Jump, Part, Store, transaction};
-use connection::FileLock;
 use engine::Engine;
 use engine::log::Tail;
 use problems::ProblemKind;
@@ -24,6 +24,8 @@ use std::time::{Duration, Instant};
 pub(crate) const LONG_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Balances are compared at this interval, or so rarely that it takes a fiftieth of the time.
 const RECONCILE_INTERVAL: (Duration, u32) = (Duration::from_secs(2), 50);
+/// How long a stop waits for the readers of a SQLite file.
+const READERS_WAIT: Duration = Duration::from_secs(1);
 
 /// See the top of this file. Other crates cannot name it.
 pub struct SqlStore {
@@ -39,13 +41,14 @@ pub struct SqlStore {
     findings: Findings,
     reconcile_at: Instant,
     pub(super) schedule: Schedule,
-    lock: Option<FileLock>,
+    /// Dropped after `database`.
+    file: Option<SqliteFile>,
 }
 
 pub(crate) fn connector(config: StoreTable) -> Connect {
     let mut writer = connection::Writer::new(config);
     Box::new(move |_| {
-        let (mut database, lock) = writer.connect()?;
+        let (mut database, file) = writer.connect()?;
         let now = Instant::now();
         let version = schema::version(&mut *database)?;
         let layout = match version {
@@ -64,7 +67,7 @@ pub(crate) fn connector(config: StoreTable) -> Connect {
             findings: Findings::default(),
             reconcile_at: now,
             schedule: Schedule::new(now),
-            lock,
+            file,
         };
         if version == 0 {
             store.in_long_transaction(|store| schema::create(&mut *store.database, layout))?;
@@ -189,7 +192,25 @@ impl SqlStore {
             )?,
             None => self.insert(changes, typed)?,
         }
-        end.map_or(Ok(()), |_| self.database.execute("COMMIT"))
+        end.map_or(Ok(()), |_| self.commit())
+    }
+
+    fn commit(&mut self) -> Result<(), Failure> {
+        self.database.execute("COMMIT")?;
+        self.update_note()
+    }
+
+    fn update_note(&mut self) -> Result<(), Failure> {
+        self.file.as_mut().map_or(Ok(()), SqliteFile::update_note)
+    }
+
+    /// Leaves everything in the file, so that a copy of it is a backup, and can be put in its place.
+    fn empty_wal(&mut self) -> Result<(), Failure> {
+        self.update_note()?;
+        self.database.rollback()?;
+        self.database.set_timeout(READERS_WAIT)?;
+        self.database.execute("PRAGMA wal_checkpoint(TRUNCATE)")?;
+        self.update_note()
     }
 
     /// A long transaction that no conversion of the layout can overlap.
@@ -211,7 +232,7 @@ impl SqlStore {
     ) -> Result<T, Failure> {
         self.database.set_timeout(LONG_TIMEOUT)?;
         self.database.begin()?;
-        let done = work(self).and_then(|result| self.database.execute("COMMIT").map(|()| result));
+        let done = work(self).and_then(|result| self.commit().map(|()| result));
         let done = self.settle(done);
         let restored = self.database.set_timeout(self.config.timeout());
         done.and_then(|result| restored.map(|()| result))
@@ -272,6 +293,15 @@ impl SqlStore {
     }
 }
 
+impl Drop for SqlStore {
+    fn drop(&mut self) {
+        if self.file.is_some() {
+            // A WAL that stays is that of a crash to the next start.
+            let _ = self.empty_wal();
+        }
+    }
+}
+
 impl Store for SqlStore {
     fn is_locked(&self) -> bool {
         true
@@ -296,7 +326,7 @@ impl Store for SqlStore {
     }
 
     fn inspect(&mut self, engine: &Engine) -> Result<Findings, Failure> {
-        self.lock.as_ref().map_or(Ok(()), FileLock::check)?;
+        self.update_note()?;
         // Without this, only the next write would notice a conversion.
         if Layout::of(&mut *self.database, self.version)? != self.layout {
             return Err(Failure::Conflict);
@@ -318,6 +348,7 @@ impl Store for SqlStore {
     }
 
     fn rewind(&mut self, jump: &Jump<'_>, lost: &Lost) -> Result<(), Failure> {
+        self.file.as_mut().map_or(Ok(()), SqliteFile::remove_note)?;
         self.in_long_transaction(|store| {
             store.move_position(jump.from, jump.to)?;
             store.go_back(jump, lost)
