@@ -11,10 +11,10 @@ use protobuf::Message as _;
 use raft::eraftpb::{Message, MessageType};
 use std::collections::{HashMap, VecDeque};
 use std::io;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use storage::log_stream::entrance::Connection;
 pub use storage::log_stream::entrance::Entrance;
 pub use storage::log_stream::messages::HELLO;
@@ -28,6 +28,7 @@ use sys::threads::thread;
 /// A host that does not respond for so long is connected again. Longer attempts would delay the
 /// first messages after a cut has healed.
 const TIMEOUT: Duration = Duration::from_millis(500);
+/// Attempts begin at most this often.
 const RETRY: Duration = Duration::from_millis(50);
 
 /// What has arrived from another host.
@@ -49,6 +50,8 @@ pub trait Network: Send {
     fn connect_to(&mut self, members: &[Member]);
     /// Whether packets to or from this host were lost since the last call. It takes system calls.
     fn has_lost_packets(&mut self, host: u64) -> bool;
+    /// Whether this host's machine has refused the last attempt to connect: no process listens there.
+    fn refuses(&self, host: u64) -> bool;
 }
 
 /// The real network.
@@ -75,6 +78,8 @@ struct Host {
     /// A new connection, from the thread that makes them.
     newest: Arc<Mutex<Option<Connection>>>,
     current: Option<ToHost>,
+    /// Set by that thread.
+    refuses: Arc<AtomicBool>,
     /// Of both connections, when they were last read.
     retransmissions: u32,
 }
@@ -196,6 +201,10 @@ impl Network for TcpNetwork {
         has_changed && count != 0
     }
 
+    fn refuses(&self, id: u64) -> bool {
+        self.hosts.get(&id).is_some_and(|host| host.refuses.load(Ordering::Relaxed))
+    }
+
     fn connect_to(&mut self, members: &[Member]) {
         let is_member = |id: &u64, address: &String| {
             members.iter().any(|member| member.id == *id && member.address == *address)
@@ -205,14 +214,21 @@ impl Network for TcpNetwork {
             if self.hosts.contains_key(&member.id) {
                 continue;
             }
-            let newest = Arc::default();
-            let address = member.address.clone();
-            let key = self.key.clone();
-            let shared = Arc::clone(&self.shared);
-            let link = Link { address, key, shared, newest: Arc::clone(&newest) };
-            let address = member.address.clone();
-            self.hosts
-                .insert(member.id, Host { address, newest, current: None, retransmissions: 0 });
+            let link = Link {
+                address: member.address.clone(),
+                key: self.key.clone(),
+                shared: Arc::clone(&self.shared),
+                newest: Arc::default(),
+                refuses: Arc::default(),
+            };
+            let host = Host {
+                address: member.address.clone(),
+                newest: Arc::clone(&link.newest),
+                current: None,
+                refuses: Arc::clone(&link.refuses),
+                retransmissions: 0,
+            };
+            self.hosts.insert(member.id, host);
             thread::spawn("to host", move || link.run());
         }
     }
@@ -224,17 +240,22 @@ struct Link {
     key: SharedKey,
     shared: Arc<Shared>,
     newest: Arc<Mutex<Option<Connection>>>,
+    refuses: Arc<AtomicBool>,
 }
 
 impl Link {
     /// Ends when the host is no longer a member.
     fn run(self) {
         while Arc::strong_count(&self.newest) > 1 {
-            if let Ok((connection, end)) = self.connect() {
+            let began = Instant::now();
+            let connected = self.connect();
+            let is_refused = |error: &io::Error| error.kind() == io::ErrorKind::ConnectionRefused;
+            self.refuses.store(connected.as_ref().is_err_and(is_refused), Ordering::Relaxed);
+            if let Ok((connection, end)) = connected {
                 *self.newest.lock().unwrap_or_else(PoisonError::into_inner) = Some(connection);
                 end.wait();
             }
-            std::thread::sleep(RETRY);
+            std::thread::sleep(RETRY.saturating_sub(began.elapsed()));
         }
     }
 

@@ -178,13 +178,20 @@ impl StallWatch {
         Self { stall_ns, committed_seq: 0, since: None, next_liveness_ns: 0 }
     }
 
+    /// Whether the engine's thread must show again that it turns.
+    #[inline]
+    pub fn is_liveness_due(&mut self, now: u64) -> bool {
+        let next = &mut self.next_liveness_ns;
+        let is_due = now >= *next || now + LIVENESS_INTERVAL_NS < *next;
+        if is_due {
+            *next = now + LIVENESS_INTERVAL_NS;
+        }
+        is_due
+    }
+
     /// Updates the health once a turn. `waits`: commands wait for their commit.
     #[inline]
     pub fn look(&mut self, now: u64, committed_seq: u64, waits: bool, health: &Health) {
-        if now >= self.next_liveness_ns || now + LIVENESS_INTERVAL_NS < self.next_liveness_ns {
-            self.next_liveness_ns = now + LIVENESS_INTERVAL_NS;
-            health.engine_turns_at(now);
-        }
         if !waits || committed_seq != self.committed_seq {
             self.committed_seq = committed_seq;
             self.since = None;

@@ -3,7 +3,7 @@
 use super::Replica;
 use super::membership::MEMBERS_TICKS;
 use raft::StateRole;
-
+use raft::eraftpb::{Message, MessageType};
 use sys::Disk;
 
 /// A host that knows of no leader, after its start or the leader's death, campaigns every third
@@ -24,24 +24,25 @@ impl<D: Disk> Replica<D> {
         let ticks_max = self.settings.election_ticks * if is_leader { 1 } else { 2 };
         while self.next_tick <= now && ticks < ticks_max {
             self.choose_timeout();
+            self.check_leaders_port();
             self.campaign_early();
             self.repeat_vote_requests();
             let was = self.node.raft.state;
             self.node.tick();
-            self.slow_election_timer();
+            self.hold_election_timer();
             self.elections += u64::from(was != self.node.raft.state);
             self.next_tick += self.settings.tick_ns;
             ticks += 1;
             self.ticks += 1;
             self.check_progress();
-            self.compare_disks();
             if self.ticks.is_multiple_of(MEMBERS_TICKS) {
                 self.administrate();
                 self.report();
             }
         }
         if ticks > 0 {
-            self.patience.tick(is_leader, &self.settings);
+            self.update_patience();
+            self.pass_time(now);
         }
         if self.next_tick <= now {
             self.next_tick = now + self.settings.tick_ns;
@@ -65,16 +66,41 @@ impl<D: Disk> Replica<D> {
     /// and reject an election. Under heavy packet loss, connections end too often to mean anything.
     pub(super) fn on_end(&mut self, host: u64) {
         self.last_contact.entry(host).and_modify(|received| received.is_connected = false);
-        let raft = &mut self.node.raft;
-        if raft.state == StateRole::Follower && raft.leader_id == host && !self.patience.is_patient
-        {
-            let term = raft.term;
-            raft.become_follower(term, 0);
-            self.fast_election_ticks = self.fast_election_ticks_max();
-            self.lost_leader = host;
+        if self.follows(host) && !self.patience.is_patient {
+            self.give_up_leader();
             self.campaign_early();
         }
         self.report();
+    }
+
+    /// Packet loss ends connections, but only a host without the process refuses a new one.
+    fn check_leaders_port(&mut self) {
+        let leader = self.leader();
+        let has_ended = || self.last_contact.get(&leader).is_some_and(|last| !last.is_connected);
+        if self.follows(leader) && has_ended() && self.network.refuses(leader) {
+            self.give_up_leader();
+        }
+    }
+
+    /// A leader that asks for votes has stepped down, or has restarted before its port was tried.
+    pub(super) fn note_resignation(&mut self, message: &Message) {
+        if message.get_msg_type() == MessageType::MsgRequestPreVote
+            && message.term > self.term()
+            && self.follows(message.from)
+        {
+            self.give_up_leader();
+        }
+    }
+
+    fn follows(&self, host: u64) -> bool {
+        self.node.raft.state == StateRole::Follower && self.leader() == host
+    }
+
+    fn give_up_leader(&mut self) {
+        self.lost_leader = self.leader();
+        let term = self.term();
+        self.node.raft.become_follower(term, 0);
+        self.fast_election_ticks = self.fast_election_ticks_max();
     }
 
     /// Raft requests each vote once. A request that is lost, for example on a connection that is

@@ -33,7 +33,9 @@ impl<D: Disk> Replica<D> {
                 continue;
             }
             self.note_contact(&message);
+            self.note_resignation(&message);
             self.note_shared_end(&message);
+            self.note_log_time(&message);
             let snapshot = message.get_snapshot().get_metadata();
             let until = snapshot.index;
             let term = snapshot.term;
@@ -79,6 +81,15 @@ impl<D: Disk> Replica<D> {
         }
     }
 
+    pub(super) fn has_heard_within(&self, host: u64, time_ns: u64) -> bool {
+        let silence = self.last_contact.get(&host).map(|last| self.ticks - last.tick);
+        host == self.id() || silence.is_some_and(|ticks| ticks * self.settings.tick_ns < time_ns)
+    }
+
+    pub(super) fn has_heard_quorum_within(&self, time_ns: u64) -> bool {
+        self.voters().filter(|host| self.has_heard_within(*host, time_ns)).count() >= self.quorum()
+    }
+
     fn count_dropped(&self) {
         self.shared.dropped_messages.fetch_add(1, Ordering::Relaxed);
     }
@@ -92,7 +103,8 @@ impl<D: Disk> Replica<D> {
             }
             self.add_chain(&mut message);
             self.add_shared_end(&mut message);
-            self.patience.mark(&mut message);
+            self.add_log_time(&mut message);
+            self.patience.on_send(&mut message);
             if message.get_msg_type() == MessageType::MsgRequestVote {
                 self.vote_requests.push(message.clone());
             }

@@ -26,6 +26,7 @@ mod fitness;
 mod forgetting;
 mod history;
 mod loading;
+mod log_time;
 mod membership;
 mod messages;
 mod patience;
@@ -78,6 +79,12 @@ pub struct Settings {
     pub rules: u16,
 }
 
+impl Settings {
+    const fn election_ns(&self) -> u64 {
+        self.election_ticks as u64 * self.tick_ns
+    }
+}
+
 /// What the partition is going through.
 enum Phase {
     /// It gets the snapshot, then so many batches that were committed in earlier lives.
@@ -124,6 +131,8 @@ pub struct Replica<D: Disk = RealDisk> {
     disputed: HashMap<u64, u64>,
     /// As follower: the last batch that every host has, according to the leader.
     told_shared_end: u64,
+    /// As leader: when every batch was last committed.
+    log_time: u64,
     fitness: fitness::Fitness,
     slow_disk: slow_disk::SlowDisk,
     patience: patience::Patience,
@@ -218,6 +227,7 @@ impl<D: Disk> Replica<D> {
             leader_contact: contact::LeaderContact::default(),
             disputed: HashMap::new(),
             told_shared_end: 0,
+            log_time: 0,
             fitness: fitness::Fitness::default(),
             slow_disk: slow_disk::SlowDisk::default(),
             patience: patience::Patience::default(),
@@ -588,6 +598,7 @@ impl<D: Disk> Log for Replica<D> {
         if self.pending.is_some() || self.shared.has_requests() {
             self.serve_requests();
         }
+        self.compare_disks(now, done > 0);
         done += self.catch_up();
         done += self.tick(now) + self.broadcast_commit_index(now);
         self.take_ready();

@@ -2,47 +2,47 @@
 //!
 //! A TCP retransmission outlasts the timeout, so under heavy loss every leader would be deposed within
 //! seconds, and each change disconnects all clients. The first change is allowed, since it helps if
-//! only the leader's link is bad. A host that is elected after gaps in its leader's messages is then
-//! *patient*, and its heartbeats make the others so, also those that have just restarted.
+//! only the leader's link is bad.
+//!
+//! **The rule.** An election within 10 s of a *gap* makes the cluster *patient*. That ends when a quorum
+//! has had no gap for 10 s.
+//!
+//! A deposed leader restarts and forgets its gaps, so votes carry those of the voters. The leader's
+//! heartbeats tell the others. Next: `elections.rs`, where a dead leader is replaced all the same.
 
 use super::{Replica, Settings};
 use crate::network::Network;
+use raft::StateRole;
 use raft::eraftpb::{Message, MessageType};
-use std::collections::{HashMap, VecDeque};
+use std::collections::HashMap;
 use sys::Disk;
 
 /// The election timeout of a patient host, unless the configured one is longer.
 const TIMEOUT_NS: u64 = 3_000_000_000;
-/// A host that is elected after so many gaps is patient.
-const GAPS_MIN: usize = 2;
-/// A gap counts for this long. After this time in office, a leader stays patient only while two
-/// hosts have gaps.
+/// A gap counts for this long.
 const MEMORY_NS: u64 = 10_000_000_000;
 /// `priority` in the heartbeats of a patient leader. Raft uses that field only in requests for votes.
 const PATIENT: i64 = 1;
 
-/// Its ticks leave out the pauses of this process, in which every host would seem late.
 #[derive(Default)]
 pub(super) struct Patience {
-    ticks: u64,
+    /// It leaves out the pauses of this process, in which every host would seem late.
+    now_ns: u64,
     /// By host.
     heard: HashMap<u64, Heard>,
-    /// The oldest first.
-    gaps: VecDeque<Gap>,
+    /// Until when the gaps count that have preceded this host's election.
+    election_gaps_end_ns: u64,
     pub(super) is_patient: bool,
-    leads_since: Option<u64>,
 }
 
+#[derive(Default)]
 struct Heard {
+    /// The last one in which one of the two has led the other.
     term: u64,
-    tick: u64,
-}
-
-/// A host was silent for half an election timeout while packets were lost, and then went on in the
-/// same term. A pause of its process loses none, and must not delay the next failover.
-struct Gap {
-    host: u64,
-    tick: u64,
+    time_ns: u64,
+    /// Until when its last gap counts. In a gap, it was silent for half an election timeout while
+    /// packets were lost, and then went on in the same term or asked for the next one.
+    gap_ends_ns: u64,
 }
 
 impl Patience {
@@ -53,64 +53,92 @@ impl Patience {
         network: &mut dyn Network,
     ) {
         use MessageType::{MsgAppend, MsgAppendResponse, MsgHeartbeat, MsgHeartbeatResponse};
-        let kind = message.get_msg_type();
-        if !matches!(kind, MsgAppend | MsgAppendResponse | MsgHeartbeat | MsgHeartbeatResponse) {
-            return;
-        }
-        if kind == MsgHeartbeat && self.leads_since.is_none() {
+        let is_of_lead = match message.get_msg_type() {
+            MessageType::MsgRequestVoteResponse => {
+                let remaining_ns = u64::try_from(message.priority).unwrap_or(0);
+                return self.note_election_gaps(remaining_ns.min(MEMORY_NS));
+            }
+            MessageType::MsgRequestPreVote | MessageType::MsgRequestPreVoteResponse => false,
+            MsgAppend | MsgAppendResponse | MsgHeartbeat | MsgHeartbeatResponse => true,
+            _ => return,
+        };
+        if message.get_msg_type() == MsgHeartbeat {
             self.is_patient = message.priority == PATIENT;
         }
-        let heard = Heard { term: message.term, tick: self.ticks };
-        let Some(before) = self.heard.insert(message.from, heard) else { return };
-        let is_late = 2 * (self.ticks - before.tick) > settings.election_ticks as u64;
-        if is_late && before.term == message.term && network.has_lost_packets(message.from) {
-            self.gaps.push_back(Gap { host: message.from, tick: self.ticks });
+        let heard = self.heard.entry(message.from).or_default();
+        let is_late = 2 * (self.now_ns - heard.time_ns) > settings.election_ns();
+        let goes_on = heard.term != 0 && message.term == heard.term + u64::from(!is_of_lead);
+        if is_late && goes_on && network.has_lost_packets(message.from) {
+            heard.gap_ends_ns = self.now_ns + MEMORY_NS;
+        }
+        if is_of_lead {
+            heard.term = message.term;
+        }
+        heard.time_ns = self.now_ns;
+    }
+
+    pub(super) fn on_send(&mut self, message: &mut Message) {
+        match message.get_msg_type() {
+            MessageType::MsgHeartbeat if self.is_patient => message.priority = PATIENT,
+            MessageType::MsgRequestVote => self.note_election_gaps(self.remaining_ns()),
+            MessageType::MsgRequestVoteResponse => message.priority = self.remaining_ns() as i64,
+            _ => {}
         }
     }
 
-    pub(super) fn mark(&self, message: &mut Message) {
-        if self.is_patient && message.get_msg_type() == MessageType::MsgHeartbeat {
-            message.priority = PATIENT;
-        }
+    /// For how long the last gap that this host has seen still counts.
+    fn remaining_ns(&self) -> u64 {
+        let ends_ns = self.heard.values().map(|heard| heard.gap_ends_ns).max();
+        ends_ns.unwrap_or(0).saturating_sub(self.now_ns)
     }
 
-    /// Called once in each turn that has ticks.
-    pub(super) fn tick(&mut self, is_leader: bool, settings: &Settings) {
-        self.ticks += 1;
-        let oldest = self.ticks.saturating_sub(MEMORY_NS / settings.tick_ns);
-        while self.gaps.pop_front_if(|gap| gap.tick < oldest).is_some() {}
-        match self.leads_since {
-            _ if !is_leader => self.leads_since = None,
-            None => {
-                self.leads_since = Some(self.ticks);
-                self.is_patient |= self.gaps.len() >= GAPS_MIN;
-                if self.is_patient {
-                    tracing::info!("cluster: packets have been lost, so elections wait longer");
-                }
-            }
-            Some(since) if self.is_patient && since < oldest && !self.has_two_late_hosts() => {
-                self.is_patient = false;
-                tracing::info!("cluster: elections have their usual timeout again");
-            }
-            Some(_) => {}
-        }
+    fn note_election_gaps(&mut self, remaining_ns: u64) {
+        self.election_gaps_end_ns = self.election_gaps_end_ns.max(self.now_ns + remaining_ns);
     }
 
-    fn has_two_late_hosts(&self) -> bool {
-        self.gaps.iter().any(|gap| gap.host != self.gaps[0].host)
+    /// Whether a host is there, and has had no gap lately.
+    fn is_steady(&self, host: u64) -> bool {
+        let heard = self.heard.get(&host);
+        heard.is_some_and(|it| {
+            it.gap_ends_ns <= self.now_ns && self.now_ns < it.time_ns + TIMEOUT_NS
+        })
     }
 }
 
 impl<D: Disk> Replica<D> {
-    /// Takes most ticks back from Raft's election timer. An election or a hand-over keeps its pace.
-    pub(super) fn slow_election_timer(&mut self) {
-        let raft = &mut self.node.raft;
+    /// Called once in each turn that has ticks.
+    pub(super) fn update_patience(&mut self) {
+        self.patience.now_ns += self.settings.tick_ns;
+        if self.node.raft.state != StateRole::Leader {
+            return;
+        }
+        let patience = &self.patience;
+        let is_steady = |host: &u64| *host == self.id() || patience.is_steady(*host);
+        let is_patient = patience.now_ns < patience.election_gaps_end_ns
+            || patience.is_patient && self.voters().filter(is_steady).count() < self.quorum();
+        match (std::mem::replace(&mut self.patience.is_patient, is_patient), is_patient) {
+            (false, true) => {
+                tracing::info!("cluster: packets have been lost, so elections wait longer");
+            }
+            (true, false) => tracing::info!("cluster: elections have their usual timeout again"),
+            _ => {}
+        }
+    }
+
+    /// Holds Raft's election timer for the first part of a silence. An election or a hand-over keeps
+    /// its pace.
+    pub(super) fn hold_election_timer(&mut self) {
+        let raft = &self.node.raft;
         if !self.patience.is_patient || raft.leader_id == 0 || raft.lead_transferee.is_some() {
             return;
         }
-        let timeout_ns = self.settings.election_ticks as u64 * self.settings.tick_ns;
-        if !self.ticks.is_multiple_of(TIMEOUT_NS.div_ceil(timeout_ns)) {
-            raft.election_elapsed = raft.election_elapsed.saturating_sub(1);
+        let held_ns = TIMEOUT_NS.saturating_sub(self.settings.election_ns());
+        let holds = match raft.state {
+            StateRole::Leader => self.has_heard_quorum_within(held_ns),
+            _ => self.has_heard_within(raft.leader_id, held_ns),
+        };
+        if holds {
+            self.node.raft.election_elapsed = 0;
         }
     }
 }

@@ -11,17 +11,27 @@ use sys::Disk;
 const RATIO_MIN: u64 = 4;
 /// It must also take this long, or a hand-over costs clients more than it gains.
 const WRITE_NS_MIN: u64 = 30_000_000;
-/// The leader hands over after so many slow writes in a row, over at least this time.
+/// The leader hands over after a series with so many slow writes, over at least this time.
 const SLOW_WRITES_MIN: u32 = 4;
 const SLOW_NS_MIN: u64 = 3_000_000_000;
+/// A series ends when it has fewer slow writes for each other one.
+const SLOW_PER_OTHER_MIN: u32 = 3;
 
 #[derive(Default)]
 pub(super) struct SlowDisk {
+    /// The time of the last turn.
+    now: u64,
     sample: Option<Sample>,
-    /// In a row.
+    /// The tick in which the last one began.
+    sampled_in: u64,
+    series: Option<Series>,
+}
+
+/// The writes since a slow one.
+struct Series {
+    began: u64,
     slow_writes: u32,
-    /// The tick in which the first of them began.
-    slow_since: u64,
+    other_writes: u32,
 }
 
 #[derive(Clone, Copy)]
@@ -29,48 +39,52 @@ struct Sample {
     batch: u64,
     began: u64,
     /// Until a quorum of others had written it.
-    others_ticks: Option<u64>,
+    others_ns: Option<u64>,
 }
 
 impl<D: Disk> Replica<D> {
-    /// Called every tick.
-    pub(super) fn compare_disks(&mut self) {
-        if !self.leads() {
-            self.slow_disk = SlowDisk::default();
-            return;
-        }
-        if let Some(sample) = self.slow_disk.sample.take() {
-            self.follow_sample(sample);
+    /// Called in every turn. `has_news`: a write has ended, or a message has arrived.
+    pub(super) fn compare_disks(&mut self, now: u64, has_news: bool) {
+        self.slow_disk.now = now;
+        let Some(sample) = self.slow_disk.sample.take_if(|_| has_news) else { return };
+        if self.leads() {
+            self.follow_sample(sample, now);
+        } else {
+            self.slow_disk.series = None;
         }
     }
 
-    /// Times the batch that was just appended, unless another one is being timed.
+    /// Times the batch that was just appended, but only one at a time and one in a tick.
     pub(super) fn sample_write(&mut self) {
-        let sample =
-            Sample { batch: self.node.store().last(), began: self.ticks, others_ticks: None };
-        self.slow_disk.sample.get_or_insert(sample);
+        let disk = &mut self.slow_disk;
+        if disk.sample.is_none() && disk.sampled_in != self.ticks {
+            let batch = self.node.store().last();
+            disk.sample = Some(Sample { batch, began: disk.now, others_ns: None });
+            disk.sampled_in = self.ticks;
+        }
     }
 
-    fn follow_sample(&mut self, mut sample: Sample) {
-        let ticks = self.ticks - sample.began;
+    fn follow_sample(&mut self, mut sample: Sample, now: u64) {
+        // The clock can step back.
+        let taken_ns = now.saturating_sub(sample.began);
         if self.written < sample.batch {
-            if sample.others_ticks.is_none() && self.have_others_written(sample.batch) {
-                sample.others_ticks = Some(ticks);
+            if sample.others_ns.is_none() && self.have_others_written(sample.batch) {
+                sample.others_ns = Some(taken_ns);
             }
             self.slow_disk.sample = Some(sample);
             return;
         }
-        let is_slow = ticks * self.settings.tick_ns >= WRITE_NS_MIN
-            && sample.others_ticks.is_some_and(|others| ticks >= RATIO_MIN * others);
-        let disk = &mut self.slow_disk;
-        disk.slow_writes = if is_slow { disk.slow_writes + 1 } else { 0 };
-        if disk.slow_writes == 1 {
-            disk.slow_since = sample.began;
-        }
-        let slow_ns = (self.ticks - disk.slow_since) * self.settings.tick_ns;
-        if disk.slow_writes >= SLOW_WRITES_MIN && slow_ns >= SLOW_NS_MIN {
-            disk.slow_writes = 0;
-            self.leave_slow_disk(ticks * self.settings.tick_ns / 1_000_000);
+        let is_slow = taken_ns >= WRITE_NS_MIN
+            && sample.others_ns.is_some_and(|others_ns| taken_ns >= RATIO_MIN * others_ns);
+        let new = Series { began: sample.began, slow_writes: 0, other_writes: 0 };
+        let mut series = self.slow_disk.series.take().unwrap_or(new);
+        series.slow_writes += u32::from(is_slow);
+        series.other_writes += u32::from(!is_slow);
+        let is_long = now.saturating_sub(series.began) >= SLOW_NS_MIN;
+        if is_slow && is_long && series.slow_writes >= SLOW_WRITES_MIN {
+            self.leave_slow_disk(taken_ns / 1_000_000);
+        } else if series.slow_writes >= SLOW_PER_OTHER_MIN * series.other_writes {
+            self.slow_disk.series = Some(series);
         }
     }
 

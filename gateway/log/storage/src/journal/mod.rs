@@ -285,6 +285,7 @@ impl<D: Disk> Journal<D> {
             thread: None,
             commit_point: Arc::new(CommitPoint {
                 next_seq: AtomicU64::new(tail.next_seq),
+                log_time: AtomicU64::new(0),
                 moved: Signal::default(),
                 recent: Arc::new(OnceLock::new()),
             }),
@@ -386,6 +387,11 @@ impl<D: Disk> Journal<D> {
     pub fn is_busy(&self) -> bool {
         let waiting = self.filling.as_ref().is_some_and(|group| group.bytes > 0);
         waiting || self.in_flight.is_some() || !self.committed.is_empty()
+    }
+
+    /// Sets [`JournalReaders::log_time`].
+    pub fn pass_time(&self, time: u64) {
+        self.commit_point.log_time.store(time, Ordering::Release);
     }
 
     /// Whether a write is in progress.

@@ -17,6 +17,8 @@ use sys::{Access, Disk, RealDisk};
 pub(super) struct CommitPoint {
     /// Sequence after the last committed command.
     pub(super) next_seq: AtomicU64,
+    /// See [`JournalReaders::log_time`]; 0: not known.
+    pub(super) log_time: AtomicU64,
     pub(super) moved: Signal,
     pub(super) recent: Arc<OnceLock<RecentBytes>>,
 }
@@ -69,6 +71,12 @@ impl<D: Disk> JournalReaders<D> {
     /// Sequence after the last committed command.
     pub fn committed_seq(&self) -> u64 {
         self.committed.next_seq.load(Ordering::Acquire)
+    }
+
+    /// A time that the log has passed, also if it is quiet: no batch after a [`Self::committed_seq`] that
+    /// is read later has an earlier one.
+    pub fn log_time(&self) -> Option<u64> {
+        Some(self.committed.log_time.load(Ordering::Acquire)).filter(|time| *time != 0)
     }
 
     /// Size of a segment.

@@ -14,6 +14,8 @@ use std::time::{Duration, Instant};
 const RETRY: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(5));
 /// Before the first connection, hang-ups that last this long are reported as a wrong key.
 const WRONG_KEY_AFTER: Duration = Duration::from_secs(3);
+/// How far the clock of the next leader may be behind.
+const LEADER_SKEW_NS: u64 = 100_000_000;
 
 /// Result of [`Batches::next`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,6 +80,12 @@ impl Batches {
         self.subscription.as_ref()?;
         let lag = (committed.seq + 1).saturating_sub(tail.next_seq);
         self.watch.is_proven_current().then_some(lag)
+    }
+
+    /// A time that the log has passed, also if it is quiet. `None`: batches may be missing.
+    pub fn log_time(&self) -> Option<u64> {
+        let Committed { time, log_time, .. } = self.committed.filter(|_| self.lag() == Some(0))?;
+        Some(log_time.unwrap_or(time).saturating_sub(LEADER_SKEW_NS))
     }
 
     /// The id of the venue's log; `None`: there is no connection, or the venue does not send it.

@@ -224,6 +224,9 @@ pub struct Committed {
     pub seq: u64,
     /// The venue's clock, nanoseconds since 1970.
     pub time: u64,
+    /// No later batch has an earlier time. `None`: the host has not heard that from a leader.
+    #[serde(default, rename = "logTime", skip_serializing_if = "Option::is_none")]
+    pub log_time: Option<u64>,
 }
 
 /// Why a venue does not serve a follower.

@@ -423,8 +423,9 @@ fn follow(
         }
         if has_all && !is_current || reported.elapsed() >= COMMITTED_EVERY {
             to_follower.check_key()?;
-            let committed =
-                Committed { seq: journal.committed_seq() - 1, time: clock::utc_now_ns() };
+            let log_time = journal.log_time();
+            let seq = journal.committed_seq() - 1;
+            let committed = Committed { seq, time: clock::utc_now_ns(), log_time };
             to_follower.put_json(Kind::Committed, &committed)?;
             reported = Instant::now();
         }

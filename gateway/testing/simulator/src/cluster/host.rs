@@ -155,12 +155,18 @@ impl Sink for Answers {
 struct Links {
     incoming: rtrb::Consumer<Arrived>,
     outgoing: rtrb::Producer<Message>,
+    journals: Journals,
 }
 
 impl Network for Links {
     /// The worst case, in which a pause of a host looks like loss.
     fn has_lost_packets(&mut self, _: u64) -> bool {
         true
+    }
+
+    /// A host's ids differ by tens.
+    fn refuses(&self, id: u64) -> bool {
+        self.journals.lock().unwrap().get((id as usize - 1) % 10).is_some_and(Option::is_none)
     }
 
     fn send(&mut self, message: Message) {
@@ -327,7 +333,7 @@ impl Life {
             begun.journal,
             vote,
             begun.begun_batch,
-            Box::new(Links { incoming, outgoing }),
+            Box::new(Links { incoming, outgoing, journals: Arc::clone(of.journals) }),
             Box::new(others),
             Arc::clone(&shared),
             raft,

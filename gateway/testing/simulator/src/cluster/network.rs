@@ -65,6 +65,11 @@ impl Network {
         }
     }
 
+    /// Nothing follows the end of a connection.
+    pub fn lose_messages_of(&mut self, host: u64) {
+        self.under_way.retain(|_, message| message.from != host);
+    }
+
     /// The next message that has arrived.
     pub fn receive(&mut self, now: u64) -> Option<Message> {
         let first = self.under_way.first_entry()?;

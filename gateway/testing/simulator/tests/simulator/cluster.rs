@@ -145,14 +145,23 @@ fn a_leader_with_a_slow_disk_hands_over_unless_all_are_as_slow() {
     let runs = setting("CLUSTER_RUNS", 3);
     let with = |incident| run(|seed| Plan { steps: 9000, ..quiet_with(incident, seed) }, runs);
     assert_eq!(with(Incident::SlowDisk).leaders, 2 * runs);
+    assert_eq!(with(Incident::SlightlySlowDisk).leaders, 2 * runs);
     assert_eq!(with(Incident::SlowDisks).leaders, runs);
 }
 
 #[test]
-fn packet_loss_between_all_hosts_causes_few_elections() {
+fn packet_loss_causes_few_elections_with_any_quorum() {
     let runs = setting("CLUSTER_RUNS", 3);
-    let all = run(|seed| Plan { steps: 20_000, ..quiet_with(Incident::PacketLoss, seed) }, runs);
-    assert!(all.leaders <= 5 * runs && all.answered > 500 * runs, "{all:?}");
+    for incident in [Incident::PacketLoss, Incident::PacketLossWithHostDown] {
+        let all = run(|seed| Plan { steps: 30_000, ..quiet_with(incident, seed) }, runs);
+        assert!(all.leaders <= 4 * runs && all.answered > 500 * runs, "{incident:?}: {all:?}");
+    }
+}
+
+#[test]
+fn a_dead_leader_is_replaced_at_once_whatever_came_before() {
+    let plan = |seed| Plan { steps: 8500, ..quiet_with(Incident::CrashAfterTrouble, seed) };
+    run(plan, cases(80));
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use super::{HOSTS, MS, Planted, World};
 use crate::cluster::host::{KEPT_BYTES, Life, copy, data};
+use cluster::Arrived;
 use std::sync::atomic::Ordering;
 use storage::membership::StoredVote;
 use storage::membership::clocks::Offset;
@@ -28,6 +29,13 @@ pub enum Incident {
     SlowDisks,
     /// Each way between two hosts stalls about twice a second, as TCP does under heavy loss.
     PacketLoss,
+    /// The same while one host is down.
+    PacketLossWithHostDown,
+    /// Any of packet loss, pauses and a host that is down for a while. Then the leader's process dies,
+    /// and another host must lead within 100 ms.
+    CrashAfterTrouble,
+    /// The leader's writes take about 40 ms, and those of the others 3. Another host must lead within 4 s.
+    SlightlySlowDisk,
     /// The operator removes the leader. It returns as a new member.
     RemovedLeader,
     /// One follower dies, and the operator removes the other. That must be rejected.
@@ -39,6 +47,13 @@ pub enum Incident {
     BehindAtFailover,
     /// The same after a longer time, so the follower must read old batches or get a copy.
     FarBehindAtFailover,
+}
+
+impl Incident {
+    /// The logs here are so short that a stall at the full rate would cost a host its data.
+    pub(super) const fn needs_light_trading(self) -> bool {
+        matches!(self, Self::PacketLoss | Self::PacketLossWithHostDown | Self::CrashAfterTrouble)
+    }
 }
 
 /// What an incident remembers between its steps.
@@ -54,10 +69,7 @@ pub(super) struct Course {
 impl World {
     pub(super) fn continue_incident(&mut self) -> Result<(), String> {
         let Some(incident) = self.plan.incident else { return Ok(()) };
-        let leader = self
-            .hosts
-            .iter()
-            .position(|host| host.life.as_ref().is_some_and(|life| life.partition.is_live()));
+        let leader = self.live_leader();
         if incident == Incident::SkewedClock {
             self.hosts[0].clock_ahead = SKEW_NS;
         }
@@ -92,7 +104,13 @@ impl World {
                 return Err("a host with a slow disk still leads".into());
             }
             (Incident::SlowDisks, 0) => (0..HOSTS).for_each(|n| self.life(n).throttle_turns = 333),
-            (Incident::PacketLoss, _) => self.stall_links(),
+            (Incident::SlightlySlowDisk, 0) => self.life(leader).throttle_turns = 35,
+            (Incident::SlightlySlowDisk, 4000) if self.life(leader).partition.is_live() => {
+                return Err("a host with a slow disk still leads".into());
+            }
+            (Incident::PacketLossWithHostDown, 0) => self.take_down(follower, self.plan.steps),
+            (Incident::PacketLoss | Incident::PacketLossWithHostDown, _) => self.stall_links(),
+            (Incident::CrashAfterTrouble, _) => self.crash_after_trouble(step)?,
             (Incident::RemovedLeader, 0) => {
                 self.life(leader)
                     .shared
@@ -157,6 +175,47 @@ impl World {
             Some(_) => {}
         }
         Ok(())
+    }
+
+    /// The bits of the seed choose the trouble.
+    fn crash_after_trouble(&mut self, step: u64) -> Result<(), String> {
+        const TROUBLE_STEPS: u64 = 6000;
+        const CRASH_STEP: u64 = TROUBLE_STEPS + 1500;
+        let [has_loss, has_pauses, has_host_down] = [1, 2, 4].map(|bit| self.seed & bit != 0);
+        if step == 0 && has_host_down {
+            self.take_down((self.incident.leader + 1) % HOSTS, TROUBLE_STEPS);
+        }
+        if step < TROUBLE_STEPS && has_loss {
+            self.stall_links();
+        }
+        if step < TROUBLE_STEPS && has_pauses && step.is_multiple_of(400) {
+            let leader = self.live_leader();
+            leader.into_iter().for_each(|leader| self.hosts[leader].resumes = self.now + 70);
+        }
+        if step == CRASH_STEP {
+            let leader = self.live_leader().ok_or("nobody leads after the trouble")?;
+            self.take_down(leader, 1000);
+        }
+        if step == CRASH_STEP + 100 && self.live_leader().is_none() {
+            return Err("a dead leader is not replaced within 100 ms".into());
+        }
+        Ok(())
+    }
+
+    /// Its process dies, which the others notice.
+    fn take_down(&mut self, n: usize, steps: u64) {
+        self.end_life(n);
+        self.hosts[n].resumes = self.now + steps;
+        let id = self.hosts[n].id;
+        for other in self.hosts.iter_mut().filter_map(|host| host.life.as_mut()) {
+            let _ = other.to_replica.push(Arrived::End(id));
+        }
+        self.network.lose_messages_of(id);
+    }
+
+    fn live_leader(&self) -> Option<usize> {
+        let is_live = |life: &Life| life.partition.is_live();
+        self.hosts.iter().position(|host| host.life.as_ref().is_some_and(is_live))
     }
 
     /// A retransmission takes 200 ms, and twice that if it is lost too.

@@ -264,8 +264,7 @@ impl World {
             self.continue_incident()?;
             self.continue_fault_of_followed_host()?;
             self.trading = !self.plan.begun_by_one || self.now > 800;
-            if self.plan.incident == Some(Incident::PacketLoss) {
-                // The logs here are so short that a stall at the full rate would cost a host its data.
+            if self.plan.incident.is_some_and(Incident::needs_light_trading) {
                 self.trading = self.now.is_multiple_of(20);
             }
             self.step(admin)?;
