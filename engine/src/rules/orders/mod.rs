@@ -15,6 +15,7 @@ pub(crate) mod mass_actions;
 pub(crate) mod matching;
 mod minimum;
 mod needs;
+pub(crate) mod quote_changes;
 mod quote_protection;
 pub mod quotes;
 mod refused_replaces;

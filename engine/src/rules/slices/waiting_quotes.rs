@@ -5,6 +5,7 @@
 //! Next: `rules/orders/quotes.rs` acts on the marks.
 
 use crate::log::output::Output;
+use crate::rules::orders::quote_changes::QuoteChange;
 use crate::rules::orders::quotes::RequestedSide;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::CancelFilter;
@@ -187,6 +188,7 @@ impl Engine {
             self.orders.get_mut(slot).lots = lots;
             self.risk.change(&self.exposure_of(&before), &self.exposure_of(self.orders.get(slot)));
             self.reduce_in_book(slot, before.lots - lots, sink);
+            self.note_quote(slot, QuoteChange::Replaced(*self.ids.of_open(slot)), sink);
         }
     }
 

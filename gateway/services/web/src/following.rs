@@ -146,6 +146,12 @@ impl Following {
         if let Some((past, id)) = app.past.as_ref().zip(batches.log_id()) {
             past.require_log(id);
         }
+        // The time of a sandbox passes only with its batches.
+        if let Some(time_ns) =
+            batches.log_time().filter(|_| news.is_none() && !sandbox::is_joined())
+        {
+            app.exchange().pass_time(time_ns);
+        }
         let is_first = !app.is_current();
         if batches.lag().is_some_and(|lag| lag <= LAG_MAX) && !(is_first && awaits_definition(app))
         {

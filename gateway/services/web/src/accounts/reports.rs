@@ -12,7 +12,8 @@ use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CancelCause, EventKind};
 
 impl Accounts {
-    /// Takes in a report or a control event.
+    /// Takes in a report or a control event. The change of a quote is filed like a report, but
+    /// responds to no request.
     pub(crate) fn on_event(
         &mut self,
         event: &Event,
@@ -20,7 +21,8 @@ impl Accounts {
         time: i64,
         news: &mut AccountNews,
     ) {
-        if event.kind() != Some(EventKind::Report) {
+        let is_report = event.kind() == Some(EventKind::Report);
+        if !is_report && !event.is_quote_change() {
             return self.requests.on_control(event);
         }
         let subject = engine.and_then(|engine| customers::owner_of(event, engine));
@@ -65,7 +67,7 @@ impl Accounts {
                 order.add_terms(engine);
             }
             match (order.as_deref_mut(), &first) {
-                (Some(order), None) => {
+                (Some(order), None) if is_report => {
                     self.requests.on_report_to(Some(owner.number()), event, Some(order));
                     first = Some(order.clone());
                 }
@@ -98,7 +100,7 @@ impl Accounts {
                 news.reported.push((client, *event, order.clone()));
             }
         }
-        if first.is_none() {
+        if first.is_none() && is_report {
             self.requests.on_report_to(Some(owner.number()), event, None);
         }
     }
@@ -121,7 +123,7 @@ impl Accounts {
         account: u32,
     ) -> Option<Gap> {
         let open = orders_from(engine, OrdersOf::Account(account), None).into_iter().flatten();
-        for (session, order, name) in open.filter(|(_, order, _)| !order.is_quote) {
+        for (session, order, name) in open {
             let is_of_customer = engine.sessions()[session.place()].serves_customers;
             let owner = if is_of_customer { customers::client(account) } else { session };
             let history = match customers::account_of(client) {

@@ -5,7 +5,9 @@ use crate::App;
 use crate::accounts::orders::{Name, Order};
 use crate::market::Exchange;
 use engine::state::indices::SessionIndex;
+use engine::state::inspection::open_order;
 use engine::state::orders::table::OrderId;
+use sbe_schemas::types::{CancelCause, OrdStatus};
 use std::collections::HashSet;
 
 /// How a request names an order. If it has both, both must match.
@@ -54,7 +56,21 @@ pub(crate) async fn order(
         gap_of(&exchange, client, key.market)
     };
     let Some(gap) = gap else { return Ok(None) };
-    read(app, gap, move |records| records.order(client, &key)).await
+    let found = read(app, gap, move |records| records.order(client, &key)).await?;
+    Ok(found.map(|order| with_end_of_quote(&app.exchange(), order)))
+}
+
+/// The records have the trades of a quote, but neither its entry nor its withdrawal.
+fn with_end_of_quote(exchange: &Exchange, order: Order) -> Order {
+    let is_gone = |engine| open_order(engine, order.id).is_none();
+    let is_withdrawn = order.is_open()
+        && order.entry_exec_id == 0
+        && order.changed_seq <= exchange.seq()
+        && exchange.engine().is_some_and(is_gone);
+    match is_withdrawn {
+        true => Order { status: OrdStatus::Canceled, cause: Some(CancelCause::Client), ..order },
+        false => order,
+    }
 }
 
 /// With `from_id`, orders by `orderId`, which does not rise with time. Otherwise in order of entry.
@@ -84,7 +100,10 @@ pub(crate) async fn orders(
     let older = Page { end: page.end.min(gap.time), ..page.without_newest(newer_count) };
     let older = read(app, gap, move |records| records.orders(client, market, numbers, &older));
     let known: HashSet<u64> = orders.iter().map(|order| order.id.0).collect();
-    orders.extend(older.await?.into_iter().filter(|order| !known.contains(&order.id.0)));
+    let older = older.await?.into_iter().filter(|order| !known.contains(&order.id.0));
+    let exchange = app.exchange();
+    orders.extend(older.map(|order| with_end_of_quote(&exchange, order)));
+    drop(exchange);
     orders.sort_by_key(key);
     Ok(page.cut(orders.into_iter()))
 }

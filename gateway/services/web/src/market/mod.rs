@@ -31,6 +31,7 @@ use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, EntityStatus, EventKind, Phase, Side};
 use std::collections::HashMap;
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, OnceLock};
 use storage::log_stream::batches::Next;
 use storage::log_stream::follower::{BatchCursor, Progress};
@@ -84,6 +85,8 @@ pub struct Exchange {
     unseeded: Option<u64>,
     /// Requests that were executed up to this time, by this host's clock, are not remembered.
     outcomes_from: i64,
+    /// See [`Self::log_time`].
+    reported_time: AtomicI64,
     /// Of the catalog, after the last admin request.
     catalog_version: u64,
     /// The other partitions that this instance follows.
@@ -118,7 +121,8 @@ impl Exchange {
         on_chunk: impl FnMut(&Self, &mut News),
     ) -> News {
         match next {
-            Next::Begin(engine) => {
+            Next::Begin(mut engine) => {
+                engine.emit_quote_changes();
                 self.start = (engine.seq() > 0).then(|| Gap::until(&engine));
                 self.unseeded = self.start.map(|gap| gap.seq);
                 let latest = |gap: Gap| crate::market_now_ms().min(gap.time + CLOCK_SKEW_MS);
@@ -237,6 +241,16 @@ impl Exchange {
     /// Time of the last batch, milliseconds since 1970.
     pub fn time(&self) -> i64 {
         self.engine.as_ref().map_or(0, |engine| (engine.now() / 1_000_000) as i64)
+    }
+
+    /// The state has every trade before this time, which also passes while the log is quiet.
+    pub(crate) fn log_time(&self) -> i64 {
+        self.time().max(self.reported_time.load(Ordering::Relaxed))
+    }
+
+    /// Takes the result of `Batches::log_time`.
+    pub(crate) fn pass_time(&self, time_ns: u64) {
+        self.reported_time.store((time_ns / 1_000_000) as i64, Ordering::Relaxed);
     }
 
     /// What a session with an API key has done; `None`: the venue does not know it.

@@ -22,15 +22,14 @@ mod topics;
 pub(crate) mod user;
 mod user_subscription;
 
+use crate::App;
 use crate::market::{Exchange, News};
 use crate::rest::tickers::BestPrices;
-use crate::{App, market_now_ms};
 use names::{Speed, Stream};
 use payloads::{AggregateEvent, BookEvent, Event, TradeEvent};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, MissedTickBehavior, interval};
-use topics::Tick;
 
 pub use requests::{combined, raw, raw_empty};
 pub use user::publish_accounts;
@@ -38,8 +37,6 @@ pub(crate) use user_subscription::WaitingUsers;
 
 /// Interval of the fastest streams.
 const FAST: Duration = Duration::from_millis(100);
-/// A candle closes this long after its end, unless the log has passed its end before.
-const CLOSE_DELAY_MS: i64 = 250;
 
 /// Notes which levels a batch has touched. Must be called before the state is unlocked, so that no
 /// depth message covers a sequence without its levels.
@@ -129,14 +126,11 @@ fn on_tick(app: &App, is_second: bool) {
     }
     let exchange = app.exchange();
     app.waiting_users.admit(app, &exchange);
-    // Trades may be missing in a stale state, so then only the log's time closes a candle.
     let is_stale = app.health.staleness().is_some();
-    let by_clock = if is_stale { 0 } else { market_now_ms() - CLOSE_DELAY_MS };
-    let tick = Tick { is_second, settled: by_clock.max(exchange.time()) };
     let mut due = Vec::new();
     let mut of_state = Vec::new();
     for (stream, topic) in app.hub.topics().iter_mut() {
-        let events = topic.progress.on_tick(&exchange, *stream, tick);
+        let events = topic.progress.on_tick(&exchange, *stream, is_second);
         due.extend(events.into_iter().map(|event| (topic.audience.clone(), event)));
         if !is_stale && (is_second || matches!(stream, Stream::Levels(.., Speed::Fast))) {
             of_state.push((topic.audience.clone(), *stream));

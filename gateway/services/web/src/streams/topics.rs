@@ -14,15 +14,6 @@ use std::collections::BTreeSet;
 /// Candles that one tick closes at most, after a jump of the clock.
 const CLOSED_MAX: usize = 1000;
 
-/// One run of the timer.
-#[derive(Clone, Copy)]
-pub(super) struct Tick {
-    /// It is the turn of the streams with an interval of a second.
-    pub(super) is_second: bool,
-    /// Candles that end before this time are closed.
-    pub(super) settled: i64,
-}
-
 pub(super) enum Progress {
     Stateless,
     Depth {
@@ -34,8 +25,6 @@ pub(super) enum Progress {
     Candles {
         /// Begin of the first candle that is not closed.
         open: i64,
-        /// The last trade that has been seen. A later one in a closed candle sends that again.
-        trade_id: u64,
     },
     Best(Option<BestPrices>),
 }
@@ -44,10 +33,9 @@ impl Progress {
     pub(super) fn begin(exchange: &Exchange, stream: Stream) -> Self {
         match stream {
             Stream::Depth(..) => Self::Depth { seq: exchange.seq(), touched: Default::default() },
-            Stream::Candle(at, interval) => Self::Candles {
-                open: interval.begin(crate::market_now_ms()),
-                trade_id: exchange.markets()[at].trades.last().map_or(0, |trade| trade.id),
-            },
+            Stream::Candle(_, interval) => {
+                Self::Candles { open: interval.begin(exchange.log_time()) }
+            }
             Stream::BookTicker(_) => Self::Best(None),
             _ => Self::Stateless,
         }
@@ -65,38 +53,38 @@ impl Progress {
         sent.replace(best.clone()).as_ref() != Some(best)
     }
 
-    /// The messages that depend on earlier ones.
+    /// The messages that depend on earlier ones. `is_second`: the streams of a second are due too.
     pub(super) fn on_tick(
         &mut self,
         exchange: &Exchange,
         stream: Stream,
-        tick: Tick,
+        is_second: bool,
     ) -> Vec<Event> {
         match (self, stream) {
             (Self::Depth { seq, touched }, Stream::Depth(at, speed))
-                if (tick.is_second || speed == Speed::Fast)
+                if (is_second || speed == Speed::Fast)
                     && touched.iter().any(|it| !it.is_empty()) =>
             {
                 let first = std::mem::replace(seq, exchange.seq()) + 1;
                 vec![Event::Depth(DepthUpdate::of(exchange, at, first, &std::mem::take(touched)))]
             }
-            (Self::Candles { open, trade_id }, Stream::Candle(at, interval))
+            (Self::Candles { open }, Stream::Candle(at, interval))
                 if !exchange.markets()[at].candles.is_outdated() =>
             {
-                candles(exchange, at, interval, open, trade_id, tick)
+                candles(exchange, at, interval, open, is_second)
             }
             _ => Vec::new(),
         }
     }
 }
 
+/// Closes the candles whose end the log has passed, each once.
 fn candles(
     exchange: &Exchange,
     at: usize,
     interval: Interval,
     open: &mut i64,
-    trade_id: &mut u64,
-    tick: Tick,
+    is_second: bool,
 ) -> Vec<Event> {
     let market = &exchange.markets()[at];
     let mut events = Vec::new();
@@ -104,13 +92,10 @@ fn candles(
     let event = |candle: &Candle, is_closed| {
         Event::Kline(KlineEvent::of(&market.name, candle, interval, is_closed))
     };
-    let unsettled = interval.begin(tick.settled).max(*open);
-    let first_new = market.trades.from_id(*trade_id + 1).next();
-    let from = first_new.map_or(*open, |trade| interval.begin(trade.time).min(*open));
-    *trade_id = market.trades.last().map_or(*trade_id, |trade| trade.id);
-    events.extend(between(from, unsettled - 1).iter().map(|candle| event(candle, true)));
-    *open = unsettled;
-    if tick.is_second {
+    let current = interval.begin(exchange.log_time()).max(*open);
+    events.extend(between(*open, current - 1).iter().map(|candle| event(candle, true)));
+    *open = current;
+    if is_second {
         events.extend(between(*open, *open).iter().map(|candle| event(candle, false)));
     }
     events

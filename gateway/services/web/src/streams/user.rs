@@ -14,6 +14,7 @@ use engine::Event;
 use engine::state::indices::SessionIndex;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::RestateCause;
+use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 
 messages! {
@@ -170,7 +171,19 @@ fn execution(report: &Event, status: Status) -> &'static str {
     }
 }
 
+/// The change of a quote has no ExecID. It gets a number that all instances compute alike, and that is
+/// exact in JavaScript.
+fn id_of_quote_change(event: &Event) -> u64 {
+    let digest = Sha256::new().chain_update(event.head.seq.get().to_le_bytes());
+    let digest = digest.chain_update(event.message()).finalize();
+    let bits = digest.first_chunk().expect("a digest has 32 bytes");
+    u64::from_le_bytes(*bits) >> 12 | 1 << 52
+}
+
 fn exec_id(report: &Event) -> u64 {
+    if report.is_quote_change() {
+        return id_of_quote_change(report);
+    }
     macro_rules! first_of {
         ($($message:ident),*) => { None$(.or(report.get::<oe::$message>().map(|it| it.exec_id.get())))* };
     }

@@ -25,6 +25,9 @@ pub struct History {
     orders: OrderTable,
     /// In the order in which they ended.
     finished: VecDeque<OrderId>,
+    /// The quotes that were withdrawn without a trade. They are many, and the records have none, so
+    /// they displace no order and leave no gap.
+    withdrawn: VecDeque<OrderId>,
     fills: FillTable,
     lists: ListTable,
     /// First order, and the log sequence at which the list has ended.
@@ -44,7 +47,7 @@ impl History {
     /// The open orders of a session in an engine whose past is not known.
     pub fn restored(engine: &Engine, session: SessionIndex) -> Self {
         let mut history = Self::default();
-        for (order, name) in engine.orders_of(session).filter(|(order, _)| !order.is_quote) {
+        for (order, name) in engine.orders_of(session) {
             history.restore_for(None, engine, order, name);
         }
         history
@@ -153,6 +156,11 @@ impl History {
         let is_old = |order: &Order| order.changed <= time;
         while self.finished.front().is_some_and(|id| self.with_id(*id).is_none_or(is_old)) {
             self.forget_oldest();
+        }
+        while let Some(id) =
+            self.withdrawn.pop_front_if(|id| self.orders.get(*id).is_none_or(is_old))
+        {
+            self.orders.remove(id);
         }
         while self.fills.oldest().is_some_and(|fill| fill.time <= time) {
             self.forget_oldest_trade();
@@ -299,7 +307,11 @@ impl History {
             });
             to.order_id.get()
         } else if let Some(ended) = report.get::<oe::ExecutionReportCanceled>() {
-            self.end(ended.order_id.get(), status(ended.ord_status), ended.cause, when);
+            if ended.cum_qty.get() == 0 && report.is_quote_change() {
+                self.withdraw(OrderId(ended.order_id.get()), when);
+            } else {
+                self.end(ended.order_id.get(), status(ended.ord_status), ended.cause, when);
+            }
             ended.order_id.get()
         } else if let Some(ended) = report.get::<oe::ExecutionReportExpired>() {
             self.end(ended.order_id.get(), status(ended.ord_status), ended.cause, when);
@@ -334,6 +346,21 @@ impl History {
             order.status = status;
             order.cause = cause;
         });
+    }
+
+    fn withdraw(&mut self, id: OrderId, Moment { time, seq }: Moment) {
+        self.orders.change(id, |order| {
+            order.status = OrdStatus::Canceled;
+            order.cause = Some(CancelCause::Client);
+            order.changed = time;
+            order.changed_seq = seq;
+        });
+        if self.withdrawn.len() >= self.retention.orders
+            && let Some(oldest) = self.withdrawn.pop_front()
+        {
+            self.orders.remove(oldest);
+        }
+        self.withdrawn.push_back(id);
     }
 
     fn trade(&mut self, trade: &oe::ExecutionReportTrade, fill: Fill, seq: u64) {
