@@ -6,6 +6,7 @@
 
 use crate::App;
 use crate::market::Exchange;
+use crate::rest::long::ROWS_PER_LOCK;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -63,12 +64,24 @@ impl App {
         markets: &[usize],
         mut row: impl FnMut(&Self, &Exchange, usize) -> Option<T>,
     ) -> Vec<T> {
-        if !self.has_siblings() {
-            let exchange = self.exchange();
-            let mut rows = Vec::with_capacity(markets.len());
-            rows.extend(markets.iter().filter_map(|at| row(self, &exchange, *at)));
-            return rows;
+        let mut rows = Vec::with_capacity(markets.len());
+        // The log is applied between the chunks.
+        for chunk in markets.chunks(ROWS_PER_LOCK) {
+            if self.has_siblings() {
+                rows.extend(self.rows_of_partitions(chunk, &mut row));
+            } else {
+                let exchange = self.exchange();
+                rows.extend(chunk.iter().filter_map(|at| row(self, &exchange, *at)));
+            }
         }
+        rows
+    }
+
+    fn rows_of_partitions<T>(
+        &self,
+        markets: &[usize],
+        mut row: impl FnMut(&Self, &Exchange, usize) -> Option<T>,
+    ) -> Vec<T> {
         let mut rows: Vec<Option<Option<T>>> = markets.iter().map(|_| None).collect();
         for home in self.reached().filter(|it| it.number != self.number) {
             let names: Vec<(usize, String)> = {

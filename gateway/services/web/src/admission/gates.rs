@@ -4,12 +4,14 @@
 use super::Payer;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
 /// A kind of request. Those of one lane never wait for those of another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Lane {
     Query,
+    /// See `rest/long.rs`.
+    Long,
     /// Pages of orders, trades or candles, which may wait for the database.
     History,
     /// The query of one order or list, which waits for the database if that is not in memory.
@@ -27,6 +29,7 @@ impl Lane {
     const fn requests_max(self) -> usize {
         match self {
             Self::Query | Self::History | Self::Lookup => 16,
+            Self::Long => 1,
             Self::Order | Self::Cancel => 1024,
             Self::AdminQuery | Self::AdminCommand | Self::AdminUrgent => 2,
         }
@@ -34,8 +37,17 @@ impl Lane {
 }
 
 /// A gate exists while a request is in it or waits for it.
-#[derive(Default)]
-pub(super) struct Gates(Mutex<HashMap<(Payer, Lane), Gate>>);
+pub(super) struct Gates {
+    gates: Mutex<HashMap<(Payer, Lane), Gate>>,
+    /// Each long request takes a thread, so all clients together have this many places.
+    long_places: Semaphore,
+}
+
+impl Default for Gates {
+    fn default() -> Self {
+        Self { gates: Mutex::default(), long_places: Semaphore::new(16) }
+    }
+}
 
 struct Gate {
     places: Arc<Semaphore>,
@@ -47,11 +59,13 @@ pub(crate) struct Pass<'a> {
     gates: &'a Gates,
     gate: (Payer, Lane),
     place: Option<OwnedSemaphorePermit>,
+    long_place: Option<SemaphorePermit<'a>>,
 }
 
 impl Gates {
     pub(super) async fn enter(&self, payer: &Payer, lane: Lane) -> Pass<'_> {
-        let mut pass = Pass { gates: self, gate: (payer.clone(), lane), place: None };
+        let mut pass =
+            Pass { gates: self, gate: (payer.clone(), lane), place: None, long_place: None };
         let places = {
             let new = || Gate { places: Arc::new(Semaphore::new(lane.requests_max())), passes: 0 };
             let mut gates = self.all();
@@ -60,11 +74,14 @@ impl Gates {
             Arc::clone(&gate.places)
         };
         pass.place = places.acquire_owned().await.ok();
+        if lane == Lane::Long {
+            pass.long_place = self.long_places.acquire().await.ok();
+        }
         pass
     }
 
     fn all(&self) -> MutexGuard<'_, HashMap<(Payer, Lane), Gate>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.gates.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -90,6 +107,9 @@ fn a_full_lane_delays_no_other_lane_or_client_and_leaves_nothing_behind() {
     assert!(enter(&ann, Lane::Cancel).is_some() && enter(&bob, Lane::Query).is_some());
     passes.pop();
     assert!(enter(&ann, Lane::Query).is_some());
+    passes.extend(std::iter::from_fn(|| enter(&ann, Lane::Long)));
+    assert_eq!(passes.len(), 16);
+    assert!(enter(&bob, Lane::Long).is_some());
     passes.clear();
     assert!(gates.all().is_empty());
 }

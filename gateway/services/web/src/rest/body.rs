@@ -3,6 +3,7 @@
 //! A shared part is compressed once, by the first client that accepts gzip. Nothing else is
 //! compressed: that would cost each request more than building its response does.
 
+use super::long::{BYTES_PER_WEIGHT, ROWS_MAX, in_background};
 use crate::json::TimeUnit;
 use axum::body::Bytes;
 use axum::http::HeaderMap;
@@ -89,6 +90,15 @@ pub(crate) enum MaybeKept<T> {
     Built(T),
     /// It is encoded already.
     Kept(Body),
+    /// It is built and encoded in the background.
+    Long(Box<dyn FnOnce() -> T + Send>),
+}
+
+impl<T> MaybeKept<T> {
+    /// `build` must take no lock.
+    pub(super) fn of_rows(count: usize, build: impl FnOnce() -> T + Send + 'static) -> Self {
+        if count > ROWS_MAX { Self::Long(Box::new(build)) } else { Self::Built(build()) }
+    }
 }
 
 impl<T> From<T> for MaybeKept<T> {
@@ -102,6 +112,7 @@ impl<T: Serialize> MaybeKept<T> {
         match self {
             Self::Built(response) => unit.encode(&response).into(),
             Self::Kept(body) => body,
+            Self::Long(build) => in_background(|| unit.encode(&build())).into(),
         }
     }
 }
@@ -115,6 +126,15 @@ impl From<String> for Body {
 impl Body {
     pub(super) fn ending_with(own: String, shared: Arc<Shared>) -> Self {
         Self { own, shared: Some(shared) }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.own.len() + self.shared.as_ref().map_or(0, |shared| shared.text.len())
+    }
+
+    /// Whether a worker must not copy or compress it.
+    pub(crate) fn is_long(&self) -> bool {
+        self.len() > 2 * BYTES_PER_WEIGHT
     }
 
     pub(crate) fn into_text(self) -> String {
@@ -140,6 +160,11 @@ impl Body {
 
     /// One member of gzip, because some clients read no second one.
     pub(super) fn into_gzip(self) -> Bytes {
+        let is_new = self.shared.as_ref().is_some_and(|shared| shared.compressed.get().is_none());
+        if is_new && self.is_long() { in_background(|| self.compress()) } else { self.compress() }
+    }
+
+    fn compress(self) -> Bytes {
         let shared = self.shared.unwrap_or_default();
         let end = shared.compressed.get_or_init(|| Compressed::of(&shared.text));
         let mut gzip = GZIP_HEADER.to_vec();

@@ -10,6 +10,7 @@
 //! | `error.rs`, `rejections.rs` | errors, and those that a repeated request must get again |
 //! | `general.rs`, `market_data.rs`, `tickers.rs` | public requests |
 //! | `kept.rs`, `body.rs` | responses that list all instruments, and their compression |
+//! | `long.rs` | responses with very many rows |
 //! | `private/` | requests that need an API key |
 
 pub(crate) mod arrival;
@@ -21,6 +22,7 @@ pub mod general;
 mod http;
 mod kept;
 pub mod limits;
+pub(crate) mod long;
 pub mod market_data;
 pub mod parameters;
 mod phases;
@@ -127,23 +129,36 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
     let mut reply =
         Reply { result: Ok(body::Body::default()), weight: 0, orders: None, handled, age: None };
 
-    let pass = app.admission.enter(&payer, endpoint.map_or(Lane::Query, Endpoint::lane)).await;
-    let result = match admitted {
-        _ if !is_free && app.limits.used(payer.clone()) >= app.weight_max => {
-            drop(admitted);
-            Err(ApiError::too_many(app.weight_max))
+    let lane = match &admitted {
+        Ok((it, request, parameters)) if long::is_long(app, it, request.as_ref(), parameters) => {
+            Lane::Long
         }
-        Err(error) => Err(error),
-        Ok((endpoint, request, parameters)) => match (request, endpoint.work) {
+        _ => endpoint.map_or(Lane::Query, Endpoint::lane),
+    };
+    let pass = app.admission.enter(&payer, lane).await;
+    let responding = async {
+        if !is_free && app.limits.used(payer.clone()) >= app.weight_max {
+            return Err(ApiError::too_many(app.weight_max));
+        }
+        let (endpoint, request, parameters) = admitted?;
+        match (request, endpoint.work) {
             (Some(request), _) => {
                 private::respond(request, endpoint, &credentials, parameters, unit, &mut reply)
                     .await
             }
             (None, Work::Public(handler)) => handler(app, parameters, unit).await,
             (None, _) => Err(ApiError::no_key()),
-        },
+        }
     };
-    let cost = result.as_ref().map_or(1, |(_, weight)| if is_free { 0 } else { *weight });
+    let result = match lane {
+        Lane::Long => Box::pin(long::off_workers(responding)).await,
+        _ => responding.await,
+    };
+    let cost = match &result {
+        Ok(_) if is_free => 0,
+        Ok((body, weight)) => (*weight).max((body.len() / long::BYTES_PER_WEIGHT) as u32),
+        Err(_) => 1,
+    };
     reply.weight = app.limits.add(payer.clone(), cost);
     drop(pass);
     if result.as_ref().is_err_and(|error| error.status == StatusCode::TOO_MANY_REQUESTS) {

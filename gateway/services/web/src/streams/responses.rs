@@ -5,12 +5,14 @@ use crate::App;
 use crate::json::Time;
 use crate::monitoring::{Api, Finished, Handled};
 use crate::rest::Reply;
+use crate::rest::body::Body;
 use crate::rest::error::ApiError;
 use crate::rest::general::RateLimit;
 use axum::http::StatusCode;
 use serde_json::Value;
 use std::net::IpAddr;
 use std::sync::Arc;
+use tokio::task::block_in_place;
 use tokio::time::Instant;
 
 /// What the requests of a connection share.
@@ -34,6 +36,14 @@ pub(super) struct Responder {
 
 impl Responder {
     pub(super) fn respond(&self, method: &str, reply: Reply) {
+        if reply.result.as_ref().is_ok_and(Body::is_long) {
+            block_in_place(|| self.send(method, reply));
+        } else {
+            self.send(method, reply);
+        }
+    }
+
+    fn send(&self, method: &str, reply: Reply) {
         let Peer { app, client, address, request_id } = &*self.peer;
         let id = &self.id;
         let code = reply.result.as_ref().err().map(|error| error.code);

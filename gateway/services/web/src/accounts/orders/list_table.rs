@@ -72,6 +72,11 @@ impl ListTable {
         self.scan(span, |lists| lists.rev().find(|list| list.name == *name))
     }
 
+    pub(crate) fn has_more_open(&self, count: usize) -> bool {
+        let open = Span::of_group(By::OpenEntry, 0);
+        self.rows.len() > count && self.scan(open, |lists| lists.nth(count).is_some())
+    }
+
     /// In order of entry.
     pub(crate) fn open(&self) -> Vec<&List> {
         self.scan(Span::of_group(By::OpenEntry, 0), |lists| lists.collect())

@@ -149,6 +149,11 @@ impl Order {
         }
     }
 
+    /// A copy with its stop price now.
+    pub(crate) fn copy_at(&self, engine: Option<&Engine>) -> Self {
+        Self { stop: engine.map_or(self.stop, |engine| self.current_stop(engine)), ..*self }
+    }
+
     /// Its stop price now. That of a trailing stop moves without a report.
     pub(crate) fn current_stop(&self, engine: &Engine) -> i64 {
         let trails = self.is_open() && self.conditions.has(Conditions::TRAILING);

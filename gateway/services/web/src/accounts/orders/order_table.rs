@@ -48,6 +48,25 @@ impl Indexed for Row {
     }
 }
 
+/// Rows of orders, which can be sorted when the state is no longer locked.
+pub(crate) struct Unsorted<T>(Vec<((u64, u64), T)>);
+
+impl<T> Unsorted<T> {
+    pub(crate) const fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub(crate) fn in_order_of_entry(mut self) -> impl Iterator<Item = T> {
+        self.0.sort_by_key(|(place, _)| *place);
+        self.0.into_iter().map(|(_, row)| row)
+    }
+}
+
+fn open_in(market: Option<usize>) -> Span<By> {
+    let groups = market.map_or(0..=u64::MAX, |at| at as u64..=at as u64);
+    Span { by: By::OpenEntry, groups, values: 0..=u64::MAX }
+}
+
 impl OrderTable {
     pub(super) fn is_empty(&self) -> bool {
         self.rows.is_empty()
@@ -118,17 +137,21 @@ impl OrderTable {
         })
     }
 
-    pub(crate) fn has_open(&self, market: usize) -> bool {
-        self.scan(Span::of_group(By::OpenEntry, market as u64), |rows| rows.next().is_some())
+    /// Whether one instrument, or all, have more open orders than this.
+    pub(crate) fn has_more_open(&self, market: Option<usize>, count: usize) -> bool {
+        let all = self.rows.iter().map(|(id, row)| (*id, &**row));
+        self.rows.len() > count
+            && self.indexes.scan(open_in(market), all, |ids| ids.nth(count).is_some())
     }
 
-    /// The open orders of one instrument or of all, in order of entry.
-    pub(crate) fn open(&self, market: Option<usize>) -> Vec<&Order> {
-        let groups = market.map_or(0..=u64::MAX, |at| at as u64..=at as u64);
-        let span = Span { by: By::OpenEntry, groups, values: 0..=u64::MAX };
-        let mut open: Vec<&Row> = self.scan(span, |rows| rows.collect());
-        open.sort_by_key(|row| (row.order.entry_exec_id, row.added));
-        open.into_iter().map(|row| &row.order).collect()
+    /// Passes the open orders of one instrument or of all to `read`, by instrument.
+    pub(crate) fn open<T>(
+        &self,
+        market: Option<usize>,
+        mut read: impl FnMut(&Order) -> T,
+    ) -> Unsorted<T> {
+        let placed = |row: &Row| ((row.order.entry_exec_id, row.added), read(&row.order));
+        Unsorted(self.scan(open_in(market), |rows| rows.map(placed).collect()))
     }
 
     /// With `from_id`, by `orderId`. Otherwise in order of entry.

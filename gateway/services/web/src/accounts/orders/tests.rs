@@ -104,10 +104,11 @@ fn queries_of_orders_find_what_a_scan_does() {
 fn check_orders(table: &OrderTable, model: &[Order], market: usize, page: Page) {
     let mut open = Vec::from_iter(model.iter().filter(|order| order.is_open()));
     open.sort_by_key(|order| order.entry_exec_id);
-    assert_eq!(ids(table.open(None)), ids(open.clone()));
+    let listed = |market| Vec::from_iter(table.open(market, Order::clone).in_order_of_entry());
+    assert_eq!(ids(&listed(None)), ids(open.clone()));
     open.retain(|order| order.market == market);
-    assert_eq!(table.has_open(market), !open.is_empty());
-    assert_eq!(ids(table.open(Some(market))), ids(open));
+    assert_eq!(table.has_more_open(Some(market), 1), open.len() > 1);
+    assert_eq!(ids(&listed(Some(market))), ids(open));
 
     let mut wanted = Vec::from_iter(model.iter().filter(|order| order.market == market));
     wanted.retain(|order| page.contains(NUMBERS.number(order.id), order.entered));

@@ -7,8 +7,8 @@ use super::error::ApiError;
 use super::fields::{AnyFilter, Field, Selection};
 use super::parameters::Parameters;
 use super::private::{
-    PrivateRequest, account, amend, cancels, lists, operator, orders, payloads, queries, transfer,
-    wallet,
+    PrivateRequest, account, amend, cancels, lists, open, operator, orders, payloads, queries,
+    transfer, wallet,
 };
 use super::{general, market_data, phases, tickers};
 use crate::App;
@@ -233,7 +233,7 @@ pub static ENDPOINTS: &[Endpoint] = endpoints! {
     GET "order" "order.status" "An order as it is now"
         Member(queries::order, 4): queries::OrderRequest => payloads::OrderStatus;
     GET "openOrders" "openOrders.status" "Open orders"
-        Member(queries::open_orders, queries::OpenOrders::weight): queries::OpenOrders => Vec<payloads::OrderStatus>;
+        Member(open::orders, open::OpenOrders::weight): open::OpenOrders => Vec<payloads::OrderStatus>;
     GET "allOrders" "allOrders" "Orders, open and finished"
         Member(queries::all_orders, 20): queries::AllOrders => Vec<payloads::OrderStatus>;
     GET "myTrades" "myTrades" "Own trades"
@@ -241,7 +241,7 @@ pub static ENDPOINTS: &[Endpoint] = endpoints! {
     GET "orderList" "orderList.status" "An order list as it is now"
         Member(queries::list, 4): queries::ListRequest => payloads::ListResponse;
     GET "openOrderList" "openOrderLists.status" "Order lists with open orders"
-        Member(queries::open_lists, 6): () => Vec<payloads::ListResponse>;
+        Member(open::lists, 6): () => Vec<payloads::ListResponse>;
     GET "allOrderList" "allOrderLists" "Order lists"
         Member(queries::all_lists, 20): queries::AllLists => Vec<payloads::ListResponse>;
     GET "myPreventedMatches" "myPreventedMatches" "Prevented matches: none are listed"

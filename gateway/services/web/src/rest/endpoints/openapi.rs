@@ -3,7 +3,8 @@
 use super::{ENDPOINTS, Endpoint};
 use crate::rest::fields::Field;
 use crate::rest::private::Signature;
-use axum::Json;
+use axum::http::header::CONTENT_TYPE;
+use axum::response::IntoResponse;
 use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
@@ -68,9 +69,9 @@ pub fn document() -> Value {
 }
 
 /// `/openapi.json`
-pub async fn serve() -> Json<Value> {
-    static DOCUMENT: LazyLock<Value> = LazyLock::new(document);
-    Json(DOCUMENT.clone())
+pub async fn serve() -> impl IntoResponse {
+    static DOCUMENT: LazyLock<String> = LazyLock::new(|| document().to_string());
+    ([(CONTENT_TYPE, "application/json")], DOCUMENT.as_str())
 }
 
 #[cfg(test)]

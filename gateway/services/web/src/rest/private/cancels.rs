@@ -11,8 +11,10 @@ use crate::accounts::outcomes::{Effect, Outcome};
 use crate::history::orders::OrderKey;
 use crate::json::{responses, unpadded};
 use crate::market::Exchange;
+use crate::rest::body::MaybeKept;
 use crate::rest::error::ApiError;
 use crate::rest::fields::{ClientId, Symbol, choices, requests};
+use crate::rest::long::{ROWS_MAX, ROWS_PER_LOCK};
 use crate::rest::market_data::SymbolRequest;
 use codecs::fix::tables::{msg_type, tag};
 use engine::log::command::TAG_CANCEL_RESTRICTIONS;
@@ -21,6 +23,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
 use std::collections::HashSet;
+use tokio::task::block_in_place;
 
 choices! {
     enum Restriction {
@@ -196,11 +199,11 @@ fn certain<T>(part: Result<T, ApiError>) -> Result<Result<T, ApiError>, ApiError
 pub(crate) async fn cancel_all(
     requested: &PrivateRequest<'_>,
     request: SymbolRequest,
-) -> Result<Vec<Canceled>, ApiError> {
+) -> Result<MaybeKept<Vec<Canceled>>, ApiError> {
     requested.turn.await_earlier().await;
     let outcome = requested.execute(Step::only(msg_type::ORDER_MASS_CANCEL_REQUEST), |exchange| {
         let at = request.symbol.find_for_orders(exchange)?;
-        if !exchange.history_of(requested.client).orders().has_open(at) {
+        if !exchange.history_of(requested.client).orders().has_more_open(Some(at), 0) {
             return Err(ApiError::unknown_order());
         }
         Ok(vec![
@@ -210,16 +213,33 @@ pub(crate) async fn cancel_all(
         ])
     });
     let outcome = outcome.await?;
-    let exchange = requested.app.exchange();
-    let mut lists = HashSet::new();
-    let history = exchange.history_of(requested.client);
-    let entry = |(name, order): (String, &Order)| match order.list.and_then(|it| history.list(it)) {
-        Some(list) => lists
-            .insert(list.orders[0].0)
-            .then(|| Canceled::List(ListResponse::canceled(&exchange, history, list))),
-        None => Some(Canceled::Order(Box::new(OrderResponse::canceled(&exchange, order, name)))),
+    let entries = match outcome.orders.len() {
+        ..=ROWS_MAX => entries_of(requested, &outcome),
+        _ => block_in_place(|| entries_of(requested, &outcome)),
     };
-    Ok(canceled(&outcome).filter_map(entry).collect())
+    Ok(MaybeKept::of_rows(entries.len(), || entries))
+}
+
+fn entries_of(requested: &PrivateRequest<'_>, outcome: &Outcome) -> Vec<Canceled> {
+    let mut lists = HashSet::new();
+    let mut entries = Vec::new();
+    for chunk in Vec::from_iter(canceled(outcome)).chunks_mut(ROWS_PER_LOCK) {
+        let exchange = requested.app.exchange();
+        let history = exchange.history_of(requested.client);
+        for (name, order) in chunk {
+            match order.list.and_then(|first| history.list(first)) {
+                Some(list) if !lists.insert(list.orders[0].0) => {}
+                Some(list) => {
+                    entries.push(Canceled::List(ListResponse::canceled(&exchange, history, list)));
+                }
+                None => {
+                    let response = OrderResponse::canceled(&exchange, order, std::mem::take(name));
+                    entries.push(Canceled::Order(Box::new(response)));
+                }
+            }
+        }
+    }
+    entries
 }
 
 /// Cancels the orders of a list one by one, exits first, so that none of them enters.

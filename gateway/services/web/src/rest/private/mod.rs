@@ -20,6 +20,7 @@ pub(crate) mod balances;
 pub(crate) mod cancels;
 mod execution;
 pub mod lists;
+pub(crate) mod open;
 pub(crate) mod operator;
 pub mod orders;
 pub mod payloads;

@@ -4,6 +4,7 @@ use super::terms::{OrderType, SelfTradeMode, Side, TimeInForce};
 use crate::accounts::orders::{Fill, History, List, Order, is_requested};
 use crate::json::{Decimal, Time, responses, unpadded};
 use crate::market::{Exchange, assets_of};
+use admin::order_numbers::OrderNumbers;
 use engine::state::orders::table::OrderId;
 use sbe_schemas::types::{self as venue, CancelCause, ListType, OrdStatus, OrdType};
 use schemars::JsonSchema;
@@ -163,8 +164,8 @@ fn expiry_reason(order: &Order) -> Option<&'static str> {
     })
 }
 
-fn list_number(exchange: &Exchange, list: Option<OrderId>) -> i64 {
-    list.map_or(-1, |first| exchange.order_number(first) as i64)
+fn list_number(numbers: OrderNumbers, list: Option<OrderId>) -> i64 {
+    list.map_or(-1, |first| numbers.number(first) as i64)
 }
 
 fn is_working(order: &Order) -> bool {
@@ -178,11 +179,11 @@ pub(crate) fn fee_asset(exchange: &Exchange, fill: &Fill) -> String {
 }
 
 impl OrderIds {
-    fn of(exchange: &Exchange, order: &Order) -> Self {
+    fn of(symbol: &str, numbers: OrderNumbers, order: &Order) -> Self {
         Self {
-            symbol: exchange.markets()[order.market].name.clone(),
-            order_id: exchange.order_number(order.id),
-            order_list_id: list_number(exchange, order.list),
+            symbol: symbol.into(),
+            order_id: numbers.number(order.id),
+            order_list_id: list_number(numbers, order.list),
             client_order_id: unpadded(&order.name),
         }
     }
@@ -225,7 +226,7 @@ impl OrderState {
 impl OrderResponse {
     pub(super) fn of(exchange: &Exchange, order: &Order) -> Self {
         Self {
-            ids: OrderIds::of(exchange, order),
+            ids: OrderIds::of(&exchange.markets()[order.market].name, exchange.numbers(), order),
             orig_client_order_id: None,
             transact_time: Time(order.changed),
             state: Some(OrderState::of(order)),
@@ -255,11 +256,16 @@ impl OrderResponse {
 
 impl OrderStatus {
     pub(crate) fn of(exchange: &Exchange, order: &Order) -> Self {
-        let stop = exchange.engine().map_or(order.stop, |engine| order.current_stop(engine));
-        let stop_price = Some(stop.into());
+        let symbol = &exchange.markets()[order.market].name;
+        Self::of_copy(symbol, exchange.numbers(), &order.copy_at(exchange.engine()))
+    }
+
+    /// Without the state, from [`Order::copy_at`].
+    pub(super) fn of_copy(symbol: &str, numbers: OrderNumbers, order: &Order) -> Self {
+        let stop_price = Some(order.stop.into());
         let iceberg_qty = Some(order.display.into());
         Self {
-            ids: OrderIds::of(exchange, order),
+            ids: OrderIds::of(symbol, numbers, order),
             state: OrderState { stop_price, iceberg_qty, ..OrderState::of(order) },
             time: Time(order.entered),
             update_time: Time(order.changed),
@@ -274,7 +280,7 @@ impl OwnTrade {
             symbol: exchange.markets()[fill.market].name.clone(),
             id: fill.trade,
             order_id: exchange.order_number(fill.order),
-            order_list_id: list_number(exchange, list),
+            order_list_id: list_number(exchange.numbers(), list),
             price: fill.price.into(),
             qty: fill.quantity.into(),
             quote_qty: Decimal::notional(fill.price, fill.quantity),
@@ -290,21 +296,25 @@ impl OwnTrade {
 
 impl ListResponse {
     pub(crate) fn of(exchange: &Exchange, list: &List) -> Self {
-        let symbol = &exchange.markets()[list.market].name;
+        Self::of_copy(&exchange.markets()[list.market].name, exchange.numbers(), list)
+    }
+
+    /// Without the state.
+    pub(super) fn of_copy(symbol: &str, numbers: OrderNumbers, list: &List) -> Self {
         let is_open = list.ended.is_none();
         let member = |(id, name): (&OrderId, &[u8; 36])| ListMember {
-            symbol: symbol.clone(),
-            order_id: exchange.order_number(*id),
+            symbol: symbol.into(),
+            order_id: numbers.number(*id),
             client_order_id: unpadded(name),
         };
         Self {
-            order_list_id: exchange.order_number(list.orders[0]),
+            order_list_id: numbers.number(list.orders[0]),
             contingency_type: if list.kind == ListType::OneCancelsOther { "OCO" } else { "OTO" },
             list_status_type: if is_open { "EXEC_STARTED" } else { "ALL_DONE" },
             list_order_status: if is_open { "EXECUTING" } else { "ALL_DONE" },
             list_client_order_id: unpadded(&list.name),
             transaction_time: Time(list.entered),
-            symbol: symbol.clone(),
+            symbol: symbol.into(),
             orders: list.orders.iter().zip(&list.names).map(member).collect(),
             order_reports: None,
         }

@@ -21,10 +21,6 @@ requests! {
         name: Option<ClientId> = "origClientOrderId",
     }
 
-    struct OpenOrders {
-        symbol: Option<Symbol> = "symbol",
-    }
-
     struct AllOrders {
         symbol: Symbol = "symbol",
         /// This id or higher, sorted by id. Ids do not rise with time
@@ -56,12 +52,6 @@ requests! {
 impl OrderRequest {
     pub(super) fn key(&self, request: &PrivateRequest<'_>) -> Result<OrderKey, ApiError> {
         request.order_key(&self.symbol, self.id, self.name, "orderId")
-    }
-}
-
-impl OpenOrders {
-    pub(crate) fn weight(&self) -> u32 {
-        if self.symbol.is_some() { 6 } else { 80 }
     }
 }
 
@@ -107,24 +97,6 @@ pub(crate) async fn order(
         }
     }
     Ok(OrderStatus::of(&requested.app.exchange(), &existing(found)?))
-}
-
-pub(crate) async fn open_orders(
-    requested: &PrivateRequest<'_>,
-    request: OpenOrders,
-) -> Result<Vec<OrderStatus>, ApiError> {
-    let clients = match request.symbol {
-        Some(_) => vec![(requested.app, requested.client)],
-        None => requested.all_clients()?,
-    };
-    let mut all = Vec::new();
-    for (partition, client) in clients {
-        let exchange = partition.exchange();
-        let market = request.symbol.as_ref().map(|symbol| symbol.find(&exchange)).transpose()?;
-        let open = exchange.history_of(client).orders().open(market);
-        all.extend(open.into_iter().map(|order| OrderStatus::of(&exchange, order)));
-    }
-    Ok(all)
 }
 
 pub(crate) async fn all_orders(
@@ -234,20 +206,6 @@ fn existing<T>(found: Result<Option<T>, Unavailable>) -> Result<T, ApiError> {
         Err(Unavailable::NotStored { until }) => Err(ApiError::no_such_order_since(until)),
         Err(why) => Err(why.into()),
     }
-}
-
-pub(crate) async fn open_lists(
-    request: &PrivateRequest<'_>,
-    (): (),
-) -> Result<Vec<ListResponse>, ApiError> {
-    let mut all = Vec::new();
-    for (partition, client) in request.all_clients()? {
-        let exchange = partition.exchange();
-        let open = exchange.history_of(client).lists().open();
-        all.extend(open.into_iter().map(|list| (list.entered, ListResponse::of(&exchange, list))));
-    }
-    all.sort_by_key(|(entered, _)| *entered);
-    Ok(all.into_iter().map(|(_, list)| list).collect())
 }
 
 pub(crate) async fn all_lists(
