@@ -16,8 +16,9 @@ pub(super) fn encoding_named(name: &str) -> anyhow::Result<&'static Encoding> {
 /// in any other.
 pub(super) fn decode(file: &[u8], encoding: Option<&'static Encoding>) -> anyhow::Result<String> {
     let (text, used, _) = encoding.unwrap_or(encoding_rs::UTF_8).decode(file);
-    // Any bytes are valid in such an encoding, so the mistake would garble names without an error.
-    let is_mislabelled = used.is_single_byte() && !file.is_ascii() && str::from_utf8(file).is_ok();
+    // UTF-8 is valid in most other encodings, so the mistake would garble names without an error.
+    let is_other = used != encoding_rs::UTF_8 && used.is_ascii_compatible();
+    let is_mislabelled = is_other && !file.is_ascii() && str::from_utf8(file).is_ok();
     ensure!(!is_mislabelled, "the file is UTF-8; leave out `encoding`");
     ensure!(
         !text.contains('\0'),
