@@ -13,7 +13,6 @@
 //! A member of a group is never found on the top level. In this example 54 is found there, because
 //! no entry of 453 has it.
 
-use std::ops::RangeInclusive;
 use crate::fix::SOH;
 use crate::fix::decimal::{parse_int, parse_uint};
 use crate::fix::dictionary::{self, Class, Field, Group, Kind, Layout, Message, Part, TagSet};
@@ -24,6 +23,7 @@ use crate::fix::validate::USER_DEFINED;
 use crate::fix::versions::FixVersion;
 use crate::fix::versions::inbound::{Findings, to_fix44};
 use crate::fix::window::Window;
+use std::ops::RangeInclusive;
 use wide::u8x64;
 
 /// Fields per message. The longest messages that FIX 4.4 clients send to a venue have about a

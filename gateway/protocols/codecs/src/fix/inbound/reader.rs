@@ -1,7 +1,6 @@
 //! Reads the fields of a request and tracks which it has consumed. A field that nobody has read,
 //! and that `dictionary/treatment.rs` does not list as harmless, rejects the request by its name.
 
-use std::ops::RangeInclusive;
 use crate::directory::{Directory, Symbol};
 use crate::fix::decimal::{parse, parse_uint};
 use crate::fix::dictionary::TagSet;
@@ -10,6 +9,7 @@ use crate::fix::fields::{Entries, Entry, Fields, Level, Reason};
 use crate::fix::inbound::{Violation, reject};
 use crate::fix::tables::tag;
 use sbe_schemas::types::{Decimal8Null, FieldFault, Objection};
+use std::ops::RangeInclusive;
 
 /// Symbol (55) where FIX requires one and there is none.
 pub(crate) const NO_SYMBOL: &[u8] = b"[N/A]";
