@@ -2,11 +2,12 @@
 
 use crate::load::{crossed_auction, peak_rss_mib, rest_orders, set_phase};
 use crate::recorded::Recorded;
-use crate::socket::{next, subscribe};
+use crate::socket::{call, connect, next, sign, subscribe};
 use crate::web::{Web, setup, venue};
+use crate::workload::rows;
 use records::facts::tables::ORDERS;
 use records::history::History;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::collections::HashSet;
 use testkit::rig::URING;
 use testkit::wait_until;
@@ -29,9 +30,8 @@ fn cancelling_1500_orders_lists_them_all_while_an_order_list_is_entered() {
         (web.request("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD"), list.join().unwrap())
     });
     assert_eq!(status, 200, "{canceled}");
-    let orders_of = |entry: &serde_json::Value| {
-        entry["orderReports"].as_array().cloned().unwrap_or(vec![entry.clone()])
-    };
+    let orders_of =
+        |entry: &Value| entry["orderReports"].as_array().cloned().unwrap_or(vec![entry.clone()]);
     let canceled: Vec<_> = canceled.as_array().unwrap().iter().flat_map(orders_of).collect();
     assert!(canceled.iter().all(|order| order["status"] == "CANCELED"));
     let names: HashSet<_> =
@@ -43,6 +43,24 @@ fn cancelling_1500_orders_lists_them_all_while_an_order_list_is_entered() {
     // If the list came first, it was cancelled too.
     let open = web.request("GET", "CLIENT1", "openOrders", "").1;
     assert_eq!(open.as_array().unwrap().len(), if names.len() == 1500 { 2 } else { 0 });
+}
+
+#[test]
+fn a_long_list_of_open_orders_is_whole_and_weighs_its_length() {
+    let venue = venue(URING);
+    let web = Web::start(&venue);
+    rest_orders(&mut venue.log_on("CLIENT1"), 1, 8000);
+    wait_for_order(&web, "CLIENT1", "o8000");
+    let mut socket = connect(&web, "ws-api/v3");
+    let query = || sign("CLIENT1", json!({"symbol": "BTCUSD"}));
+    let used = |response: &Value| response["rateLimits"][0]["count"].as_u64().unwrap();
+    wait_until("both requests are in one minute", || {
+        let [first, second] = [(); 2].map(|()| call(&mut socket, "openOrders.status", &query()));
+        let names = rows(&second["result"]).iter().map(|order| order["clientOrderId"].clone());
+        assert!(names.eq((1..=8000).map(|n| json!(format!("o{n}")))));
+        let weight = second["result"].to_string().len() as u64 / (256 << 10);
+        weight > 6 && used(&second) == used(&first) + weight
+    });
 }
 
 #[test]

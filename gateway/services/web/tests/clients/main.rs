@@ -31,6 +31,7 @@ mod past;
 mod postponed;
 mod privacy;
 mod proxies;
+mod quotes;
 mod recorded;
 mod registries;
 mod repeats;

@@ -3,10 +3,11 @@
 use crate::request::{RECV_WINDOW_MS, Request, now_ms};
 use crate::socket::{Socket, authenticated, connect, logged_on, next, subscribe, user_stream};
 use crate::trading::LIMIT;
-use crate::web::{Web, venue};
+use crate::web::{Web, order, setup, venue};
 use crate::workload::{Workload, catch_up, rows};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use testkit::ShiftedClock;
 use testkit::rig::{MIO_SPLIT, Transport, URING};
 use testkit::wait_until;
 use tungstenite::Message;
@@ -178,6 +179,34 @@ fn each_candle_is_closed_with_its_final_values() {
     for message in until(&mut stream, |message| message["k"]["t"] == later) {
         assert!(message["k"]["t"].as_u64() > Some(quiet), "closed twice: {message}");
     }
+}
+
+#[test]
+#[ignore = "full tier: libfaketime"]
+fn candles_close_once_by_the_time_of_a_log_that_is_behind_the_gateways_clock() {
+    let mut venue = setup(URING).prepare();
+    let Some(clock) = ShiftedClock::install(&mut venue) else { return };
+    clock.set_offset(-20);
+    venue.launch();
+    let web = Web::start(&venue);
+    let [mut buyer, mut seller] = ["CLIENT1", "CLIENT2"].map(|name| venue.log_on(name));
+    let mut trade = |n: u32| {
+        order(&mut buyer, &format!("b{n}"), 1, "1", "100");
+        order(&mut seller, &format!("s{n}"), 2, "1", "100");
+    };
+    let mut stream = subscribe(&web, "btcusd@kline_1s");
+    let mut last_begin = None;
+    let mut closed_trades = 0;
+    for n in 1..=3 {
+        trade(n);
+        while closed_trades < n.into() {
+            let closed = until(&mut stream, |message| message["k"]["x"] == true).pop().unwrap();
+            let begin = closed["k"]["t"].as_u64().unwrap();
+            assert!(last_begin.replace(begin).is_none_or(|last| begin == last + 1000), "{closed}");
+            closed_trades += closed["k"]["n"].as_u64().unwrap();
+        }
+    }
+    assert_eq!(closed_trades, 3);
 }
 
 #[test]
