@@ -6,7 +6,8 @@
 //! to the short name. Names depend only on the instruments in the log, so all instances agree.
 //! The planner refuses an edit by which a listed instrument would lose its name.
 
-use std::collections::HashMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, HashMap};
 
 /// Why an instrument claims a name, weakest first. Of equal claims, the first one wins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,10 +23,12 @@ enum Claim {
 /// The names of all instruments. An instrument is identified by its position in the engine.
 #[derive(Default)]
 pub struct Names {
-    owners: HashMap<String, (usize, Claim)>,
+    /// Sorted, so the first one owns the name.
+    claims: HashMap<String, Vec<(Reverse<Claim>, usize)>>,
     instruments: Vec<Candidates>,
 }
 
+#[derive(Default)]
 struct Candidates {
     short: String,
     escaped: String,
@@ -35,13 +38,27 @@ impl Names {
     /// Adds the next instrument; `assets` is base and quote, or the symbol if it has none. Returns
     /// the earlier instruments that lose their short name to it.
     pub fn add(&mut self, symbol: &[u8], assets: &str) -> Vec<usize> {
-        let at = self.instruments.len();
+        self.instruments.push(Candidates::default());
+        self.set(self.instruments.len() - 1, symbol, assets)
+    }
+
+    /// Names an instrument anew. Returns the others that gain or lose a name by that.
+    pub fn set(&mut self, at: usize, symbol: &[u8], assets: &str) -> Vec<usize> {
         let escaped = escape(symbol);
         let short = shorten(assets);
         let claim = if short == assets { Claim::Assets } else { Claim::Normalised };
-        let renamed = [self.claim(&escaped, at, Claim::Symbol), self.claim(&short, at, claim)];
-        self.instruments.push(Candidates { short, escaped });
-        renamed.into_iter().flatten().collect()
+        let old = std::mem::take(&mut self.instruments[at]);
+        let concerned = [&old.escaped, &old.short, &escaped, &short];
+        let owners_before = concerned.map(|name| self.find(name));
+        self.withdraw(&old.escaped, at);
+        self.withdraw(&old.short, at);
+        self.claim(&escaped, at, Claim::Symbol);
+        self.claim(&short, at, claim);
+        let owners = owners_before.into_iter().zip(concerned.map(|name| self.find(name)));
+        let changed = owners.filter(|(before, after)| before != after).flat_map(<[_; 2]>::from);
+        let others = BTreeSet::from_iter(changed.flatten().filter(|other| *other != at));
+        self.instruments[at] = Candidates { short, escaped };
+        others.into_iter().collect()
     }
 
     /// The name of an instrument in responses and stream messages.
@@ -57,15 +74,23 @@ impl Names {
 
     /// The instrument that owns a name.
     pub fn find(&self, name: &str) -> Option<usize> {
-        self.owners.get(name).map(|(at, _)| *at)
+        self.claims.get(name)?.first().map(|(_, at)| *at)
     }
 
-    /// Takes the name unless its owner's claim is as strong. Returns the displaced owner.
-    fn claim(&mut self, name: &str, at: usize, claim: Claim) -> Option<usize> {
-        if name.is_empty() || self.owners.get(name).is_some_and(|(_, held)| *held >= claim) {
-            return None;
+    fn claim(&mut self, name: &str, at: usize, claim: Claim) {
+        if !name.is_empty() {
+            let claims = self.claims.entry(name.to_owned()).or_default();
+            claims.push((Reverse(claim), at));
+            claims.sort_unstable();
         }
-        self.owners.insert(name.to_owned(), (at, claim)).map(|(displaced, _)| displaced)
+    }
+
+    fn withdraw(&mut self, name: &str, at: usize) {
+        let Some(claims) = self.claims.get_mut(name) else { return };
+        claims.retain(|(_, claimant)| *claimant != at);
+        if claims.is_empty() {
+            self.claims.remove(name);
+        }
     }
 }
 
@@ -144,6 +169,18 @@ mod tests {
     #[test]
     fn the_first_of_equal_claims_wins() {
         check(&[["BTC-USD", "BTCUSD", "BTCUSD"], ["BTC/USD", "BTCUSD", "BTC_2FUSD"]]);
+    }
+
+    #[test]
+    fn a_renamed_instrument_leaves_its_name_to_the_next_claim() {
+        let mut names = Names::default();
+        names.add(b"BTC-USD", "BTCUSD");
+        names.add(b"BTC/USD", "BTCUSD");
+        assert_eq!(names.set(0, b"BTC-USD~1", ""), [1]);
+        assert_eq!([names.published(0), names.published(1)], ["BTC-USD_7E1", "BTCUSD"]);
+        assert_eq!(names.find("BTC-USD"), None);
+        assert_eq!(names.set(0, b"BTC-USD", "BTCUSD"), [1]);
+        assert_eq!(names.published(1), "BTC_2FUSD");
     }
 
     #[test]

@@ -9,7 +9,7 @@ use crate::commands::Header;
 use crate::host::Host;
 use crate::link::{MERGE_TICKET, head};
 use crate::partitions::backlog::Backlog;
-use acceptors::reference::Reference;
+use acceptors::reference::{Market, Reference};
 use admin::entity::status_of;
 use admin::reference::{AdminKey, Status};
 use admin::secrets::SecretsKey;
@@ -118,6 +118,8 @@ pub struct Catalog {
     pub(crate) rules: Rules,
     /// In partition 1: what each other partition lacks.
     pub(crate) backlogs: BTreeMap<u8, Backlog>,
+    /// As published from the store; `None`: it must be built anew.
+    pub(crate) market: Option<Market>,
     /// Copies of parts of the store, for views.
     names: Arc<Names>,
     admin_keys: Arc<[AdminKey]>,
@@ -138,6 +140,7 @@ impl Catalog {
             withheld: BTreeSet::new(),
             rules: Rules::OLDEST_SERVED,
             backlogs: BTreeMap::new(),
+            market: None,
             names: Arc::default(),
             admin_keys: Arc::default(),
             views: 0,
@@ -240,7 +243,7 @@ impl Catalog {
 
     fn copy_for_views(&mut self, changed: &[Key]) {
         let has = |kinds: &[Kind]| changed.iter().any(|key| kinds.contains(&key.kind));
-        let sizes = |it: &Names| [it.instruments.len(), it.sessions.len(), it.assets.len()];
+        let sizes = |it: &Names| [it.instruments.size(), it.sessions.size(), it.assets.size()];
         if has(&[Kind::Venue, Kind::Instrument, Kind::Asset])
             || sizes(&self.names) != sizes(&self.store.names)
         {

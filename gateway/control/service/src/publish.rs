@@ -11,7 +11,7 @@ use admin::{Key, Kind};
 use codecs::directory::Specification;
 use config::planning::file::{FileKeys, HostFile};
 use config::planning::store::{Store, typed};
-use config::{Session, TableIndex, public_key};
+use config::{Instrument, Session, TableIndex, public_key};
 use problems::ProblemKind;
 use sbe_schemas::header::fill_text;
 use std::collections::BTreeSet;
@@ -36,7 +36,11 @@ impl Catalog {
             .iter()
             .any(|key| matches!(key.kind, Kind::Venue | Kind::Limits | Kind::Instrument))
         {
-            self.fixed.publish_market(store);
+            let symbols = ids(Kind::Instrument).chain(&store.removed_symbols);
+            let last = self.market.take().filter(|_| merged.is_none());
+            let market = self.fixed.publish_market(store, last, symbols);
+            // The log may never get what is merged.
+            self.market = market.filter(|_| merged.is_none());
         }
     }
 
@@ -115,39 +119,54 @@ impl Catalog {
     }
 }
 
+fn set_instrument(market: &mut Market, symbol: &[u8], instrument: Option<&Instrument>) {
+    let listed = instrument.filter(|it| it.archived != Some(true));
+    market.listings.set(symbol, listed.map(|it| it.partition.unwrap_or(1)));
+    market.currencies.remove_mut(symbol);
+    market.specifications.remove_mut(symbol);
+    let Some(instrument) = instrument else { return };
+    if let Some(quote) = &instrument.quote {
+        market.currencies.insert_mut(symbol.into(), quote.clone());
+    }
+    let has_zero_price = instrument.price_min.as_ref().is_some_and(|price| {
+        codecs::fix::decimal::parse(price.as_bytes()).is_ok_and(|price| price <= 0)
+    });
+    let expiry = instrument.expires_at.as_ref().and_then(|it| it.parse::<jiff::Timestamp>().ok());
+    let expires_at = expiry.map_or(0, |time| time.as_nanosecond() as u64);
+    let specification = Specification { base: instrument.base.clone(), has_zero_price, expires_at };
+    market.specifications.insert_mut(symbol.into(), specification);
+}
+
 impl Fixed {
-    fn publish_market(&self, store: &Store) {
+    /// Only the instruments with these symbols differ from the `last` one. Returns what it has published.
+    fn publish_market<'a>(
+        &self,
+        store: &'a Store,
+        last: Option<Market>,
+        symbols: impl Iterator<Item = &'a String>,
+    ) -> Option<Market> {
         let settings = store.settings(&self.config);
-        let quoted = store
-            .instruments
-            .values()
-            .filter_map(|i| Some((i.symbol.clone().into_bytes(), i.quote.clone()?)));
-        let specified = store.instruments.values().map(|i| {
-            let has_zero_price = i.price_min.as_ref().is_some_and(|price| {
-                codecs::fix::decimal::parse(price.as_bytes()).is_ok_and(|price| price <= 0)
-            });
-            let expiry =
-                i.expires_at.as_ref().and_then(|time| time.parse::<jiff::Timestamp>().ok());
-            let expires_at = expiry.map_or(0, |time| time.as_nanosecond() as u64);
-            (
-                i.symbol.clone().into_bytes(),
-                Specification { base: i.base.clone(), has_zero_price, expires_at },
-            )
-        });
-        let listed = store.instruments.values().filter(|i| i.archived != Some(true));
-        let homes = listed.map(|i| (i.symbol.clone().into_bytes(), i.partition.unwrap_or(1)));
         let trading_day = settings.trading_day();
         let describe = |error| format!("this host cannot use the settings of the log: {error}");
         ProblemKind::HostCannotServe.set("settings", trading_day.as_ref().err().map(describe));
-        if let Ok(trading_day) = trading_day {
-            self.reference.set_market(Market {
-                currencies: quoted.collect(),
-                specifications: specified.collect(),
-                listings: Listings::new(self.config.venue.partition as u8, homes.collect()),
-                trading_day,
-                heartbeat_s: (settings.venue.heartbeat_min_s, settings.venue.heartbeat_max_s),
-            });
+        let (mut market, symbols) = match last {
+            Some(last) => {
+                let symbols = Vec::from_iter(symbols);
+                let changed = Some(symbols.iter().map(|it| it.as_bytes().into()).collect());
+                (Market { changed, ..last }, symbols)
+            }
+            None => {
+                let listings = Listings::new(self.config.venue.partition as u8);
+                (Market { listings, ..Market::default() }, store.instruments.keys().collect())
+            }
+        };
+        for symbol in symbols {
+            set_instrument(&mut market, symbol.as_bytes(), store.instruments.get(symbol));
         }
+        market.trading_day = trading_day.ok()?;
+        market.heartbeat_s = (settings.venue.heartbeat_min_s, settings.venue.heartbeat_max_s);
+        self.reference.set_market(market.clone());
+        Some(market)
     }
 
     /// # Errors

@@ -6,9 +6,9 @@
 
 use crate::auth::Secret;
 use crate::message_log::MessageLog;
-use codecs::directory::{CompId, Specifications};
+use codecs::directory::{BySymbol, CompId, Specifications};
 use codecs::trading_day::TradingDay;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
@@ -23,11 +23,11 @@ pub struct Access {
     pub acts_for_others: bool,
 }
 
-/// Settings of the market.
+/// Settings of the market. A clone does not allocate.
 #[derive(Clone, Debug, Default)]
 pub struct Market {
     /// Currency (15) by symbol.
-    pub currencies: HashMap<Vec<u8>, String>,
+    pub currencies: BySymbol<String>,
     /// Further terms by symbol.
     pub specifications: Specifications,
     /// Where the instruments trade.
@@ -36,20 +36,35 @@ pub struct Market {
     pub trading_day: TradingDay,
     /// Smallest and largest HeartBtInt (108).
     pub heartbeat_s: (u32, u32),
+    /// The symbols in which it differs from the one before; `None`: it may in any.
+    pub changed: Option<Arc<[Vec<u8>]>>,
 }
 
 /// The partitions of the instruments that are not archived.
 #[derive(Clone, Debug, Default)]
 pub struct Listings {
     pub(crate) own_partition: u8,
-    by_symbol: HashMap<Vec<u8>, u8>,
-    partitions: BTreeSet<u8>,
+    by_symbol: BySymbol<u8>,
+    /// Instruments by partition.
+    counts: Arc<HashMap<u8, u32>>,
 }
 
 impl Listings {
-    /// From the number of this process's partition, and that of each symbol.
-    pub fn new(own_partition: u8, by_symbol: HashMap<Vec<u8>, u8>) -> Self {
-        Self { own_partition, partitions: by_symbol.values().copied().collect(), by_symbol }
+    /// None yet, for a process of this partition.
+    pub fn new(own_partition: u8) -> Self {
+        Self { own_partition, ..Self::default() }
+    }
+
+    /// `None`: no partition lists it.
+    pub fn set(&mut self, symbol: &[u8], partition: Option<u8>) {
+        if let Some(former) = self.partition_of(symbol) {
+            *Arc::make_mut(&mut self.counts).entry(former).or_default() -= 1;
+            self.by_symbol.remove_mut(symbol);
+        }
+        if let Some(partition) = partition {
+            *Arc::make_mut(&mut self.counts).entry(partition).or_default() += 1;
+            self.by_symbol.insert_mut(symbol.into(), partition);
+        }
     }
 
     pub(crate) fn partition_of(&self, symbol: &[u8]) -> Option<u8> {
@@ -57,7 +72,7 @@ impl Listings {
     }
 
     pub(crate) fn has_any_in(&self, partition: u8) -> bool {
-        self.partitions.contains(&partition)
+        self.counts.get(&partition).is_some_and(|count| *count > 0)
     }
 }
 
@@ -65,7 +80,7 @@ impl Listings {
 #[derive(Default)]
 pub struct Reference {
     sessions: RwLock<Sessions>,
-    market: RwLock<MarketUpdate>,
+    market: RwLock<Market>,
     /// Number of calls of [`Self::set_market`].
     market_version: AtomicU64,
     message_log: Arc<MessageLog>,
@@ -105,21 +120,10 @@ impl Reference {
     }
 
     /// Replaces the settings of the market.
-    pub fn set_market(&self, market: Market) {
-        let Market { currencies, trading_day, heartbeat_s, specifications, listings } = market;
-        let currencies = Arc::new(currencies);
-        let mut update = MarketUpdate {
-            currencies,
-            specifications: Arc::new(specifications),
-            listings: Arc::new(listings),
-            trading_day,
-            heartbeat_s,
-        };
+    pub fn set_market(&self, mut market: Market) {
+        let mut current = self.market.write().unwrap_or_else(PoisonError::into_inner);
         // Swapped, so that the old settings are freed outside the lock.
-        std::mem::swap(
-            &mut *self.market.write().unwrap_or_else(PoisonError::into_inner),
-            &mut update,
-        );
+        std::mem::swap(&mut *current, &mut market);
         self.market_version.fetch_add(1, Ordering::Release);
     }
 
@@ -198,16 +202,6 @@ impl Grant {
     }
 }
 
-/// A [`Market`] that is cloned without an allocation.
-#[derive(Clone, Default)]
-pub(crate) struct MarketUpdate {
-    pub(crate) currencies: Arc<HashMap<Vec<u8>, String>>,
-    pub(crate) specifications: Arc<Specifications>,
-    pub(crate) listings: Arc<Listings>,
-    pub(crate) trading_day: TradingDay,
-    pub(crate) heartbeat_s: (u32, u32),
-}
-
 /// A gateway's subscription to the settings of the market. The default never has an update.
 #[derive(Default)]
 pub(crate) struct MarketWatch {
@@ -222,9 +216,18 @@ impl MarketWatch {
 
     /// The settings, if they were set since the last call. Otherwise it costs one atomic load.
     #[inline]
-    pub(crate) fn update(&mut self) -> Option<MarketUpdate> {
+    pub(crate) fn update(&mut self) -> Option<Market> {
+        let is_new = self.reference.market_version.load(Ordering::Acquire) != self.version;
+        is_new.then(|| self.read())
+    }
+
+    #[cold]
+    fn read(&mut self) -> Market {
+        let current = self.reference.market.read().unwrap_or_else(PoisonError::into_inner);
         let version = self.reference.market_version.load(Ordering::Acquire);
-        (std::mem::replace(&mut self.version, version) != version)
-            .then(|| self.reference.market.read().unwrap_or_else(PoisonError::into_inner).clone())
+        let mut market = current.clone();
+        market.changed.take_if(|_| self.version == 0 || self.version + 1 != version);
+        self.version = version;
+        market
     }
 }

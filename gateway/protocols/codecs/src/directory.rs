@@ -7,10 +7,10 @@ use crate::trading_day::TradingDay;
 use engine::{Event, Rules};
 use sbe_schemas::description::Description;
 use sbe_schemas::header::Message;
+use sbe_schemas::header::fill_text;
 use sbe_schemas::journal::{RulesActive, SessionDefined, ThirdPartyDefined, ThirdPartyRouted};
 use sbe_schemas::market_data::{self as md, InstrumentDefinition, InstrumentDescription, TickBand};
 use std::collections::HashMap;
-use std::sync::Arc;
 
 /// Symbol (55), NUL padded.
 pub type Symbol = [u8; 16];
@@ -27,9 +27,9 @@ pub struct Directory {
     sessions: HashMap<CompId, u32>,
     /// CompID, SubID and LocationID.
     third_parties: Vec<[CompId; 3]>,
-    currencies: Arc<HashMap<Vec<u8>, String>>,
+    currencies: BySymbol<String>,
     trading_day: TradingDay,
-    specifications: Arc<Specifications>,
+    specifications: Specifications,
     /// By instrument: the base asset of its specification, which saves a fill hashing the symbol.
     bases: Vec<String>,
     /// By instrument.
@@ -50,32 +50,43 @@ pub struct Specification {
     pub expires_at: u64,
 }
 
-/// By symbol.
-pub type Specifications = HashMap<Vec<u8>, Specification>;
+/// A copy shares its entries, so a change of one instrument costs the same with any number of them.
+pub type BySymbol<T> = rpds::HashTrieMapSync<Vec<u8>, T, foldhash::fast::RandomState>;
+
+/// Those of all instruments.
+pub type Specifications = BySymbol<Specification>;
 
 impl Directory {
     /// An empty directory, with the quote currencies of instruments by symbol.
     pub fn new(currencies: HashMap<Vec<u8>, String>, trading_day: TradingDay) -> Self {
-        Self { currencies: Arc::new(currencies), trading_day, ..Self::default() }
+        Self { currencies: currencies.into_iter().collect(), trading_day, ..Self::default() }
     }
 
     /// Replaces the quote currencies and the trading day.
-    pub fn set_market(
-        &mut self,
-        currencies: Arc<HashMap<Vec<u8>, String>>,
-        trading_day: TradingDay,
-    ) {
+    pub fn set_market(&mut self, currencies: BySymbol<String>, trading_day: TradingDay) {
         self.currencies = currencies;
         self.trading_day = trading_day;
         self.revision += 1;
     }
 
     /// Replaces the specifications of all instruments.
-    pub fn set_specifications(&mut self, specifications: Arc<Specifications>) {
+    pub fn set_specifications(&mut self, specifications: Specifications) {
         self.specifications = specifications;
         self.revision += 1;
         for instrument in 0..self.symbols.len() as u32 {
             self.copy_base(instrument);
+        }
+    }
+
+    /// The same, if only those of these symbols differ.
+    pub fn change_specifications(&mut self, specifications: Specifications, changed: &[Vec<u8>]) {
+        self.specifications = specifications;
+        self.revision += 1;
+        for symbol in changed.iter().filter_map(|symbol| fill_text(symbol)) {
+            match self.instrument_of(symbol) {
+                0 => {}
+                instrument => self.copy_base(instrument),
+            }
         }
     }
 
@@ -310,7 +321,7 @@ mod tests {
                     Specification { base: Some(base.into()), has_zero_price: false, expires_at: 0 },
                 )
             });
-            directory.set_specifications(Arc::new(all.collect()));
+            directory.set_specifications(all.collect());
         };
         let d = &mut Directory::default();
         define(d, 1, b"A");

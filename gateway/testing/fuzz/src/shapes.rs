@@ -17,7 +17,6 @@ use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data::InstrumentDefinition;
 use sbe_schemas::types::{CommandHead, Verdict};
-use std::sync::Arc;
 
 /// The instruments at the start, numbered from 1.
 pub const SYMBOLS: [&str; 4] = ["ACME", "BTC-USD", "X", "SIXTEEN-LETTERS-"];
@@ -63,13 +62,13 @@ fn set_market(directory: &mut Directory, variant: usize) {
     let currencies = currencies.map(|(symbol, quote)| (symbol.as_bytes().into(), (*quote).into()));
     let end = ["00:00", "17:00"][variant].parse().expect("a time");
     let day = TradingDay::new(end, jiff::tz::TimeZone::UTC);
-    directory.set_market(Arc::new(currencies.collect()), day);
+    directory.set_market(currencies.collect(), day);
 }
 
 /// One of two instruments has a base asset, and 0 among its prices.
 fn set_specifications(directory: &mut Directory, variant: usize) {
     let special = Specification { base: Some("BTC".into()), has_zero_price: true, expires_at: 0 };
-    directory.set_specifications(Arc::new([(SYMBOLS[1 - variant].into(), special)].into()));
+    directory.set_specifications([(SYMBOLS[1 - variant].into(), special)].into_iter().collect());
 }
 
 /// A logged-on client whose messages go through both decoders.

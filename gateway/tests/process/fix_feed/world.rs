@@ -53,7 +53,7 @@ pub fn settings() -> Settings {
         subscriptions_max: 4,
         instruments_max: 16,
         orders_max: 1 << 14,
-        currencies: HashMap::from([(b"SYM1".to_vec(), "USD".to_owned())]),
+        currencies: HashMap::from([(b"SYM1".to_vec(), "USD".to_owned())]).into_iter().collect(),
         elsewhere: Vec::new(),
         venue_tags_for: (b'A'..=b'Z').filter_map(|letter| fill_text(&[letter])).collect(),
     }

@@ -19,7 +19,10 @@ pub(super) fn decode(file: &[u8], encoding: Option<&'static Encoding>) -> anyhow
     // UTF-8 is valid in most other encodings, so the mistake would garble names without an error.
     let is_other = used != encoding_rs::UTF_8 && used.is_ascii_compatible();
     let is_mislabelled = is_other && !file.is_ascii() && str::from_utf8(file).is_ok();
-    ensure!(!is_mislabelled, "the file is UTF-8; leave out `encoding`");
+    ensure!(
+        !is_mislabelled,
+        "the file is UTF-8; leave out `encoding`. If it is not, save it as UTF-8"
+    );
     ensure!(
         !text.contains('\0'),
         "the file is not text; save it as CSV, or add encoding=utf-16le if it is that"

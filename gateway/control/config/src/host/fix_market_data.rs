@@ -132,7 +132,7 @@ impl Config {
             subscriptions_max: table.subscriptions_max as usize,
             instruments_max: self.limits.instruments_max as usize,
             orders_max: self.limits.orders_max as usize,
-            currencies: self.currencies(),
+            currencies: self.currencies().into_iter().collect(),
             elsewhere: table.elsewhere.clone().into_iter().collect(),
             venue_tags_for: self.comp_ids(|session| session.venue_tags),
         }

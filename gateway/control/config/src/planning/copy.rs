@@ -95,7 +95,7 @@ impl Copied {
         let known =
             if self.key.kind == Kind::Session { &names.sessions } else { &names.instruments };
         match self.number {
-            Some(number) => number as usize > known.len(),
+            Some(number) => number as usize > known.size(),
             None => !store.has(&self.key) && !self.has_former_name(store),
         }
     }
@@ -160,7 +160,7 @@ impl Draft {
     pub fn copy<'a>(entities: impl IntoIterator<Item = &'a Copied>, store: &Store) -> Self {
         let mut draft = Self::default();
         draft.origin = Origin::Copy;
-        let mut counts = [store.names.instruments.len(), store.names.sessions.len()];
+        let mut counts = [store.names.instruments.size(), store.names.sessions.size()];
         for Copied { key, fields, number, former, account } in entities {
             let own = number.map(|_| {
                 number_of(key, store).unwrap_or_else(|| {

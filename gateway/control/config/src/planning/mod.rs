@@ -34,6 +34,7 @@ mod instrument_index;
 pub(crate) mod lists;
 pub(crate) mod member_index;
 pub mod memory;
+mod names;
 pub mod phases;
 pub mod plan;
 mod rename;

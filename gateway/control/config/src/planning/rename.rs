@@ -9,6 +9,7 @@ use super::store::{BASELINE, FILE_SYMBOLS, FORMER_ASSETS, Store, document, entit
 use super::web_names::check_web_names;
 use crate::{Config, ConfigError};
 use admin::audit::Note;
+use admin::properties::Property;
 use admin::reference::{Instrument, Status};
 use admin::response::Change;
 use admin::{Fields, Key, Kind, Problem};
@@ -184,7 +185,7 @@ impl Renamer<'_> {
     fn check_names(&self, renamed: &[(&String, Instrument)]) -> Result<(), Rejection> {
         let numbers = &self.store.names.instruments;
         let edited = renamed.iter().map(|(symbol, table)| (numbers[*symbol] as usize - 1, table));
-        check_web_names(self.store, &edited.collect(), numbers.len())
+        check_web_names(self.store, &edited.collect(), numbers.size())
             .map_err(|problem| (AdminResult::AlreadyExists, problem))
     }
 
@@ -194,9 +195,17 @@ impl Renamer<'_> {
         let store = self.store;
         let mut changes = Vec::new();
         let quoted = document(&own.id);
-        let may_name_it = |stored: &[u8]| stored.windows(quoted.len()).any(|part| *part == *quoted);
-        for &kind in Kind::ALL.iter().filter(|kind| **kind != Kind::ApiKey) {
-            for (id, stored) in store.range(kind, "").filter(|(_, stored)| may_name_it(stored)) {
+        let finder = memchr::memmem::Finder::new(&quoted);
+        let may_name_it = |stored: &[u8]| finder.find(stored).is_some();
+        let property = if own.kind == Kind::Asset { Property::Assets } else { Property::Symbols };
+        let kinds = Kind::ALL.iter().filter(|kind| property.fields(**kind).next().is_some());
+        // No instrument names another one, and no asset does.
+        let first_id = |kind| if kind == own.kind { own.id.as_str() } else { "" };
+        let is_candidate = |kind, id: &str| kind != own.kind || id == own.id;
+        for &kind in kinds.clone() {
+            let all =
+                store.range(kind, first_id(kind)).take_while(|(id, _)| is_candidate(kind, id));
+            for (id, stored) in all.filter(|(_, stored)| may_name_it(stored)) {
                 let key = Key::new(kind, id);
                 let Some((new_key, mut after)) = renames.renamed(&key, stored) else { continue };
                 if is_archived && key == *own {
@@ -208,9 +217,13 @@ impl Renamer<'_> {
                 changes.insert(at, Change::between(&key, Some(&before), &after));
             }
         }
-        for (key, stored) in store.baseline.iter().filter(|(_, stored)| may_name_it(stored)) {
-            if let Some((new_key, after)) = renames.renamed(key, stored) {
-                self.put(BASELINE, [key, &new_key], &after);
+        for &kind in kinds {
+            let all = store.baseline.range(Key::new(kind, first_id(kind))..);
+            let all = all.take_while(|(key, _)| key.kind == kind && is_candidate(kind, &key.id));
+            for (key, stored) in all.filter(|(_, stored)| may_name_it(stored)) {
+                if let Some((new_key, after)) = renames.renamed(key, stored) {
+                    self.put(BASELINE, [key, &new_key], &after);
+                }
             }
         }
         changes

@@ -4,14 +4,13 @@
 
 use super::instrument_index::InstrumentIndex;
 use super::member_index::MemberIndex;
+pub use super::names::Names;
 use crate::{Config, Instrument, LimitsTable, Venue};
 use admin::entity::status_of;
 use admin::reference::{Fees, Schedule, Status};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::admin::catalog::Entry;
-use engine::state::partitions::handovers::moved_instruments;
-use engine::state::partitions::{foreign_home, partition_of};
 use sbe_schemas::header::{fill_text, text};
 use serde::Serializer;
 use serde::de::DeserializeOwned;
@@ -93,58 +92,6 @@ pub fn name_of(padded: &[u8]) -> String {
     String::from_utf8_lossy(text(padded)).into_owned()
 }
 
-/// Numbers of instruments and sessions, and codes of assets, by name.
-#[derive(Clone, Default)]
-pub struct Names {
-    pub instruments: HashMap<String, u32>,
-    pub sessions: HashMap<String, u32>,
-    /// CompIDs by number, from session 1 on.
-    pub comp_ids: Vec<String>,
-    pub assets: HashMap<String, [u8; 8]>,
-    /// The partitions of foreign instruments, by their number.
-    pub foreign: HashMap<u32, u8>,
-    /// Current names of assets by former ones.
-    pub former_assets: BTreeMap<String, String>,
-    /// This partition's number and that of all.
-    pub partitions: Option<(u8, u8)>,
-}
-
-impl Names {
-    /// Names of everything that the engine has defined.
-    pub fn of(engine: &Engine) -> Self {
-        let mut names = Self::default();
-        names.update(engine);
-        names
-    }
-
-    /// Adds long asset names that the log of a partition without the admin service lacks.
-    pub fn with_assets(mut self, codes: BTreeMap<String, [u8; 8]>) -> Self {
-        self.assets.extend(codes);
-        self
-    }
-
-    fn update(&mut self, engine: &Engine) {
-        self.partitions = partition_of(engine);
-        let money = engine.risk().money();
-        for at in self.assets.len() as u32..money.assets_len() {
-            self.assets.insert(name_of(&money.full_name(at)), money.asset_name(at));
-        }
-        for (number, instrument) in (1..).zip(engine.instruments()).skip(self.instruments.len()) {
-            self.instruments.insert(name_of(&instrument.symbol), number);
-            self.foreign.extend(foreign_home(engine, number as usize - 1).map(|it| (number, it)));
-        }
-        for at in moved_instruments(engine) {
-            let number = at as u32 + 1;
-            self.foreign.remove(&number);
-            self.foreign.extend(foreign_home(engine, at).map(|home| (number, home)));
-        }
-        for session in engine.sessions().iter().skip(self.comp_ids.len()) {
-            self.comp_ids.push(name_of(&session.comp_id));
-            self.sessions.insert(name_of(&session.comp_id), self.comp_ids.len() as u32);
-        }
-    }
-}
-
 #[derive(Clone, Default)]
 pub struct Store {
     version: u64,
@@ -157,6 +104,10 @@ pub struct Store {
     /// Current names by former ones, of all instruments and of all assets.
     pub(super) former_symbols: BTreeMap<String, String>,
     pub(super) former_assets: BTreeMap<String, String>,
+    /// The keys of `former_symbols` by the number of an instrument that has had them.
+    symbols_had: HashMap<u32, Vec<String>>,
+    /// Those that the last update has renamed.
+    pub removed_symbols: Vec<String>,
     pub names: Names,
     pub instruments: BTreeMap<String, Instrument>,
     pub(super) instrument_index: InstrumentIndex,
@@ -179,9 +130,9 @@ impl Store {
 
     pub fn is_current(&self, engine: &Engine) -> bool {
         self.version >= engine.admin().catalog.version()
-            && self.names.instruments.len() >= engine.instruments().len()
-            && self.names.sessions.len() >= engine.sessions().len()
-            && self.names.assets.len() >= engine.risk().money().assets_len() as usize
+            && self.names.instruments.size() >= engine.instruments().len()
+            && self.names.sessions.size() >= engine.sessions().len()
+            && self.names.assets.size() >= engine.risk().money().assets_len() as usize
     }
 
     /// Whether it has exactly the catalog of this engine.
@@ -191,7 +142,9 @@ impl Store {
 
     /// Takes what is new in `engine`, and returns the entities that changed, except for customers.
     pub fn update(&mut self, engine: &Engine) -> Vec<Key> {
+        self.follow_renames(engine);
         self.names.update(engine);
+        self.removed_symbols.clear();
         let catalog = &engine.admin().catalog;
         let is_first = self.version == 0;
         if is_first {
@@ -223,7 +176,7 @@ impl Store {
             } else if key == FORMER_ASSETS.as_bytes() {
                 self.former_assets = serde_json::from_slice(value).expect("a leader wrote it");
                 self.names.former_assets.clone_from(&self.former_assets);
-                self.names.assets.clear();
+                self.names.assets = Default::default();
                 self.names.update(engine);
             }
         }
@@ -231,20 +184,30 @@ impl Store {
             let known = fill_text(key.id.as_bytes()).and_then(|it| engine.find_instrument(&it));
             known.map(|at| at.number()) != self.names.instruments.get(&key.id).copied()
         };
-        // Only a rename changes more than the end of the list.
+        // Under the oldest rules, the engine does not list renames.
         if changed.iter().filter(|key| key.kind == Kind::Instrument).any(is_outdated)
-            || self.names.instruments.len() != engine.instruments().len()
+            || self.names.instruments.size() != engine.instruments().len()
         {
-            self.names.instruments.clear();
+            self.names.instruments = Default::default();
             self.names.update(engine);
         }
-        if changed.iter().any(|key| key.kind == Kind::Instrument) {
-            let symbol = |number: u32| name_of(&engine.instruments()[number as usize - 1].symbol);
-            let former = engine.former_symbols().iter();
-            self.former_symbols =
-                former.map(|it| (name_of(&it.symbol), symbol(it.instrument.get()))).collect();
-        }
         changed
+    }
+
+    fn follow_renames(&mut self, engine: &Engine) {
+        for former in engine.former_symbols().iter().skip(self.names.rename_count) {
+            let number = former.instrument.get();
+            let old = name_of(&former.symbol);
+            let current = name_of(&engine.instruments()[number as usize - 1].symbol);
+            let had = self.symbols_had.entry(number).or_default();
+            for earlier in had.iter() {
+                if self.former_symbols[earlier] == old {
+                    self.former_symbols.insert(earlier.clone(), current.clone());
+                }
+            }
+            had.push(old.clone());
+            self.former_symbols.insert(old, current);
+        }
     }
 
     /// Forgets the old name of a renamed entity.
@@ -255,6 +218,7 @@ impl Store {
             self.baseline.remove(&key);
         } else if let Some(Key { kind: Kind::Instrument, id }) = Key::from_catalog(catalog_key) {
             self.remove_instrument(&id);
+            self.removed_symbols.push(id);
         }
     }
 
@@ -276,9 +240,9 @@ impl Store {
             }
             let old = copy.entries.replace(entry);
             copy.index(key.clone(), old, fields);
-            if key.kind == Kind::Instrument {
-                let next = copy.names.instruments.len() as u32 + 1;
-                copy.names.instruments.entry(key.id.clone()).or_insert(next);
+            if key.kind == Kind::Instrument && !copy.names.instruments.contains_key(&key.id) {
+                let next = copy.names.instruments.size() as u32 + 1;
+                copy.names.instruments.insert_mut(key.id.clone(), next);
             }
         }
         copy
@@ -373,11 +337,11 @@ impl Store {
 
     /// Whether a trade can move balances.
     pub fn has_listed_assets(&self) -> bool {
-        self.listed_instruments().any(|it| it.base.is_some())
+        !self.instrument_index.listed_quotes.is_empty()
     }
 
     pub(super) fn archived_count(&self) -> u32 {
-        self.instruments.values().filter(|it| it.archived == Some(true)).count() as u32
+        self.instrument_index.archived_count
     }
 
     /// The entities of a kind, oldest first.

@@ -7,7 +7,7 @@ use super::store::Store;
 use admin::reference::{Instrument, Status};
 use admin::web_names::{Names, escape, shorten};
 use admin::{Key, Kind, Problem};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// What an instrument's names follow from.
 #[derive(Clone, PartialEq, Eq)]
@@ -25,10 +25,10 @@ impl<'a> Claimant<'a> {
         };
         Self { symbol: &table.symbol, assets }
     }
+}
 
-    fn names(&self) -> [String; 2] {
-        [shorten(&self.assets), escape(self.symbol.as_bytes())]
-    }
+pub(super) fn claimed_names(table: &Instrument) -> [String; 2] {
+    [shorten(&Claimant::of(table).assets), escape(table.symbol.as_bytes())]
 }
 
 /// `edited` has tables as they will be, each with its position in the engine. Only the first
@@ -38,14 +38,10 @@ pub(super) fn check_web_names<'a>(
     edited: &BTreeMap<usize, &'a Instrument>,
     protected: usize,
 ) -> Result<(), Problem> {
-    let claimed = BTreeSet::from_iter(edited.values().flat_map(|it| Claimant::of(it).names()));
-    if claimed.is_empty() {
-        return Ok(());
-    }
-    let is_rival =
-        |it: &&Instrument| Claimant::of(it).names().iter().any(|it| claimed.contains(it));
+    let claimed = edited.values().flat_map(|it| claimed_names(it)).filter(|name| !name.is_empty());
+    let rivals = claimed.filter_map(|name| store.instrument_index.web_names.get(&name)).flatten();
     let position = |it: &'a Instrument| (store.names.instruments[&it.symbol] as usize - 1, it);
-    let before = BTreeMap::from_iter(store.instruments.values().filter(is_rival).map(position));
+    let before = BTreeMap::from_iter(rivals.map(|symbol| position(&store.instruments[symbol])));
     let mut after = before.clone();
     after.extend(edited);
     let [names_before, names_after] = [&before, &after].map(names_of);

@@ -15,7 +15,7 @@ use crate::message_log::Tap;
 use crate::reference::Grant;
 use codecs::fix::outbound::description::Entry as InstrumentEntry;
 use net::{ConnId, StreamTransport};
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 use std::net::IpAddr;
 
 /// After so many bytes for one client, the thread serves the other clients and the feed.
@@ -65,7 +65,7 @@ pub(super) struct Sending<'a> {
     pub(super) now: u64,
     pub(super) rules: &'a Rules<'a>,
     pub(super) books: &'a Books,
-    pub(super) currencies: &'a HashMap<Vec<u8>, String>,
+    pub(super) currencies: &'a codecs::directory::BySymbol<String>,
     pub(super) specifications: &'a codecs::directory::Specifications,
     pub(super) elsewhere: &'a [(String, String)],
     pub(super) transport: &'a mut dyn StreamTransport,

@@ -39,6 +39,7 @@ use crate::reference::{Listings, MarketWatch, Reference};
 use audience::Audience;
 use books::{Books, CHANGES_MAX};
 use clients::Client;
+use codecs::directory::BySymbol;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, next_of};
 use codecs::fix::inbound::msg_type_of;
@@ -52,7 +53,6 @@ use remote::{FeedEntrance, Remotes, Wanted};
 use requests::Request;
 use session::{Rules, Session, SessionAction};
 use statistics::{Statistics, Update};
-use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -97,7 +97,7 @@ pub struct Settings {
     /// Largest number of orders in all books.
     pub orders_max: usize,
     /// Currency (15) by symbol.
-    pub currencies: HashMap<Vec<u8>, String>,
+    pub currencies: BySymbol<String>,
     /// Instruments of other partitions, with the address for their orders.
     pub elsewhere: Vec<(String, String)>,
     /// CompIDs of the sessions that always get the venue's own tags.
@@ -139,7 +139,7 @@ pub struct FixFeed {
     transport: Box<dyn StreamTransport + Send>,
     auth: AuthClient,
     market: MarketWatch,
-    specifications: Arc<codecs::directory::Specifications>,
+    specifications: codecs::directory::Specifications,
     message_log: Tap,
     statistics: Statistics,
     packets: Packets,
@@ -149,7 +149,7 @@ pub struct FixFeed {
     feed: Feed,
     clients: Vec<Option<Client>>,
     /// `None`: no market is set.
-    listings: Option<Arc<Listings>>,
+    listings: Option<Listings>,
     admission: Admission,
     net_events: Vec<NetEvent>,
     scanner: Scanner,
@@ -180,7 +180,7 @@ impl FixFeed {
             transport,
             auth,
             market: MarketWatch::default(),
-            specifications: Arc::default(),
+            specifications: Default::default(),
             listings: None,
             message_log: Tap::default(),
             statistics: Statistics::default(),
@@ -334,7 +334,7 @@ impl FixFeed {
 
     fn follow_market(&mut self) {
         let Some(market) = self.market.update() else { return };
-        self.settings.currencies = Arc::unwrap_or_clone(market.currencies);
+        self.settings.currencies = market.currencies;
         self.specifications = market.specifications;
         self.listings = Some(market.listings);
         self.settings.heartbeat_s = market.heartbeat_s;
@@ -637,7 +637,7 @@ impl FixFeed {
                                 fields: &fields,
                                 kind: msg_type,
                                 books: &self.books,
-                                listings: self.listings.as_deref(),
+                                listings: self.listings.as_ref(),
                                 elsewhere: &self.settings.elsewhere,
                                 subscriptions_max: self.settings.subscriptions_max,
                                 rules: &rules,

@@ -360,7 +360,12 @@ impl Gateway {
         // The settings are updated after the poll, so that none is older than a message.
         if let Some(market) = self.market.update() {
             self.directory.set_market(market.currencies, market.trading_day);
-            self.directory.set_specifications(market.specifications);
+            match market.changed {
+                Some(changed) => {
+                    self.directory.change_specifications(market.specifications, &changed)
+                }
+                None => self.directory.set_specifications(market.specifications),
+            }
         }
         self.message_log.update();
         done += self.take_check_results();

@@ -13,6 +13,7 @@ use crate::accounts::orders::History;
 use crate::accounts::outcomes::{Outcome, Tag};
 use crate::accounts::{Accounts, Restored, Unseeded};
 use crate::gap::Gap;
+use crate::json::unpadded;
 use admin::order_numbers::OrderNumbers;
 use admin::web_names::{Names, may_name};
 use candles::{Candles, Earlier};
@@ -30,7 +31,8 @@ use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, EntityStatus, EventKind, Phase, Side};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
+use std::ops::Range;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, OnceLock};
 use storage::log_stream::batches::Next;
@@ -215,12 +217,9 @@ impl Exchange {
                         news.departed.extend(foreign_home(engine, at).map(|_| at));
                     }
                     self.share_stay_after(command);
-                    if j::InstrumentRename::decode(command).is_ok()
-                        || j::InstrumentArchive::decode(command).is_ok()
-                        || j::AssetRename::decode(command).is_ok()
-                    {
+                    if let Some(concerned) = renamed_by(command, self.markets.len()) {
                         news.has_listings = true;
-                        news.renamed.extend(self.follow_rename());
+                        news.renamed.extend(self.follow_rename(concerned));
                     }
                 }
             }
@@ -403,7 +402,8 @@ impl Exchange {
         let mut renamed = Vec::new();
         let Some(engine) = &self.engine else { return renamed };
         for at in self.markets.len()..engine.instruments().len() {
-            for earlier in add_name(&mut self.names, engine, at) {
+            let symbol = text(&engine.instruments()[at].symbol);
+            for earlier in self.names.add(symbol, &claim_of(engine, at)) {
                 self.markets[earlier].name = self.announce_name(engine, earlier);
                 renamed.push(earlier);
             }
@@ -417,16 +417,16 @@ impl Exchange {
         renamed
     }
 
-    /// Names all instruments anew, as an instance would that starts now. Returns those whose name
-    /// has changed.
-    fn follow_rename(&mut self) -> Vec<usize> {
+    /// Names these instruments anew. Returns all whose name has changed.
+    fn follow_rename(&mut self, concerned: Range<usize>) -> Vec<usize> {
         let Some(engine) = &self.engine else { return Vec::new() };
-        self.names = Names::default();
-        for at in 0..self.markets.len() {
-            add_name(&mut self.names, engine, at);
+        let mut affected = BTreeSet::from_iter(concerned.clone());
+        for at in concerned {
+            let symbol = text(&engine.instruments()[at].symbol);
+            affected.extend(self.names.set(at, symbol, &claim_of(engine, at)));
         }
         let is_renamed = |at: &usize| self.markets[*at].name != self.names.published(*at);
-        let renamed: Vec<usize> = (0..self.markets.len()).filter(is_renamed).collect();
+        let renamed: Vec<usize> = affected.into_iter().filter(is_renamed).collect();
         for &at in &renamed {
             self.markets[at].name = self.announce_name(engine, at);
         }
@@ -561,15 +561,25 @@ fn describes_instruments(key: &[u8]) -> bool {
         .is_some_and(|key| matches!(key.kind, Instrument | Asset | Venue | Limits))
 }
 
-/// See [`Names::add`]. An archived instrument claims no short name.
-fn add_name(names: &mut Names, engine: &Engine, at: usize) -> Vec<usize> {
-    let symbol = text(&engine.instruments()[at].symbol);
-    let assets = match assets_of(engine, at) {
+/// The instruments whose names a command may change, of so many.
+fn renamed_by(command: &[u8], count: usize) -> Option<Range<usize>> {
+    if j::AssetRename::decode(command).is_ok() {
+        return Some(0..count);
+    }
+    let renamed = j::InstrumentRename::decode(command).map(|(it, ..)| it.instrument);
+    let number =
+        renamed.or_else(|_| j::InstrumentArchive::decode(command).map(|(it, ..)| it.instrument));
+    let number = number.ok()?.get() as usize;
+    (1..=count).contains(&number).then(|| number - 1..number)
+}
+
+/// `assets` of [`Names::add`]. An archived instrument claims no short name.
+fn claim_of(engine: &Engine, at: usize) -> String {
+    match assets_of(engine, at) {
         _ if engine.admin().is_archived(at) => String::new(),
-        (_, quote) if quote.is_empty() => String::from_utf8_lossy(symbol).into(),
+        (_, quote) if quote.is_empty() => unpadded(&engine.instruments()[at].symbol),
         (base, quote) => base + &quote,
-    };
-    names.add(symbol, &assets)
+    }
 }
 
 /// What the reports of a trade have, and the feed lacks.

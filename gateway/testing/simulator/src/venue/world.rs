@@ -438,6 +438,7 @@ impl<S: Store> World<S> {
         }
         life.decide(now)?;
         let waits = !life.partition.is_idle() || self.store.is_busy(&life.partition.log().log);
+        life.health.engine_turns_at(now);
         life.stall.look(now, life.partition.engine().seq(), waits, &life.health);
         self.store.carry(&mut life.partition.log_mut().log)?;
         life.gateway.respond(now);

@@ -71,14 +71,14 @@ impl Planner<'_> {
         edited.extend(edits.iter().filter(|edit| edit.key.kind == Kind::Instrument).map(table));
         // The rows of one file settle their names among themselves.
         let own = self.place.as_ref().map_or(0, |place| place.instruments_listed);
-        let protected = self.store.names.instruments.len().saturating_sub(own as usize);
+        let protected = self.store.names.instruments.size().saturating_sub(own as usize);
         check_web_names(self.store, &edited, protected)
             .map_err(|it| self.settings.error(it.key, it.problem, &it.fix))
     }
 
     /// With assets, an order that needs no balance can sell what nobody has.
     fn check_credit(&self, edits: &[Edit]) -> Checked {
-        if !self.listed_instruments().any(|it| it.base.is_some()) {
+        if self.instruments.listed_quotes().is_empty() {
             return Ok(());
         }
         let is_first_listing = !self.store.has_listed_assets();
@@ -152,11 +152,12 @@ impl Planner<'_> {
             Some(edit) => Some(edit.after.clone()),
             None => self.store.get(key),
         };
-        let unrated = unrated_quotes(self.listed_instruments(), after);
+        let unrated = unrated_quotes(self.instruments.listed_quotes(), after);
         if unrated.is_empty() || !self.needs_rates_after(edits) {
             return Ok(());
         }
-        let before = unrated_quotes(self.store.listed_instruments(), |key| self.store.get(key));
+        let quotes = self.store.instrument_index.listed_quotes.keys().map(String::as_str);
+        let before = unrated_quotes(quotes.collect(), |key| self.store.get(key));
         if unrated.is_subset(&before) && self.needed_rates() {
             return Ok(());
         }
@@ -274,11 +275,10 @@ fn charges_nothing<'a>(instruments: impl Iterator<Item = &'a Instrument>) -> boo
 }
 
 /// A single quote asset needs no rate.
-fn unrated_quotes<'a>(
-    instruments: impl Iterator<Item = &'a Instrument>,
+fn unrated_quotes(
+    mut quotes: BTreeSet<&str>,
     table_of: impl Fn(&Key) -> Option<Fields>,
-) -> BTreeSet<&'a str> {
-    let mut quotes = BTreeSet::from_iter(instruments.filter_map(|it| it.quote.as_deref()));
+) -> BTreeSet<&str> {
     if quotes.len() < 2 {
         return BTreeSet::new();
     }

@@ -272,7 +272,7 @@ impl<'a> Planner<'a> {
     /// New instruments get their numbers in the order of `edits`.
     fn build_index(&mut self, edits: &'a [Edit]) {
         let known = &self.store.names.instruments;
-        let mut new_positions = known.len()..;
+        let mut new_positions = known.size()..;
         for edit in edits.iter().filter(|edit| edit.key.kind == Kind::Instrument) {
             let at = known.get(&edit.key.id).map(|number| *number as usize - 1);
             let at = at.or_else(|| new_positions.next()).expect("the range has no end");

@@ -391,7 +391,7 @@ fn directory() -> Directory {
             Specification { base: Some(base.into()), has_zero_price: false, expires_at: 0 },
         )
     });
-    directory.set_specifications(Arc::new(bases.into()));
+    directory.set_specifications(bases.into_iter().collect());
     directory
 }
 
