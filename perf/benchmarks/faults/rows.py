@@ -13,10 +13,16 @@ FIRST_HOST, SECOND_HOST, THIRD_HOST = HOST_NAMES
 HAND_OVER_DELAY_S = 2
 SLOW_DISK_WRITES_PER_S = 3
 PACKET_LOSS_PERCENT = 20
+PAST_PACKET_LOSS_S = 10
+# Each is more than half of the election timeout, and less than all of it.
+SHORT_PAUSE_S = 0.1
+# Only some pauses make TCP retransmit, which is what could be mistaken for a loss.
+SHORT_PAUSES = 20
+BETWEEN_PAUSES_S = 0.3
 
 
 class Victim(Enum):
-    """All consumers follow the first host. It is the leader, except in the rows of the FOLLOWER."""
+    """All consumers follow the first host. It is the leader, except in the rows of the FOLLOWER and after a prelude."""
 
     LEADER = auto()
     FOLLOWER = auto()
@@ -36,6 +42,8 @@ class Row:
     throttles_disk: bool = False
     # Replaces the web gateways' default. The fault then waits until the history comes from the database.
     history_orders: int | None = None
+    # A disturbance that ends before the fault. A hand-over follows, and the pauses of both are not measured.
+    prelude: Callable[[Testbed], None] | None = None
 
     @property
     def leader(self) -> str:
@@ -44,7 +52,7 @@ class Row:
     def find_victim(self, testbed: Testbed) -> Server:
         if self.victim is Victim.GATEWAY:
             return max(testbed.deployment.gateways, key=Server.count_orders)
-        return testbed.find_host(FIRST_HOST)
+        return testbed.find_leader() if self.prelude else testbed.find_host(FIRST_HOST)
 
 
 def do_nothing(testbed: Testbed, victim: Server) -> None:
@@ -71,6 +79,19 @@ def lose_packets(testbed: Testbed, leader: Server) -> None:
     testbed.lose_packets_between_hosts(PACKET_LOSS_PERCENT)
 
 
+def pause_leader_briefly(testbed: Testbed) -> None:
+    leader = testbed.find_leader()
+    for _ in range(SHORT_PAUSES):
+        testbed.pause_for(leader, SHORT_PAUSE_S)
+        time.sleep(BETWEEN_PAUSES_S)
+
+
+def lose_packets_briefly(testbed: Testbed) -> None:
+    testbed.lose_packets_between_hosts(PACKET_LOSS_PERCENT)
+    time.sleep(PAST_PACKET_LOSS_S)
+    testbed.end_faults()
+
+
 def lose_database(testbed: Testbed, leader: Server) -> None:
     testbed.cut_database()
 
@@ -78,6 +99,10 @@ def lose_database(testbed: Testbed, leader: Server) -> None:
 ROWS = {
     "none": Row("No fault", Victim.LEADER, do_nothing),
     "leader-kill": Row("Leader: killed", Victim.LEADER, Testbed.kill),
+    "kill-after-pauses": Row("Leader: killed after pauses", Victim.LEADER, Testbed.kill, prelude=pause_leader_briefly),
+    "kill-after-loss": Row(
+        "Leader: killed after packet loss", Victim.LEADER, Testbed.kill, prelude=lose_packets_briefly
+    ),
     "leader-pause": Row("Leader: process paused", Victim.LEADER, Testbed.pause),
     "leader-cut": Row("Leader: network cut", Victim.LEADER, Testbed.cut_network),
     "leader-freeze": Row("Leader: disk frozen", Victim.LEADER, Testbed.freeze_disk),

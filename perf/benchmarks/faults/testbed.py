@@ -18,6 +18,8 @@ from .throttle import throttled
 NARROW_LINK_BYTES_PER_REQUEST = 100
 # After a repair, for a web gateway to send the orders that it had accepted before its fault.
 LATE_ORDERS_S = 1
+ELECTION_S_MAX = 20
+LEADER_POLL_S = 0.1
 # A host logs this line when it has won an election.
 ELECTED = re.compile(r"cluster: Leader in term (\d+)")
 WATCHER_PORT = "SELECT client_port FROM pg_stat_activity WHERE application_name = 'psql' AND pid <> pg_backend_pid()"
@@ -36,6 +38,16 @@ class Testbed:
 
     def find_host(self, name: str) -> Server:
         return next(host for host in self.deployment.hosts if host.name == name)
+
+    def find_leader(self) -> Server:
+        """Waits for the end of an election."""
+        deadline_s = time.monotonic() + ELECTION_S_MAX
+        while time.monotonic() < deadline_s:
+            for host in self.deployment.hosts:
+                if host.is_ready():
+                    return host
+            time.sleep(LEADER_POLL_S)
+        fail(f"no host has led for {ELECTION_S_MAX} s", "--log shows why")
 
     def find_followed_hosts(self) -> dict[str, str | None]:
         """By consumer."""
@@ -61,6 +73,13 @@ class Testbed:
         self.repairs.callback(victim.process.send_signal, signal.SIGCONT)
         victim.process.send_signal(signal.SIGSTOP)
         self.exclude_host(victim)
+
+    def pause_for(self, victim: Server, duration_s: float) -> None:
+        victim.process.send_signal(signal.SIGSTOP)
+        try:
+            time.sleep(duration_s)
+        finally:
+            victim.process.send_signal(signal.SIGCONT)
 
     def cut_network(self, victim: Server) -> None:
         self.repairs.callback(self.network.repair_link, victim.name)

@@ -12,7 +12,7 @@ from ..availability.mix import HISTORY_SHARE
 from ..processes import Servers, fail, warn
 from .clients import Clients
 from .pauses import DISTURBED_WAIT_S, SETTLE_S, Pause, Window
-from .rows import FIRST_HOST, Row
+from .rows import FIRST_HOST, SECOND_HOST, Row
 from .testbed import Testbed
 
 ATTEMPTS = 3
@@ -71,8 +71,11 @@ def run_trial(row: Row, testbed: Testbed) -> Result:
         clients = Clients(stack, testbed.deployment, testbed.rate)
         if row.history_orders is not None:
             wait_for_database_queries(testbed)
-        warm_up(clients)
+        wait_until_steady(clients, WARM_UP_S_MIN)
         check_roles(row, testbed)
+        if row.prelude:
+            row.prelude(testbed)
+            change_leader(testbed, clients)
         victim = row.find_victim(testbed)
         leaders_before = testbed.count_leaders()
         fault_s = time.monotonic()
@@ -109,10 +112,10 @@ def wait_for_database_queries(testbed: Testbed) -> None:
     raise NotSteady("the history does not come from the database")
 
 
-def warm_up(clients: Clients) -> None:
+def wait_until_steady(clients: Clients, wait_s_min: float) -> None:
     """Until every client has been served promptly for a whole check interval."""
     start_s = time.monotonic()
-    time.sleep(WARM_UP_S_MIN)
+    time.sleep(wait_s_min)
     while True:
         now_s = time.monotonic()
         pauses = clients.measure_pauses(Window(now_s - CHECK_INTERVAL_S, now_s))
@@ -122,6 +125,14 @@ def warm_up(clients: Clients) -> None:
         if now_s - start_s > WARM_UP_S_MAX:
             raise NotSteady(f"these clients keep pausing: {', '.join(waiting)}")
         time.sleep(CHECK_INTERVAL_S)
+
+
+def change_leader(testbed: Testbed, clients: Clients) -> None:
+    """Hosts lengthen their election timeout only at an election soon after a disturbance, so this causes one."""
+    wait_until_steady(clients, CHECK_INTERVAL_S)
+    leader = testbed.find_leader()
+    testbed.hand_over(leader, SECOND_HOST if leader.name == FIRST_HOST else FIRST_HOST)
+    wait_until_steady(clients, CHECK_INTERVAL_S)
 
 
 def check_roles(row: Row, testbed: Testbed) -> None:
