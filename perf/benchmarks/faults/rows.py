@@ -79,6 +79,12 @@ def lose_packets(testbed: Testbed, leader: Server) -> None:
     testbed.lose_packets_between_hosts(PACKET_LOSS_PERCENT)
 
 
+def lose_packets_while_a_host_is_down(testbed: Testbed, leader: Server) -> None:
+    """The quorum then needs the one link that is left."""
+    testbed.kill(testbed.find_host(THIRD_HOST))
+    lose_packets(testbed, leader)
+
+
 def pause_leader_briefly(testbed: Testbed) -> None:
     leader = testbed.find_leader()
     for _ in range(SHORT_PAUSES):
@@ -118,5 +124,8 @@ ROWS = {
     "hand-over": Row("Hand-over while one host is off", Victim.LEADER, hand_over_while_a_host_is_off),
     "quorum-stall": Row("Quorum stalled for 8 s", Victim.LEADER, stall_quorum, duration_s=8),
     "packet-loss": Row("20 % packet loss for 40 s", Victim.LEADER, lose_packets, duration_s=40),
+    "loss-host-down": Row(
+        "20 % packet loss for 40 s, one host down", Victim.LEADER, lose_packets_while_a_host_is_down, duration_s=40
+    ),
     "postgres-cut": Row("PostgreSQL lost for 20 s", Victim.LEADER, lose_database, duration_s=20, history_orders=100),
 }
