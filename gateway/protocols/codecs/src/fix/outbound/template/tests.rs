@@ -18,7 +18,6 @@ use sbe_schemas::types::{
     OrdStatus, OrdType, PartyRoles, Phase, Protocol, SelfTrade, Side, TimeInForce,
 };
 use std::ops::Range;
-use std::sync::Arc;
 use zerocopy::IntoBytes;
 
 /// Each seed makes one report, which is written in every version.
