@@ -23,10 +23,11 @@ impl Engine {
         &self,
         instrument: InstrumentIndex,
         side: Side,
+        lots: i64,
         from: Option<Ticks>,
     ) -> Ticks {
-        let own_best = move || self.books.best_of(instrument.0, side);
-        self.instruments[instrument].protected(side, from, own_best, self.rules)
+        let own_side = move || self.books.own_side(instrument.0, side, lots);
+        self.instruments[instrument].protected(side, from, own_side, self.rules)
     }
 
     /// `limit`, as far as an order without a price may go.
@@ -34,10 +35,11 @@ impl Engine {
         &self,
         instrument: InstrumentIndex,
         side: Side,
+        lots: i64,
         limit: Ticks,
     ) -> Ticks {
-        let own_best = move || self.books.best_of(instrument.0, side);
-        self.instruments[instrument].bounded(side, limit, own_best, self.rules)
+        let own_side = move || self.books.own_side(instrument.0, side, lots);
+        self.instruments[instrument].bounded(side, limit, own_side, self.rules)
     }
 
     /// Gives a triggered stop its limit.
@@ -107,14 +109,17 @@ impl Engine {
         if !order.is_market() || !self.rules.sets_limits_on_activation() {
             return None;
         }
+        let lots = order.open_lots();
         if !self.rules.rests_triggered_stops() {
-            return Some(self.protected_limit(instrument, side, Some(stop_ticks)));
+            return Some(self.protected_limit(instrument, side, lots, Some(stop_ticks)));
         }
         let definition = &self.instruments[instrument];
         let limit = if definition.phase == Phase::Continuous {
-            let resting = self.bounded_limit(instrument, side, self.resting_limit_of_stop(order));
+            let resting =
+                self.bounded_limit(instrument, side, lots, self.resting_limit_of_stop(order));
             let best = self.books.best_of(instrument.0, opposite(side));
-            let at_market = best.map(|best| self.protected_limit(instrument, side, Some(best)));
+            let at_market =
+                best.map(|best| self.protected_limit(instrument, side, lots, Some(best)));
             better_limit(side, resting, at_market.unwrap_or(resting))
         } else {
             definition.all_prices().end_for(side)

@@ -16,6 +16,13 @@ pub struct Bought {
     pub spent: i128,
 }
 
+/// The side of the book on which an order without a price would rest.
+pub(crate) struct OwnSide {
+    pub(crate) best: Option<Ticks>,
+    /// The price up to which the shown orders exceed 1 % of that order.
+    pub(crate) quoted: Option<Ticks>,
+}
+
 /// Ranks of the resting side at which an order can trade: within its limit and the band.
 #[derive(Clone, Copy)]
 pub(super) struct Reach {
@@ -27,6 +34,23 @@ pub(super) struct Reach {
 }
 
 impl Books {
+    /// For an order of this side and quantity.
+    pub(crate) fn own_side(&self, at: u32, side: Side, lots: i64) -> OwnSide {
+        let book = &self.books[at as usize];
+        let ladder = &self.ladders[ladder_id(at, Kind::Shown, side) as usize];
+        let mut rank = book.best[ladder_index(Kind::Shown, side)];
+        let mut shown_lots = 0;
+        while rank != 0 {
+            shown_lots += self.pages.level(ladder.level_at(&self.pages, rank)).lots;
+            if shown_lots > lots / 100 {
+                break;
+            }
+            rank = ladder.next_below(&self.pages, rank);
+        }
+        let quoted = (rank != 0).then(|| book.ticks(Kind::Shown, side, rank));
+        OwnSide { best: self.best_of(at, side), quoted }
+    }
+
     /// Open lots of shown and hidden orders that an order of `side` with this limit can reach
     /// within the band, counted until `enough`.
     pub fn reachable(&self, at: u32, side: Side, ticks: Ticks, enough: i64) -> i64 {

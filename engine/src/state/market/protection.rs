@@ -5,6 +5,7 @@
 
 use super::instrument::Instrument;
 use crate::log::Rules;
+use crate::state::book::depth::OwnSide;
 use crate::state::units::{TickPrice, Ticks};
 use sbe_schemas::types::Side;
 
@@ -13,13 +14,13 @@ const DEFAULT_PROTECTION_DIVISOR: u64 = 10;
 
 impl Instrument {
     /// The limit of an order that becomes active. `from` is the best opposite price, or before
-    /// rules 23 a StopPx. `own_best` gives the best price of the order's own side.
+    /// rules 23 a StopPx.
     #[inline]
     pub(crate) fn protected(
         &self,
         side: Side,
         from: Option<Ticks>,
-        own_best: impl FnOnce() -> Option<Ticks>,
+        own_side: impl FnOnce() -> OwnSide,
         rules: Rules,
     ) -> Ticks {
         if !self.is_always_protected(rules) {
@@ -29,7 +30,7 @@ impl Instrument {
             Some(ticks) if self.bands.protection_bps == 0 => self.default_protection(side, ticks),
             _ => self.stated_protection(side, from),
         };
-        self.near_market(side, limit, own_best, rules)
+        self.near_market(side, limit, own_side, rules)
     }
 
     /// The limit for which a stop reserves while it waits.
@@ -59,13 +60,13 @@ impl Instrument {
         &self,
         side: Side,
         limit: Ticks,
-        own_best: impl FnOnce() -> Option<Ticks>,
+        own_side: impl FnOnce() -> OwnSide,
         rules: Rules,
     ) -> Ticks {
         if !self.is_always_protected(rules) {
             return limit;
         }
-        self.near_market(side, limit, own_best, rules)
+        self.near_market(side, limit, own_side, rules)
     }
 
     /// Whether the limits of [`Self::protected`] come from a protection.
@@ -127,14 +128,14 @@ impl Instrument {
         &self,
         side: Side,
         limit: Ticks,
-        own_best: impl FnOnce() -> Option<Ticks>,
+        own_side: impl FnOnce() -> OwnSide,
         rules: Rules,
     ) -> Ticks {
         let is_near = match side {
             Side::Buy => limit <= 2 * self.market,
             Side::Sell => (1..=2 * limit).contains(&self.market),
         };
-        if is_near { limit } else { self.near_quotes(side, limit, own_best, rules) }
+        if is_near { limit } else { self.near_quotes(side, limit, own_side, rules) }
     }
 
     /// An offer below the market price shows that the market has fallen, and a bid above it that it
@@ -145,11 +146,14 @@ impl Instrument {
         &self,
         side: Side,
         limit: Ticks,
-        own_best: impl FnOnce() -> Option<Ticks>,
+        own_side: impl FnOnce() -> OwnSide,
         rules: Rules,
     ) -> Ticks {
         let market = (self.market != 0).then_some(self.market);
-        let quote = own_best().filter(|_| rules.bounds_orders_by_quotes());
+        let OwnSide { best, quoted } = own_side();
+        // Any order may set the first bound, but a stray one widens none.
+        let quote = if market.is_some() { quoted } else { best };
+        let quote = quote.filter(|_| rules.bounds_orders_by_quotes());
         let prices = market.into_iter().chain(quote);
         let farthest = if side == Side::Buy { prices.max() } else { prices.min() };
         farthest.map_or(limit, |price| self.within_factor_two(side, limit, price))

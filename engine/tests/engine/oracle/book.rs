@@ -32,6 +32,20 @@ impl Oracle {
         self.trading_queue(at, side).first().map(|slot| self.order(*slot).limit)
     }
 
+    /// §1: the price of its own side that can move the bound of an order of `lots`.
+    pub(crate) fn own_quote(&self, at: usize, side: Side, lots: i64) -> Option<i64> {
+        if self.instruments[at].market.is_none() {
+            return self.best(at, side);
+        }
+        let mut sum = 0;
+        let orders = self.queue(at, side).into_iter().map(|slot| self.order(slot));
+        let enough = orders.filter(|order| order.is_public()).find(|order| {
+            sum += order.open();
+            i128::from(sum) * 100 > i128::from(lots)
+        });
+        enough.map(|order| order.limit)
+    }
+
     /// Puts an order at the back of its price.
     pub(crate) fn rest(&mut self, slot: u32) {
         let order = self.order(slot);

@@ -181,7 +181,7 @@ impl Oracle {
         let mut limit = match price {
             Some(price) if is_exit => price,
             None if is_exit => i.provisional(attributes.side, stop),
-            _ => self.check_market(&attributes, price, stop)?,
+            _ => self.check_market(&attributes, lots, price, stop)?,
         };
         let Attributes { side, ord_type, time_in_force, .. } = attributes;
         if (ord_type, side) == (OrdType::Market, Side::Buy)
@@ -313,14 +313,16 @@ impl Oracle {
         if i.phase != Phase::Continuous {
             return Err(No::NotInAuction);
         }
-        let best = self.first_price(w.at, w.side)?;
-        if !i.takes_trade(best, i.market) {
-            return Err(No::PriceOutsideBand);
-        }
-        let limit = i.protected(w.side, Some(best), self.best(w.at, w.side));
         // In ticks x lots.
         let all =
             i128::from(c.order_qty.get()) * 100_000_000 / i128::from(i.tick) / i128::from(i.lot);
+        let at_best = all / i128::from(self.best(w.at, opposite(w.side)).unwrap_or(1));
+        let at_best = i64::try_from(at_best).unwrap_or(i64::MAX);
+        let best = self.first_price(w.at, w.side, at_best)?;
+        if !i.takes_trade(best, i.market) {
+            return Err(No::PriceOutsideBand);
+        }
+        let limit = i.protected(w.side, Some(best), self.own_quote(w.at, w.side, at_best));
         let (mut left, mut lots, mut prices) = (all, 0, std::collections::BTreeSet::new());
         let mut unspent = 0;
         for slot in self.trading_queue(w.at, opposite(w.side)) {
@@ -427,6 +429,7 @@ impl Oracle {
     fn check_market(
         &self,
         w: &Attributes,
+        lots: i64,
         price: Option<i64>,
         stop: Option<i64>,
     ) -> Result<i64, No> {
@@ -443,13 +446,15 @@ impl Oracle {
         }
         let opposite_price = self.best(w.at, opposite(w.side));
         match w.ord_type {
-            OrdType::MarketToLimit => self.first_price(w.at, w.side),
+            OrdType::MarketToLimit => self.first_price(w.at, w.side, lots),
             OrdType::Stop | OrdType::MarketIfTouched => Ok(i.provisional(w.side, stop)),
             // The order trades in a call phase, so the current book does not matter.
             OrdType::Market if w.time_in_force == TimeInForce::AtTheClose || is_call(i.phase) => {
                 Ok(i.market.and(i.collar(w.side)).unwrap_or(i.last_price(w.side)))
             }
-            OrdType::Market => Ok(i.protected(w.side, opposite_price, self.best(w.at, w.side))),
+            OrdType::Market => {
+                Ok(i.protected(w.side, opposite_price, self.own_quote(w.at, w.side, lots)))
+            }
             OrdType::Limit | OrdType::StopLimit | OrdType::LimitIfTouched => {
                 let price = price.expect("checked");
                 let limit = self.behind(w.at, w.side, w.conditions, price);
@@ -459,9 +464,10 @@ impl Oracle {
     }
 
     /// §1: the best opposite price, if it is within the bound.
-    fn first_price(&self, at: usize, side: Side) -> Result<i64, No> {
+    fn first_price(&self, at: usize, side: Side, lots: i64) -> Result<i64, No> {
         let best = self.best(at, opposite(side)).ok_or(No::NoOppositePrice)?;
-        let is_near = self.instruments[at].near_market(side, best, self.best(at, side)) == best;
+        let is_near =
+            self.instruments[at].near_market(side, best, self.own_quote(at, side, lots)) == best;
         if is_near { Ok(best) } else { Err(No::OppositePriceTooFar) }
     }
 

@@ -247,7 +247,9 @@ impl Oracle {
         let (is_market, best) =
             (order.ord_type == OrdType::Market, self.best(order.instrument, opposite(order.side)));
         let mut limit = price.unwrap_or_else(|| match is_market {
-            true => i.protected(order.side, best, self.best(order.instrument, order.side)),
+            true => {
+                i.protected(order.side, best, self.own_quote(order.instrument, order.side, lots))
+            }
             false => i.provisional(order.side, stop),
         });
         let is_for_auction = self.order(slot).is_market();

@@ -149,7 +149,7 @@ impl Oracle {
             let bound = i.within_factor_two(side, i.last_price(side), stop);
             return self.order_mut(slot).protected = Some(bound);
         }
-        let own_best = self.best(at, side);
+        let own_best = self.own_quote(at, side, order.open());
         let resting = i.near_market(side, self.resting_limit(order), own_best);
         let best = self.best(at, opposite(side));
         let at_market = best.map_or(resting, |best| i.protected(side, Some(best), own_best));

@@ -244,8 +244,8 @@ fn placement<const IS_MARKET: bool>(
         }
         None if IS_MARKET && new.ord_type == OrdType::Market.into() => {
             let best = books.best_of(instrument.0, opposite(side));
-            let own_best = move || books.best_of(instrument.0, side);
-            (OrdType::Market, TickPrice(definition.protected(side, best, own_best, rules)))
+            let own_side = move || books.own_side(instrument.0, side, lots.0);
+            (OrdType::Market, TickPrice(definition.protected(side, best, own_side, rules)))
         }
         _ => return None,
     };

@@ -359,7 +359,7 @@ impl Engine {
     fn market_limit(&self, order: &Order, account: u32, lots: i64) -> Ticks {
         let instrument = order.instrument;
         let best = self.books.best_of(instrument.0, opposite(order.side));
-        let limit = self.protected_limit(instrument, order.side, best);
+        let limit = self.protected_limit(instrument, order.side, lots, best);
         if order.side == Side::Sell {
             return limit;
         }
