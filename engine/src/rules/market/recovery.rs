@@ -100,6 +100,10 @@ impl Engine {
             Some(Phase::Closed) if was_halted || reason == CLOSE_OF_EARLIER_DAY => {
                 self.recovery.calls.remove(&instrument);
             }
+            // An edit of the schedule has withdrawn the phase, and its call with it.
+            None if scheduled.is_none() && self.rules.drops_missed_closes() => {
+                self.recovery.calls.remove(&instrument);
+            }
             // The missed close is that of an earlier trading session.
             Some(Phase::Continuous)
                 if is_owed && !is_call(current) && scheduled == Some(Phase::Closed) =>

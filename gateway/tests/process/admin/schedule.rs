@@ -143,3 +143,31 @@ fn an_instrument_that_joins_a_group_takes_its_phase() {
     done(&venue, "set instrument ACME groups=shares");
     assert_eq!(phases(&venue), ["Continuous", "Continuous", "Closed"]);
 }
+
+#[test]
+fn a_holiday_that_is_added_to_the_file_during_an_outage_holds_no_auction() {
+    // The venue stops in the opening auction, and returns in it or after it.
+    for hours_down in [0, 2] {
+        let days = format!(",{EVERY_DAY}");
+        let lines = [(-1, "opening-auction"), (1, "continuous"), (4, "closed")];
+        let lines = lines.map(|(hours, phase)| line(hours, phase, &days)).join(",");
+        let setup = small(URING).edit(|file| file.merge(&format!("schedule = [{lines}]")));
+        let mut venue = setup.set("venue.outage_ms", 1000).start();
+        done(&venue, "phase ACME opening-auction");
+        for (side, name) in (1..).zip(["CLIENT1", "CLIENT2"]) {
+            let mut member = venue.log_on(name);
+            member.send("D", &format!("11=a|55=ACME|54={side}|60=NOW|38=1|40=2|44=100|59=1|"));
+            member.expect("35=8 150=0");
+        }
+        venue.stop();
+
+        let date = |hours: i32| (Timestamp::now() + hours.hours()).strftime("'%F'").to_string();
+        let holidays = [-24, 0, 24].map(date).join(",");
+        venue.configure(|file| file.merge(&format!("venue.holidays = [{holidays}]")));
+        let Some(clock) = testkit::ShiftedClock::install(&mut venue) else { return };
+        clock.set_offset(hours_down * 3600 + 60);
+        venue.launch_and_reopen();
+        assert_eq!(phases(&venue), ["Closed"; 3], "after {hours_down} hours");
+        assert_eq!(done(&venue, "show orders")["rows"].as_array().unwrap().len(), 2);
+    }
+}

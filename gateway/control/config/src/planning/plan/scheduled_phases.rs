@@ -4,7 +4,7 @@
 //! operator has set survives an edit of other hours.
 
 use super::super::draft::Edit;
-use super::super::phases::{Scheduled, applies};
+use super::super::phases::{Begun, Scheduled, applies};
 use super::market::phase_update;
 use super::{Checked, Planner};
 use crate::Config;
@@ -21,6 +21,12 @@ use std::collections::BTreeMap;
 pub(super) struct Earlier<'a> {
     pub(super) settings: &'a Config,
     pub(super) scheduled: Scheduled<'a>,
+}
+
+struct PhaseChange {
+    phase: Phase,
+    /// A call that was to open the market ends without trades if that stays closed.
+    drops_call: bool,
 }
 
 /// Whether an edit can change the scheduled phase of an instrument that exists.
@@ -40,7 +46,7 @@ impl Planner<'_> {
         for table in self.listed_instruments() {
             let at = self.index.position_of(&table.symbol);
             if at < count {
-                phases.extend(self.new_phase(Some(table)).map(|phase| (at, phase)));
+                phases.extend(self.phase_change(table).map(|change| (at, change)));
             }
         }
         self.push_phases(&phases)?;
@@ -67,7 +73,7 @@ impl Planner<'_> {
             return Ok(());
         }
         let at = self.index.position_of(&table.symbol);
-        let phases = BTreeMap::from_iter(self.new_phase(Some(table)).map(|phase| (at, phase)));
+        let phases = BTreeMap::from_iter(self.phase_change(table).map(|change| (at, change)));
         self.push_phases(&phases)
     }
 
@@ -89,9 +95,11 @@ impl Planner<'_> {
         let before = table.and_then(|table| self.store.instruments.get(&table.symbol));
         let changes = if earlier.settings.schedule.iter().any(|line| applies(line, before)) {
             // A host that starts has not seen the lines of its downtime yet.
-            let is_missed = after.time > self.engine.now();
-            let is_same = earlier.scheduled.begun(before).is_some_and(|it| it.phase == after.phase);
-            is_missed || !is_same && current != Some(after.phase)
+            let is_missed = |line: Begun| line.time > self.engine.now();
+            let replaced = earlier.scheduled.begun(before);
+            let is_same = replaced.is_some_and(|it| it.phase == after.phase);
+            let is_left = current != Some(after.phase) || replaced.is_some_and(is_missed);
+            is_missed(after) || !is_same && is_left
         } else {
             // First lines open nothing that the operator has closed.
             let is_trading =
@@ -101,20 +109,35 @@ impl Planner<'_> {
         changes.then_some(after.phase)
     }
 
-    fn push_phases(&mut self, phases: &BTreeMap<usize, Phase>) -> Checked {
+    fn phase_change(&self, table: &Instrument) -> Option<PhaseChange> {
+        let phase = self.new_phase(Some(table))?;
+        Some(PhaseChange { phase, drops_call: phase == Phase::Closed && self.is_opening(table) })
+    }
+
+    /// Whether an instrument is in a call that is to open it, or gets one after an outage.
+    fn is_opening(&self, table: &Instrument) -> bool {
+        let at = self.index.position_of(&table.symbol);
+        let Some(current) = self.engine.instruments().get(at) else { return false };
+        let before = self.store.instruments.get(&table.symbol);
+        let replaced = self.earlier.as_ref().and_then(|earlier| earlier.scheduled.begun(before));
+        let is_owed = replaced.is_some_and(|line| {
+            let has_waited = line.time > self.engine.now() || current.phase == Phase::Halted;
+            has_waited && !matches!(line.phase, Phase::ClosingAuction | Phase::Closed)
+        });
+        is_owed || matches!(current.phase, Phase::PreOpen | Phase::OpeningAuction)
+    }
+
+    fn push_phases(&mut self, phases: &BTreeMap<usize, PhaseChange>) -> Checked {
         for phase in Phase::ALL {
-            let count = phases.values().filter(|it| **it == phase).count();
+            let count = phases.values().filter(|it| it.phase == phase).count();
             if count != 0 {
                 let noun = if count == 1 { "instrument" } else { "instruments" };
                 self.effects
                     .push(format!("puts {count} {noun} into the phase {}", phase_name(phase)));
             }
         }
-        for (&at, &phase) in phases {
-            // A call that was to open the market ends without trades if that stays closed.
-            let current = self.engine.instruments().get(at).map(|it| it.phase);
-            let is_opening = matches!(current, Some(Phase::PreOpen | Phase::OpeningAuction));
-            if is_opening && phase == Phase::Closed {
+        for (&at, &PhaseChange { phase, drops_call }) in phases {
+            if drops_call {
                 self.push(&phase_update(at, Phase::Halted, true))?;
             }
             self.push(&phase_update(at, phase, true))?;
