@@ -11,6 +11,7 @@ use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::tasks::Sweep;
+use sbe_schemas::journal as j;
 use sbe_schemas::types::{CancelCause, Phase, Side};
 
 impl Engine {
@@ -50,6 +51,22 @@ impl Engine {
         if !self.cancel_if_pending(slot, sink) {
             self.rest_stop_or_cancel(slot, CancelCause::PriceBand, sink);
         }
+    }
+
+    /// How many orders a new reference price would cancel, or reprice if they are the rests of stops.
+    pub fn orders_beyond_band_at(&self, set: &j::ReferencePriceSet) -> usize {
+        let Ok(ticks) = self.check_reference_price(set) else { return 0 };
+        let instrument = InstrumentIndex(set.instrument.get() - 1);
+        let Some((low, high)) = self.instruments[instrument].price_limits_around(ticks) else {
+            return 0;
+        };
+        let beyond = |side, end| {
+            let is_beyond = |slot: &Slot| !reaches(side, end, self.orders.get(*slot).ticks);
+            let count =
+                |kind| self.books.walk(instrument.0, kind, side).take_while(is_beyond).count();
+            [Kind::Shown, Kind::Hidden, Kind::Whole].map(count).iter().sum::<usize>()
+        };
+        beyond(Side::Buy, high) + beyond(Side::Sell, low)
     }
 
     /// A bid above a static band that rejects, or else an offer below it. In a call it can trade.

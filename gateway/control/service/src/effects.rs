@@ -138,6 +138,10 @@ fn effects(command: &Command, names: &Names, engine: &Engine) -> Vec<Effect> {
             let discarded = waiting(it.approval).and_then(|it| of_money(engine, &it));
             discarded.map(|it| Effect::without_balances(format!("discards the {}", it.action)))
         }
+        Command::Reference(_) => {
+            let step = encode(command, names).unwrap_or_default();
+            step.commands().next().and_then(|slot| of_reference(engine, slot))
+        }
         Command::CancelOrder(it) => of_cancel(engine, OrderId(it.order_id)),
         Command::Uncross(it) => of_uncross(engine, names, &it.instrument),
         _ => None,
@@ -319,6 +323,15 @@ fn of_cancel(engine: &Engine, id: OrderId) -> Option<Effect> {
         instrument.amount(order.lots - order.filled_lots),
         name_of(&instrument.symbol),
     )))
+}
+
+fn of_reference(engine: &Engine, slot: &[u8]) -> Option<Effect> {
+    let count = engine.orders_beyond_band_at(&j::ReferencePriceSet::read(slot).ok()?);
+    (count != 0).then(|| {
+        Effect::without_balances(format!(
+            "cancels {count} open orders beyond the new band; the rest of a stop moves to its end"
+        ))
+    })
 }
 
 fn of_uncross(engine: &Engine, names: &Names, symbol: &str) -> Option<Effect> {
