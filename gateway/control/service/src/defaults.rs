@@ -14,7 +14,9 @@ use config::planning::draft::Draft;
 use config::planning::funding::{
     end_credit_of_sessions, sessions_without_account, undecided_accounts,
 };
-use config::planning::inherited::{accounts_with_inherited_credit, has_inherited_values};
+use config::planning::inherited::{
+    Rejecting, accounts_with_inherited_credit, has_inherited_values,
+};
 use config::planning::store::{fields, name_of};
 use engine::log::admin_request::Change;
 use engine::state::indices::{InstrumentIndex, SessionIndex};
@@ -118,6 +120,18 @@ impl Catalog {
         Outdated { accounts, has_inherited_values }
     }
 
+    fn warn_of_rejecting_bands(&self, engine: &Engine) {
+        let Rejecting { undecided, .. } = Rejecting::find(&self.store, engine);
+        if !undecided.is_empty() {
+            tracing::warn!(
+                "these instruments keep band_action = \"reject\", which may have been stated: {}\n  \
+                 fix: for today's default, run `portcullis operate set instrument SYMBOL \
+                 band_action=auction volatility_auction_ms=30000`",
+                listed(undecided.iter())
+            );
+        }
+    }
+
     /// Only the operator can give these sessions an account.
     pub(crate) fn warn_of_sessions_without_account(&self) {
         let mut sessions = sessions_without_account(&self.store);
@@ -198,7 +212,11 @@ impl Core {
         if edits.await? == 0 && !is_last {
             return Ok(true);
         }
-        self.change_if_accepted(draft).await
+        let is_replaced = self.change_if_accepted(draft).await?;
+        if is_replaced && is_last {
+            self.on_engine(|catalog, engine| catalog.warn_of_rejecting_bands(engine)).await?;
+        }
+        Ok(is_replaced)
     }
 
     /// The dry run keeps a change that is rejected again and again out of the audit trail.

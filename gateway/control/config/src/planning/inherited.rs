@@ -7,7 +7,7 @@
 use super::draft::Draft;
 use super::store::{Store, fields};
 use admin::audit::Note;
-use admin::reference::{BandAction, volatility_auction_ms};
+use admin::reference::{BandAction, Instrument, volatility_auction_ms};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use sbe_schemas::types::AdminResult;
@@ -41,22 +41,49 @@ pub fn accounts_with_inherited_credit(store: &Store, engine: &Engine) -> BTreeSe
     of_venue.map(|(id, _)| id).filter(is_on_credit).collect()
 }
 
-impl Draft {
-    /// Adds the edits that give today's default to the instruments for which nobody has stated
-    /// `reject`. Those of a file get it when that is merged.
-    pub fn replace_inherited_band_actions(&mut self, store: &Store, engine: &Engine) {
-        let stated = last_authors(engine, Kind::Instrument, "band_action").into_keys();
+/// The instruments whose `band_action` is `reject`, and for which no statement of that is known.
+#[derive(Default)]
+pub struct Rejecting<'a> {
+    /// They were entered without the key, or have no band.
+    inherited: Vec<&'a Instrument>,
+    /// Nothing shows which keys they were entered with.
+    pub undecided: Vec<&'a str>,
+}
+
+impl<'a> Rejecting<'a> {
+    /// Reads the audit trail.
+    pub fn find(store: &'a Store, engine: &Engine) -> Self {
         let current_symbol = |id: String| store.former_symbols.get(&id).cloned().unwrap_or(id);
+        let stated = last_authors(engine, Kind::Instrument, "band_action").into_keys();
         let stated = BTreeSet::from_iter(stated.map(current_symbol));
+        let created = BTreeSet::from_iter(created_instruments(engine).map(current_symbol));
+        let mut found = Self::default();
         for instrument in store.instruments.values() {
             let key = Key::new(Kind::Instrument, &instrument.symbol);
-            let is_inherited = instrument.band_action == BandAction::Reject
-                && instrument.archived != Some(true)
-                && !stated.contains(&key.id)
-                && !is_in_file(store, &key, "band_action");
-            if !is_inherited {
+            if instrument.band_action != BandAction::Reject
+                || instrument.archived == Some(true)
+                || stated.contains(&key.id)
+                || is_in_file(store, &key, "band_action")
+            {
                 continue;
             }
+            let has_band = instrument.static_band_bps != 0 || instrument.dynamic_band_bps != 0;
+            if has_band && !created.contains(&key.id) && !store.baseline.contains_key(&key) {
+                found.undecided.push(&instrument.symbol);
+            } else {
+                found.inherited.push(instrument);
+            }
+        }
+        found
+    }
+}
+
+impl Draft {
+    /// Adds the edits that give today's default to the instruments for which nobody has stated
+    /// `reject`.
+    pub fn replace_inherited_band_actions(&mut self, store: &Store, engine: &Engine) {
+        for instrument in Rejecting::find(store, engine).inherited {
+            let key = Key::new(Kind::Instrument, &instrument.symbol);
             let mut patch = Fields::from_iter([("band_action".into(), json!(BandAction::Auction))]);
             if instrument.volatility_auction_ms == 0 {
                 patch.insert("volatility_auction_ms".into(), volatility_auction_ms().into());
@@ -69,6 +96,19 @@ impl Draft {
 
 fn is_in_file(store: &Store, key: &Key, name: &str) -> bool {
     store.baseline.get(key).is_some_and(|table| fields(table).contains_key(name))
+}
+
+/// Those of `create` commands. The audit trail does not have the keys of an `import` or `apply`.
+fn created_instruments(engine: &Engine) -> impl Iterator<Item = String> {
+    let done = engine.admin().requests.after(0).filter(|it| it.result == AdminResult::Done);
+    let created = |note: Note| match note {
+        Note::Command(name, arguments) if name == "create" => {
+            serde_json::from_value::<Key>(arguments.into()).ok()
+        }
+        _ => None,
+    };
+    let notes = done.filter_map(|request| serde_json::from_slice(request.notes.first()?).ok());
+    notes.filter_map(created).filter(|key| key.kind == Kind::Instrument).map(|key| key.id)
 }
 
 /// By id, for the entities of a kind in which the audit trail shows that a field was set.
