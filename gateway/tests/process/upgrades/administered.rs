@@ -98,11 +98,15 @@ fn waits_for_operator(host: &Venue) -> Value {
 /// The hosts' addresses are in the log. The port `lock` keeps concurrent test runs apart.
 fn continue_cluster(fixture: &str, lock: &str, check_more: impl FnOnce(&Venue)) {
     let _turn = TURN.lock();
-    let mut locked = None;
-    wait_until("no other run uses the cluster's addresses", || {
-        locked = TcpListener::bind(lock).ok();
-        locked.is_some()
-    });
+    // Up to seven tests queue here, each with time limits of its own.
+    let _locked = loop {
+        match TcpListener::bind(lock) {
+            Err(error) if error.kind() == std::io::ErrorKind::AddrInUse => {
+                std::thread::sleep(std::time::Duration::from_millis(100));
+            }
+            bound => break bound.unwrap(),
+        }
+    };
     let mut cluster = Cluster::new(Setup::on(URING));
     for (n, host) in cluster.hosts.iter_mut().enumerate() {
         unpack_into(host, fixture, Cluster::name(n));
