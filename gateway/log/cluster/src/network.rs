@@ -78,6 +78,8 @@ struct Host {
     /// A new connection, from the thread that makes them.
     newest: Arc<Mutex<Option<Connection>>>,
     current: Option<ToHost>,
+    /// Ends that thread.
+    is_removed: Arc<AtomicBool>,
     /// Set by that thread.
     refuses: Arc<AtomicBool>,
     /// Of both connections, when they were last read.
@@ -86,6 +88,7 @@ struct Host {
 
 impl Drop for Host {
     fn drop(&mut self) {
+        self.is_removed.store(true, Ordering::Relaxed);
         let newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner).take();
         newest.iter().map(|(sender, _)| sender).chain(&self.current).for_each(ToHost::close);
     }
@@ -219,12 +222,14 @@ impl Network for TcpNetwork {
                 key: self.key.clone(),
                 shared: Arc::clone(&self.shared),
                 newest: Arc::default(),
+                is_removed: Arc::default(),
                 refuses: Arc::default(),
             };
             let host = Host {
                 address: member.address.clone(),
                 newest: Arc::clone(&link.newest),
                 current: None,
+                is_removed: Arc::clone(&link.is_removed),
                 refuses: Arc::clone(&link.refuses),
                 retransmissions: 0,
             };
@@ -240,19 +245,26 @@ struct Link {
     key: SharedKey,
     shared: Arc<Shared>,
     newest: Arc<Mutex<Option<Connection>>>,
+    is_removed: Arc<AtomicBool>,
     refuses: Arc<AtomicBool>,
 }
 
 impl Link {
     /// Ends when the host is no longer a member.
     fn run(self) {
-        while Arc::strong_count(&self.newest) > 1 {
+        while !self.is_removed.load(Ordering::Relaxed) {
             let began = Instant::now();
             let connected = self.connect();
             let is_refused = |error: &io::Error| error.kind() == io::ErrorKind::ConnectionRefused;
             self.refuses.store(connected.as_ref().is_err_and(is_refused), Ordering::Relaxed);
             if let Ok((connection, end)) = connected {
-                *self.newest.lock().unwrap_or_else(PoisonError::into_inner) = Some(connection);
+                let mut newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
+                // A new member at this address would respond on a connection that nobody reads.
+                if self.is_removed.load(Ordering::Relaxed) {
+                    return connection.0.close();
+                }
+                *newest = Some(connection);
+                drop(newest);
                 end.wait();
             }
             std::thread::sleep(RETRY.saturating_sub(began.elapsed()));
