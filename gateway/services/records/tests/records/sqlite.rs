@@ -120,6 +120,43 @@ fn a_restored_file_is_whole_however_it_was_copied_and_the_recorder_ended() {
 }
 
 #[test]
+fn a_recent_backup_is_restored_beside_a_reader_and_a_later_write_is_kept() {
+    let venue = venue(URING);
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    let [file, backup] = ["records.db", "backup.db"].map(|name| recorder.directory.join(name));
+    let run = |script: String| {
+        let status = std::process::Command::new("python3").arg("-c").arg(script).status();
+        assert!(status.unwrap().success());
+    };
+    let open = format!("import sqlite3; db = sqlite3.connect({file:?}, isolation_level=None)");
+    let copies = [
+        format!("db.backup(sqlite3.connect({backup:?}))"),
+        format!("db.execute('VACUUM INTO ?', [{backup:?}])"),
+    ];
+    for (trades, copy) in (1..).zip(copies) {
+        recorder.start();
+        members.trade(&format!("t{trades}-"));
+        recorder.await_current(&venue);
+        run(format!("{open}; {copy}; db.execute('DELETE FROM executions')"));
+        let reader =
+            Connection::open_with_flags(&file, rusqlite::OpenFlags::SQLITE_OPEN_READ_ONLY).unwrap();
+        reader.execute_batch("SELECT 1 FROM progress WHERE 0").unwrap();
+        recorder.kill();
+        // In this process, closing a copy's descriptor would release the reader's lock.
+        run(format!("import shutil, os; shutil.copy({backup:?}, {file:?}); os.remove({backup:?})"));
+        recorder.start();
+        recorder.await_current(&venue);
+        wait_for(&recorder, "SELECT COUNT(*) FROM executions", 4 * trades);
+        recorder.stop();
+        run(format!("{open}; db.execute('CREATE TABLE own{trades} (a)')"));
+        recorder.start();
+        wait_for(&recorder, &format!("SELECT COUNT(*) FROM own{trades}"), 0);
+        recorder.stop();
+    }
+}
+
+#[test]
 fn a_damaged_file_is_not_healthy() {
     use std::os::unix::fs::FileExt;
     let venue = venue(URING);

@@ -17,11 +17,38 @@ use std::time::SystemTime;
 /// Zeros here make SQLite rebuild the `-shm` file. Source: sqlite.org, "WAL-mode File Format", 2.1.
 const WAL_INDEX_HEADER: [u8; 136] = [0; 136];
 
+/// The read and write versions of a file in WAL mode, and their offset. Source: sqlite.org, "Database
+/// File Format", 1.3.3.
+const WAL_MODE: [u8; 2] = [2, 2];
+const MODE_OFFSET: u64 = 18;
+
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 struct Note {
     modified: SystemTime,
-    /// The WAL fits no file with an earlier position.
+    age: Age,
+    /// The recorder has left an empty WAL, so any other is a later writer's.
+    is_closed: bool,
+}
+
+/// Of the file without its WAL. A checkpoint lowers neither number.
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+struct Age {
     position: u64,
+    /// It begins again in a file that `.backup` has written.
+    schema_version: u64,
+}
+
+impl Age {
+    fn of(path: &Path) -> Option<Self> {
+        let database: &mut dyn Database = &mut Sqlite::without_wal(path).ok()?;
+        let sql = "SELECT position, schema_version FROM progress, pragma_schema_version";
+        let (position, schema_version) = database.one(sql).ok()??;
+        Some(Self { position, schema_version })
+    }
+
+    const fn is_before(self, other: Self) -> bool {
+        self.position < other.position || self.schema_version < other.schema_version
+    }
 }
 
 pub(super) struct SqliteFile {
@@ -31,6 +58,8 @@ pub(super) struct SqliteFile {
     /// Closing it would release those, so it outlives the connection.
     file: File,
     note: Option<Note>,
+    /// The position has moved back, which the file shows only after a checkpoint.
+    is_rewound: bool,
 }
 
 impl SqliteFile {
@@ -46,9 +75,10 @@ impl SqliteFile {
         let left: Option<Note> = serde_json::from_reader(&lock).ok();
         let metadata = file.metadata()?;
         if metadata.len() > 0 && left.map(|note| note.modified) != Some(metadata.modified()?) {
-            examine(path, left.map_or(0, |note| note.position))?;
+            examine(path, &file, left)?;
         }
-        Ok(Self { path: path.into(), lock, file, note: None })
+        let mut taken = Self { path: path.into(), lock, file, note: None, is_rewound: false };
+        taken.update_note().map(|()| taken)
     }
 
     /// Must follow each commit, which may have moved the WAL into the file.
@@ -63,19 +93,32 @@ impl SqliteFile {
         if self.note.is_some_and(|note| note.modified == modified) {
             return Ok(());
         }
-        let noted = self.note.map_or(0, |note| note.position);
+        let noted = self.note.map(|note| note.age).unwrap_or_default();
         // The file alone cannot be read after a checkpoint that a reader has cut short.
-        let position = position_without_wal(&self.path).unwrap_or(noted);
-        if position < noted {
+        let age = Age::of(&self.path).filter(|_| !self.is_rewound).unwrap_or(noted);
+        if age.is_before(noted) {
             return Err(replaced());
         }
         // After a power cut, the note must not be ahead of the file.
         self.file.sync_data()?;
-        self.write(Some(Note { modified, position }))
+        self.write(Some(Note { modified, age, is_closed: false }))
+    }
+
+    /// Follows the last checkpoint.
+    pub(super) fn close(&mut self) -> Result<(), Failure> {
+        self.update_note()?;
+        if beside(&self.path, "-wal")?.metadata()?.len() > 0 {
+            let path = self.path.display();
+            tracing::warn!("{path}: a reader keeps changes in its -wal file, so a copy lacks them");
+            return Ok(());
+        }
+        let age = Age::of(&self.path).unwrap_or_default();
+        self.write(self.note.map(|note| Note { age, is_closed: true, ..note }))
     }
 
     /// Must precede a transaction that moves the position back.
     pub(super) fn remove_note(&mut self) -> Result<(), Failure> {
+        self.is_rewound = true;
         self.write(None)?;
         Ok(self.lock.sync_data()?)
     }
@@ -89,10 +132,16 @@ impl SqliteFile {
 }
 
 /// Discards a WAL that belongs to another file, and fails if the store is damaged.
-fn examine(path: &Path, noted_position: u64) -> Result<(), Failure> {
+fn examine(path: &Path, file: &File, note: Option<Note>) -> Result<(), Failure> {
     tracing::info!("{}: checking the file, which is not as the recorder left it", path.display());
-    let is_older = position_without_wal(path).is_some_and(|position| position < noted_position);
-    if !is_older && Sqlite::read_only(path)?.damage()?.is_none() {
+    let mut mode = WAL_MODE;
+    // A file without a whole header fails the check below.
+    let _ = file.read_exact_at(&mut mode, MODE_OFFSET);
+    let is_older = Age::of(path).zip(note).is_some_and(|(age, note)| age.is_before(note.age));
+    let has_later_wal =
+        note.is_some_and(|note| note.is_closed) && beside(path, "-wal")?.metadata()?.len() > 0;
+    let is_restored = mode != WAL_MODE || is_older && !has_later_wal;
+    if !is_restored && Sqlite::read_only(path)?.damage()?.is_none() {
         return Ok(());
     }
     if let Some(damage) = Sqlite::without_wal(path)?.damage()? {
@@ -102,16 +151,13 @@ fn examine(path: &Path, noted_position: u64) -> Result<(), Failure> {
         )));
     }
     tracing::info!("{}: it was restored, so its -wal file is discarded", path.display());
+    // `VACUUM INTO` writes another mode, and SQLite changes it only while no reader has the file open.
+    file.write_all_at(&WAL_MODE, MODE_OFFSET)?;
     // Neither file is deleted, because readers may have them open.
     let wal = beside(path, "-wal")?;
     wal.set_len(0)?;
     wal.sync_all()?;
     Ok(beside(path, "-shm")?.write_all_at(&WAL_INDEX_HEADER, 0)?)
-}
-
-fn position_without_wal(path: &Path) -> Option<u64> {
-    let database: &mut dyn Database = &mut Sqlite::without_wal(path).ok()?;
-    database.one("SELECT position FROM progress").ok()?.map(|(position,)| position)
 }
 
 fn beside(database: &Path, ending: &str) -> Result<File, Failure> {

@@ -73,6 +73,11 @@ pub(crate) fn connector(config: StoreTable) -> Connect {
             store.in_long_transaction(|store| schema::create(&mut *store.database, layout))?;
             store.version = schema::VERSION;
         }
+        if store.file.is_some() {
+            // Only a file with its tables can be told from a backup.
+            store.database.execute("PRAGMA wal_checkpoint(PASSIVE)")?;
+            store.update_note()?;
+        }
         Ok(Box::new(store))
     })
 }
@@ -210,7 +215,7 @@ impl SqlStore {
         self.database.rollback()?;
         self.database.set_timeout(READERS_WAIT)?;
         self.database.execute("PRAGMA wal_checkpoint(TRUNCATE)")?;
-        self.update_note()
+        self.file.as_mut().map_or(Ok(()), SqliteFile::close)
     }
 
     /// A long transaction that no conversion of the layout can overlap.
