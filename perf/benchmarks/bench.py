@@ -4,6 +4,7 @@ import argparse
 import json
 import math
 import os
+import re
 import signal
 import sys
 import tempfile
@@ -102,8 +103,12 @@ class Bench:
 
     def measure(self, *words: str | Path) -> Result:
         """The JSON output of a command of portcullis-perf."""
-        result: Result = json.loads(run([self.perf, *words, "--json"]))
+        result: Result = json.loads(self.output(*words, "--json"))
         return result
+
+    def output(self, *words: str | Path) -> str:
+        """Of a command of portcullis-perf. A saturated server is a result of `load`, but an error of the others."""
+        return run([self.perf, *words], is_usable=lambda output: words[0] == "load" and shows_only_saturation(output))
 
     def flow(self, options: str, operations: int) -> Path:
         """Generates a workload for the engine, and overwrites the previous one."""
@@ -116,10 +121,11 @@ class Bench:
     ) -> Result:
         """One run of the load generator. `seconds` overrides the duration."""
         timing = ["--warmup", str(warm_up_s), "--seconds", str(seconds or self.seconds)]
-        result: Result = json.loads(run([*prefix, *self.taskset, self.perf, "load", *options, *timing, "--json"]))
+        command = [*prefix, *self.taskset, self.perf, "load", *options, *timing, "--json"]
+        result: Result = json.loads(run(command, is_usable=shows_only_saturation))
         if result["lost"] and result["rate"] is None:
-            command = " ".join(map(str, ["portcullis-perf load", *options]))
-            fail(f"{result['lost']} requests of `{command}` got no response", "see the server's messages above")
+            words = " ".join(map(str, ["portcullis-perf load", *options]))
+            fail(f"{result['lost']} requests of `{words}` got no response", "see the server's messages above")
         return result
 
     def new_venue(self, durability: str) -> Command:
@@ -130,6 +136,15 @@ class Bench:
 
     def method(self) -> str:
         return f"Medians and ranges of {self.rounds} rounds" if self.rounds > 1 else "One round"
+
+
+def shows_only_saturation(output: str) -> bool:
+    """Whether the output of `load`, in JSON or text, has problems, and a saturated server explains all of them."""
+    problems = json.loads(output)["problems"] if output.startswith("{") else re.findall("(?m)^FAILED: (.*)", output)
+    causes = [r"the rate was missed", r"\d+ requests got no response"]
+    if any(re.match(causes[-1], problem) for problem in problems):
+        causes.append(r"the cancels of \d+ orders are not confirmed")
+    return bool(problems) and all(re.match("|".join(causes), problem) for problem in problems)
 
 
 @contextmanager

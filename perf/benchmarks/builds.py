@@ -15,7 +15,7 @@ from functools import partial
 from scripts.rig.programs import Command
 
 from . import estimate, open_loop, rounds, running_venue, tables
-from .bench import Bench, Cores, Result
+from .bench import Bench, Cores, Result, shows_only_saturation
 from .open_loop import Point, checked
 from .processes import cpu_ns_by_thread, fail, spawn, warn
 from .running_venue import Setup, Venue
@@ -126,7 +126,10 @@ class Comparison:
             time.sleep(bench.seconds)
             requests = self.rate * (time.monotonic() - start)
             after_ns = cpu_ns_by_thread(venue.pids[0])
-            result: Result = json.loads(generator.read_line())
+            output = generator.read_line()
+        result: Result = json.loads(output)
+        if result["problems"] and not shows_only_saturation(output):
+            fail(f"the load has failed: {'; '.join(result['problems'])}", "see the messages above")
         cpu_us = {thread: (ns - before_ns.get(thread, 0)) / 1000 / requests for thread, ns in after_ns.items()}
         return result | {"cpu_us": cpu_us}
 

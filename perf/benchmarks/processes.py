@@ -146,11 +146,11 @@ def spawn(name: str, command: Command) -> Iterator[Child]:
             child.kill()
 
 
-def run(command: Command, stdin: str = "") -> str:
-    """Runs a program and returns its output. A failure ends the script."""
+def run(command: Command, stdin: str = "", *, is_usable: Callable[[str], bool] = lambda _: False) -> str:
+    """Runs a program and returns its output. A failure ends the script, unless the output `is_usable`."""
     with spawn(str(command[0]), command) as child:
         output, _ = child.process.communicate(stdin)
-    if status := child.process.returncode:
+    if (status := child.process.returncode) and not (status == 1 and is_usable(output)):
         print(output, end="", file=sys.stderr)
         fail(f"exit status {status} from {shlex.join(map(str, command))}", "see its messages above")
     return output

@@ -133,7 +133,7 @@ def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> demo.V
         venue = demo.start_venue(bench.programs, servers, history.SETTINGS)
         funded = "--funded" if mix == "trade" else ""
         options = f"--connect 127.0.0.1:{venue.fix} --mix {mix} {funded} --sessions 4".split()
-    run([bench.perf, "load", *options, "--rate", str(bench.scaled(RATE)), "--seconds", f"{seconds:g}"])
+    bench.output("load", *options, "--rate", str(bench.scaled(RATE)), "--seconds", f"{seconds:g}")
     return venue
 
 

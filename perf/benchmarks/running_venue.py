@@ -20,7 +20,7 @@ from scripts.rig.ports import free_ports
 from scripts.rig.programs import Command
 
 from . import xdp
-from .bench import Bench, Cores
+from .bench import Bench, Cores, shows_only_saturation
 from .hosts import config
 from .processes import cpu_ns_by_thread, fail, run, spawn, wait_for, warn
 
@@ -140,7 +140,8 @@ def generated_configurations(bench: Bench, setup: Setup) -> list[config.Table]:
             with suppress(FileNotFoundError):
                 texts = [(directory / f"host{number + 1}.toml").read_text() for number in range(setup.hosts)]
             time.sleep(POLL_INTERVAL_S)
-    if generator.process.returncode or not texts:
+        output, _ = generator.process.communicate()
+    if not texts or (generator.process.returncode and not shows_only_saturation(output)):
         fail(f"the generator could not start {bench.portcullis.resolve()}", "see its messages above")
     return [tomllib.loads(text) for text in texts]
 

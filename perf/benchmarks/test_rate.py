@@ -4,6 +4,7 @@ Run by `scripts/test benchmark-rules`. The load generator is replaced by a model
 """
 
 import io
+import json
 import re
 import shutil
 import sys
@@ -17,7 +18,7 @@ from unittest.mock import Mock, patch
 from scripts.rig.programs import Command
 
 from . import cpu, curves, page
-from .bench import ROOT, Result
+from .bench import ROOT, Result, shows_only_saturation
 from .commands import docs, sustained
 from .rate_search import lag
 from .rate_search.lag import Sample
@@ -64,6 +65,23 @@ class SecondAttempt(Planted):
         rates = [call.args[0] for call in run.call_args_list]
         for rate in rates:
             self.assertEqual(rates.count(rate), 2 if rate > 60_000 else 1)
+
+
+class Problems(Planted):
+    def test_only_the_problems_of_a_saturated_server_leave_a_result(self) -> None:
+        missed = "the rate was missed: 1 of 3 requests/s answered"
+        lost = "2 requests got no response, and count with their age"
+        unconfirmed = "the cancels of 2 orders are not confirmed. Cancel them at the server"
+        for problems, expected in (
+            ([missed], True),
+            ([missed, lost, unconfirmed], True),
+            ([missed, unconfirmed], False),
+            ([lost, "the run ended after 1.0 s: interrupted"], False),
+            (["the floor: a request got no response"], False),
+            ([], False),
+        ):
+            for output in json.dumps({"problems": problems}), "".join(f"FAILED: {it}\n" for it in problems):
+                self.assertEqual(shows_only_saturation(output), expected, output)
 
 
 class ModelHost(Planted):

@@ -49,7 +49,7 @@ def measure(bench: Bench, out: Path) -> list[str]:
             print(section, file=file)
 
     def end_to_end(title: str, durability: str, command: str) -> None:
-        show(title, run([bench.perf, *command.split(), *bench.new_venue(durability)]))
+        show(title, bench.output(*command.split(), *bench.new_venue(durability)))
 
     (out / "told.txt").write_text("")
     # Its status is 1 if it has advice.

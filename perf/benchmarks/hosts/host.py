@@ -14,6 +14,7 @@ from typing import Any
 
 from scripts.rig.programs import Command
 
+from ..bench import shows_only_saturation
 from ..processes import RESPONSE_TIMEOUT_S, Child, fail, spawn, warn
 
 SSH = "ssh -T -o BatchMode=yes -o ConnectTimeout=20 -o ServerAliveInterval=15"
@@ -96,6 +97,11 @@ class Program:
         if state["status"] not in statuses:
             raise self._failure(state)
         return str(state["out"])
+
+    def load_output(self, timeout_s: float) -> str:
+        """Waits for the end of `portcullis-perf load`. A saturated server is a result."""
+        output = self.output(timeout_s, statuses=(0, 1))
+        return output if shows_only_saturation(output) else self.output()
 
     def wait_for(self, text: str) -> str:
         """Waits until it has printed this, and returns its output so far."""

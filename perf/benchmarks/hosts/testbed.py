@@ -150,7 +150,8 @@ class Testbed:
         timeout_s = self.bench.seconds + START_TIMEOUT_S + self.sessions * LOGON_S_MAX
         before = server.usage()
         try:
-            result: Result = json.loads(self.client.run("the load", command, timeout_s))
+            with self.client.start("the load", command) as load:
+                result: Result = json.loads(load.load_output(timeout_s))
         except ProgramFailure:
             server.require_running(grace_s=5)  # Its exit would be the cause.
             raise
