@@ -1,5 +1,6 @@
 """One measurement of one build, on a new venue."""
 
+import signal
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -69,7 +70,8 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
             end = venue.read_counters()
             resident_mib = venue.process.resident_mib()
             load.require_no_exit()
-            load.stop()
+            # A disconnect would cancel the whole book in a burst, while the subscribers still read their backlog.
+            load.send_signal(signal.SIGSTOP)
         drain(venue, subscribers)
         subscribers.check_buffers()
         published = Published(range(0) if is_fix else sequences, read_trades(venue, sequences, symbols))

@@ -31,7 +31,7 @@ SESSIONS = 16
 DEMO_FIRMS = 8
 # A lease takes two requests, and the replay service responds to bursts of 256.
 SUBSCRIBERS_MAX = 128
-# The generator is killed before this: at its end, it would cancel the whole book in a burst.
+# The generator is suspended before this: at its end, it would cancel the whole book in a burst.
 LOAD_S = 120
 
 
