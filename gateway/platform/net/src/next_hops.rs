@@ -2,7 +2,7 @@
 //! rtnetlink(7).
 
 use std::io;
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddrV4, UdpSocket};
 use std::os::fd::OwnedFd;
 
 use netlink_packet_core::{NLM_F_ACK, NLM_F_CREATE, NLM_F_REQUEST, NetlinkMessage, NetlinkPayload};
@@ -119,6 +119,25 @@ fn of(hop: Hop) -> NeighbourMessage {
     entry.header.ifindex = hop.interface;
     entry.attributes.push(NeighbourAttribute::Destination(NeighbourAddress::Inet(hop.address)));
     entry
+}
+
+/// This host's address on the route to a peer, and the Ethernet address of the next hop.
+pub(crate) fn resolve(peer: SocketAddrV4) -> io::Result<(Ipv4Addr, Mac)> {
+    let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0))?;
+    socket.connect(peer)?;
+    let IpAddr::V4(own) = socket.local_addr()?.ip() else { unreachable!("it is bound to IPv4") };
+    let hops = NextHops::open()?;
+    let local = || io::Error::other("AF_XDP reaches only other hosts and network namespaces");
+    let hop = hops.route(own, *peer.ip(), None)?.ok_or_else(local)?;
+    for _ in 0..300 {
+        match hops.neighbour(hop)? {
+            Neighbour { mac: Some(mac), .. } => return Ok((own, mac)),
+            Neighbour { is_maintained: false, .. } => hops.probe(hop)?,
+            Neighbour { .. } => {}
+        }
+        std::thread::sleep(std::time::Duration::from_millis(10));
+    }
+    Err(io::ErrorKind::HostUnreachable.into())
 }
 
 #[cfg(test)]

@@ -59,7 +59,8 @@ pub enum NetEvent {
 }
 
 impl NetEvent {
-    pub(crate) fn conn(&self) -> ConnId {
+    /// The connection that it is about.
+    pub fn conn(&self) -> ConnId {
         let (Self::Accepted { conn, .. }
         | Self::Readable { conn }
         | Self::Writable { conn }

@@ -8,7 +8,7 @@ use std::collections::{HashMap, VecDeque};
 use std::net::Ipv4Addr;
 
 use smoltcp::iface::{SocketHandle, SocketSet};
-use smoltcp::socket::tcp::{CongestionControl, Socket, SocketBuffer};
+use smoltcp::socket::tcp::{CongestionControl, ConnectError, Socket, SocketBuffer};
 use smoltcp::wire::TcpSeqNumber;
 
 use super::device::FlowKey;
@@ -91,6 +91,12 @@ impl Flow {
     pub(super) fn socket(&mut self) -> &mut Socket<'static> {
         self.sockets.get_mut(self.handle)
     }
+
+    /// Makes the SYN due.
+    pub(super) fn connect(&mut self, key: FlowKey) -> Result<(), ConnectError> {
+        let socket: &mut Socket<'_> = self.sockets.get_mut(self.handle);
+        socket.connect(self.path.ip.context(), key.peer, key.port)
+    }
 }
 
 pub(super) struct Flows {
@@ -128,7 +134,7 @@ impl Flows {
         self.by_key.get(&key).copied()
     }
 
-    /// A listening flow for a SYN. If none is free, it replaces the oldest handshake or orphan.
+    /// A flow with a closed socket, for a handshake. If none is free, it replaces the oldest handshake or orphan.
     /// `None`: the accept queue is full.
     pub(super) fn open(&mut self, key: FlowKey, now_ns: u64) -> Option<FlowId> {
         if self.free.is_empty() {
@@ -144,7 +150,6 @@ impl Flows {
         let socket = flow.socket();
         socket.abort();
         socket.set_congestion_control(CongestionControl::Reno); // Forgets the previous window.
-        socket.listen(key.port).expect("the socket is closed, and the port is not 0");
         Some(id)
     }
 

@@ -26,7 +26,7 @@ mod streams;
 mod watch;
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{SocketAddr, SocketAddrV4};
 use std::os::fd::AsRawFd;
 use std::time::{Duration, Instant};
 
@@ -34,6 +34,7 @@ use sys::threads::doorbell::{Doorbell, Sleeper};
 use sys::threads::{clock, poll};
 
 use crate::multicast::interfaces::Interface;
+use crate::next_hops;
 use crate::stream::busy_poll;
 use crate::stream::connections::forward_to_connections;
 use crate::stream::reads::{Read, ReadLog};
@@ -77,6 +78,33 @@ impl XdpTransport {
             descriptors: Vec::new(),
             is_send_due: false,
         })
+    }
+
+    /// For a load generator: begins a connection from a port of its own. [`NetEvent::Accepted`] says
+    /// that it is established, and [`TransportStats::accept_errors`] that it has failed.
+    ///
+    /// # Errors
+    /// The route to the peer is not through an Ethernet interface, or its next hop does not respond.
+    pub fn connect(&mut self, peer: SocketAddr) -> io::Result<()> {
+        let SocketAddr::V4(peer) = peer else {
+            return Err(unusable_address("IPv6 is not supported"));
+        };
+        let (own, next_hop) = next_hops::resolve(peer)?;
+        self.add_port(SocketAddrV4::new(own, 0))?.connect(peer, next_hop, clock::monotonic_ns())
+    }
+
+    fn add_port(&mut self, address: SocketAddrV4) -> io::Result<&mut Stack> {
+        Interface::with(*address.ip()).map_err(unusable_address)?;
+        let stack = match &mut self.stack {
+            Some(stack) => stack.listen(address).map(|()| stack)?,
+            none => {
+                let connections = self.streams.len();
+                let bell = self.sleeper.doorbell();
+                none.insert(Stack::open(address, connections, self.busy_polls, bell)?)
+            }
+        };
+        self.descriptors.reserve(stack.queues.len() + 2);
+        Ok(stack)
     }
 
     fn receive(&mut self, now_ns: u64) {
@@ -127,16 +155,7 @@ impl StreamTransport for XdpTransport {
         let SocketAddr::V4(address) = addr else {
             return Err(unusable_address("IPv6 is not supported"));
         };
-        Interface::with(*address.ip()).map_err(unusable_address)?;
-        let stack = match &mut self.stack {
-            Some(stack) => stack.listen(address).map(|()| stack)?,
-            none => {
-                let connections = self.streams.len();
-                let bell = self.sleeper.doorbell();
-                none.insert(Stack::open(address, connections, self.busy_polls, bell)?)
-            }
-        };
-        self.descriptors.reserve(stack.queues.len() + 2);
+        let stack = self.add_port(address)?;
         Ok((*address.ip(), *stack.tcp.ports.last().expect("it has a listener")).into())
     }
 

@@ -12,12 +12,13 @@ use std::sync::mpsc::{Receiver, channel};
 
 use smoltcp::iface::{PollResult, SocketSet};
 use smoltcp::phy::{ChecksumCapabilities, TxToken};
+use smoltcp::socket::tcp::State;
 use smoltcp::time::Instant;
 use smoltcp::wire::{IPV4_HEADER_LEN, IpProtocol, Ipv4Packet, Ipv4Repr, TCP_HEADER_LEN, TcpPacket};
 use sys::threads::doorbell::Doorbell;
 
 use super::completions::Progress;
-use super::device::{Device, Segment, TooLarge};
+use super::device::{Device, FlowKey, Segment, TooLarge};
 use super::error::{explain, unusable_address};
 use super::fence::Fence;
 use super::flows::{FlowId, Flows, Stage};
@@ -54,7 +55,7 @@ pub(super) struct Stack {
 pub(super) struct Tcp {
     pub(super) flows: Flows,
     pub(super) fence: Arc<Fence>,
-    /// The port of each listener.
+    /// The port of each listener, or of each connection that a client has made.
     pub(super) ports: Vec<u16>,
     pub(super) is_listening: bool,
     /// Handshakes that failed, timed out or found the accept queue full.
@@ -114,6 +115,20 @@ impl Stack {
         self.tcp.ports.push(port);
         self.tcp.is_listening = true;
         Ok(())
+    }
+
+    /// Begins a handshake from the port that was added last.
+    pub(super) fn connect(
+        &mut self,
+        peer: SocketAddrV4,
+        next_hop: Mac,
+        now_ns: u64,
+    ) -> io::Result<()> {
+        let key = FlowKey { peer, port: *self.tcp.ports.last().expect("it has a port") };
+        let id = self.tcp.open(key, next_hop, now_ns);
+        let id = id.ok_or_else(|| io::Error::other("all places are taken"))?;
+        self.tcp.flows.schedule(id);
+        self.tcp.flows.at(id).connect(key).map_err(io::Error::other)
     }
 
     fn follow_interface(&mut self) {
@@ -204,7 +219,12 @@ impl Tcp {
             }
         };
         let seq = segment.tcp.seq_number();
-        if segment.tcp.syn() && !matches!(self.flows.at(id).stage, Stage::Handshake { .. }) {
+        let flow = self.flows.at(id);
+        if matches!(flow.stage, Stage::Handshake { .. }) {
+            if matches!(flow.socket().state(), State::Listen | State::SynSent) {
+                flow.peer_seq = seq;
+            }
+        } else if segment.tcp.syn() {
             self.challenge(id, segment, &mut device, now_ns);
             return None;
         }
@@ -241,16 +261,21 @@ impl Tcp {
     }
 
     fn on_syn(&mut self, syn: &Segment<'_>, now_ns: u64) -> Option<FlowId> {
-        let Some(id) = self.flows.open(syn.key, now_ns) else {
+        let Some(id) = self.open(syn.key, syn.source, now_ns) else {
             self.accept_errors += 1;
             return None;
         };
+        let socket = self.flows.at(id).socket();
+        socket.listen(syn.key.port).expect("the socket is closed, and the port is not 0");
+        Some(id)
+    }
+
+    fn open(&mut self, key: FlowKey, hop: Mac, now_ns: u64) -> Option<FlowId> {
+        let id = self.flows.open(key, now_ns)?;
         let flow = self.flows.at(id);
-        flow.previous_hop = syn.source;
-        flow.peer_seq = syn.tcp.seq_number();
-        let seed = self.secret.hash_one((syn.key, now_ns));
-        flow.path = Path::new(self.fence.address, self.mtu, seed);
-        self.fence.records[id].set_key(Some(syn.key));
+        flow.previous_hop = hop;
+        flow.path = Path::new(self.fence.address, self.mtu, self.secret.hash_one((key, now_ns)));
+        self.fence.records[id].set_key(Some(key));
         Some(id)
     }
 
