@@ -3,7 +3,7 @@
 //! It queries the operator's socket, as `portcullis operate` does. Times and rates are those of the
 //! last interval.
 
-use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT};
+use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT, timings_between};
 use admin::current_problems::CurrentProblem;
 use app::operator::request;
 use problems::{ProblemKind, Severity};
@@ -107,11 +107,12 @@ fn draw(before: &Seen, now: &Seen) -> String {
     let _ = writeln!(out, "{}\n", health(now.problems.clone()));
 
     let _ = writeln!(out, "{:<18}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs");
+    let recent = timings_between(&before.timings["timings"], &now.timings["timings"]);
     let is_recorded = |stage: &&str| now.timings["timings"].get(stage).is_some();
     for stage in [RECEIVE_STAGE, WAIT].into_iter().filter(is_recorded).chain(STAGES) {
-        let times = recent(&before.timings, &now.timings, stage);
-        let [p50, p99] = [0.5, 0.99].map(|share| longest_of(&times, share));
-        let count: u64 = times.iter().map(|(_, count)| count).sum();
+        let [p50, p99] =
+            ["p50_ns", "p99_ns"].map(|key| recent[stage][key].as_f64().unwrap_or(0.0) / 1000.0);
+        let count = recent[stage]["count"].as_u64().unwrap_or(0);
         let stage = stage.replace('_', " ");
         let _ = writeln!(out, "{stage:<18}{count:>10}{p50:>10.1}{p99:>10.1}");
     }
@@ -172,33 +173,6 @@ fn health(mut problems: Vec<CurrentProblem>) -> String {
         ));
     }
     if lines.is_empty() { "healthy".into() } else { lines.join("\n") }
-}
-
-/// Times in microseconds, rising, with how many there were since `before`.
-fn recent(before: &Value, now: &Value, stage: &str) -> Vec<(f64, u64)> {
-    let counts = |seen: &Value| seen["timings"][stage]["histogram_ns"].as_object().cloned();
-    let before = counts(before).unwrap_or_default();
-    let now = counts(now).unwrap_or_default();
-    let new = |(end, count): (&String, &Value)| {
-        let earlier = before.get(end).and_then(Value::as_u64).unwrap_or(0);
-        let ns: u64 = end.parse().ok()?;
-        Some((ns, count.as_u64()?.saturating_sub(earlier)))
-    };
-    let mut times: Vec<(u64, u64)> = now.iter().filter_map(new).collect();
-    times.sort_unstable();
-    times.into_iter().map(|(ns, count)| (ns as f64 / 1000.0, count)).collect()
-}
-
-/// The longest time of this share of the requests, microseconds.
-fn longest_of(times: &[(f64, u64)], share: f64) -> f64 {
-    let all: u64 = times.iter().map(|(_, count)| count).sum();
-    let wanted = (all as f64 * share).ceil() as u64;
-    let mut seen = 0;
-    let reached = times.iter().find(|(_, count)| {
-        seen += count;
-        seen >= wanted && wanted > 0
-    });
-    reached.map_or(0.0, |(end, _)| *end)
 }
 
 fn text(value: &Value) -> &str {

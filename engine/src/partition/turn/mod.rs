@@ -15,6 +15,7 @@ use super::slice_pacing::SlicePacing;
 use crate::limits::Limits;
 use crate::log::admin_request::RUN_BYTES_MAX;
 use crate::log::command::{COMMAND_BYTES_MAX, CommandBuffer, Commands, append_slot, slot_bytes};
+use crate::log::event::TIMED_ONE_IN;
 use crate::log::event::{CONTROL, SINK_FREE_MIN, Sink};
 use crate::log::{AppendError, BatchRef, Log, LogEvent, Rules};
 use crate::partition::recent_events::RecentEvents;
@@ -336,6 +337,10 @@ impl<L: Log> Partition<L> {
                 }
                 LogEvent::Committed(batch) => {
                     let waits = self.in_batch && sink.free() < SINK_FREE_MIN;
+                    let is_timed = self.batches.is_multiple_of(TIMED_ONE_IN) && self.live;
+                    if is_timed && !self.in_batch {
+                        sink.begin_timed_batch(batch.header.time.get());
+                    }
                     let mut progress = Progress {
                         engine: &mut self.engine,
                         live: &mut self.live,
@@ -348,6 +353,9 @@ impl<L: Log> Partition<L> {
                     if progress.apply(&batch, sink, &mut self.recent_events) == Step::More {
                         // Waiting for the readers of a full sink is no work.
                         return done + usize::from(!waits);
+                    }
+                    if is_timed {
+                        sink.end_timed_batch(batch.header.count.get());
                     }
                     self.tick_in_flight = false;
                     self.calendar_in_flight = false;

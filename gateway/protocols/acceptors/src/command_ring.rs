@@ -3,6 +3,7 @@
 
 use crate::back_pressure::GATEWAYS_MAX;
 use crate::links::Links;
+use crate::order_entry::step_times::EngineSteps;
 use codecs::fix::inbound::shapes::SHAPED_BYTES_MAX;
 use engine::log::command::{CommandBuffer, GRANULE_BYTES, head};
 use engine::{Event, Inputs, Sink};
@@ -112,13 +113,15 @@ pub struct EventSender {
     addressed: u32,
     /// Of the publisher's thread, if there is one.
     pub publisher: Option<SendingBacklog>,
+    /// Times a sample of the batches.
+    pub steps: Option<EngineSteps>,
 }
 
 impl EventSender {
     /// `gateways`: those that run, and sleep, on other threads. The first one also gets what is for
     /// nobody in particular, because the feed and the operator's responses are on its thread.
     pub fn new(ring: EventWriter<Event>, gateways: Vec<Doorbell>) -> Self {
-        Self { ring, gateways, addressed: 0, publisher: None }
+        Self { ring, gateways, addressed: 0, publisher: None, steps: None }
     }
 
     /// See [`EventWriter::rewind`]. Called between turns of the partition.
@@ -141,6 +144,14 @@ impl EventSender {
 }
 
 impl Sink for EventSender {
+    fn begin_timed_batch(&mut self, time: u64) {
+        self.steps.iter_mut().for_each(|steps| steps.begin_batch(time));
+    }
+
+    fn end_timed_batch(&mut self, commands: u32) {
+        self.steps.iter_mut().for_each(|steps| steps.end_batch(commands));
+    }
+
     fn free(&mut self) -> usize {
         self.ring.free()
     }

@@ -3,6 +3,7 @@
 use super::vocabulary;
 use crate::cli::venue_problems;
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES, WAIT};
+use acceptors::order_entry::step_times::STEPS;
 use admin::audit::{AuditEntry, ValueChange};
 use admin::market_state::MarketState;
 use admin::request::Operation;
@@ -254,8 +255,11 @@ pub(super) fn fields(kind: Kind) {
 /// A row for each stage, in the order in which a request passes them.
 fn print_timings(stages: &Fields) {
     println!("{:<18}{:>12}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs", "max µs");
-    for name in [RECEIVE_STAGE, WAIT].into_iter().chain(STAGES) {
+    for name in [RECEIVE_STAGE, WAIT].into_iter().chain(STAGES).chain(STEPS) {
         let Some(stage) = stages.get(name) else { continue };
+        if name == STEPS[0] {
+            println!("a sample, by step:");
+        }
         let us = |key: &str| stage[key].as_f64().unwrap_or_default() / 1000.0;
         let p50 = us("p50_ns");
         let p99 = us("p99_ns");

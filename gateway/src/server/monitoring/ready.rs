@@ -1,6 +1,6 @@
-//! `host.ready`: `/ready`, `/live` and `/metrics` for load balancers and Prometheus.
+//! `host.ready`: `/ready`, `/live`, `/timings` and `/metrics`, for load balancers and monitoring.
 //!
-//! The first two never wait, on the HTTP server's thread. A scrape may wait for the shadow
+//! The first three never wait, on the HTTP server's thread. A scrape may wait for the shadow
 //! engine, so it has a thread of its own.
 
 use crate::server::monitoring::metrics::{Exporter, Known};
@@ -56,10 +56,20 @@ struct Readiness {
 }
 
 impl Readiness {
-    /// Any path but the two named ones is a readiness check.
+    /// Any path but the named ones is a readiness check.
     fn respond(&self, path: &str) -> Option<HealthResponse> {
         let (is_ok, text) = match (path, self.obstacle()) {
             ("/metrics", _) => return None,
+            ("/timings", _) => {
+                let stages = self.known.venue.get().map(|venue| &venue.stages);
+                match stages.filter(|stages| !stages.0.is_empty()) {
+                    Some(stages) => (true, format!("{}\n", stages.json())),
+                    None => (
+                        true,
+                        "no timings: this host does not lead, or stage_times is off\n".into(),
+                    ),
+                }
+            }
             ("/live", _) => (true, "live\n".into()),
             (_, None) => (true, "ready\n".into()),
             (_, Some(reason)) => (false, format!("not ready: {reason}\n")),

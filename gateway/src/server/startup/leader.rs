@@ -20,6 +20,7 @@ use acceptors::auth::auth_ways;
 use acceptors::message_log;
 use acceptors::order_entry::Gateway;
 use acceptors::order_entry::stage_times::StageReader;
+use acceptors::order_entry::step_times::EngineSteps;
 use anyhow::Context;
 use config::{Config, Placement};
 use engine::Event;
@@ -83,6 +84,8 @@ impl Leader {
         let on_ring = host.writes_journal();
         let engine_bell = host.engine_doorbell();
         let (mut entry, feed_events) = OrderEntry::open(process, config, &mut host, edge, &admin)?;
+        let times = entry.stages.0.first().cloned();
+        engine.events.steps = times.map(|times| EngineSteps::new(times, engine.clock));
         let evicted = entry.gateways.iter().map(Gateway::evicted).collect();
         let mut feed = Feed::open(config, process, &host, &admin, feed_events, evicted)?;
         feed.publisher.lines().only_a = cluster.as_ref().map(|shared| shared.line_b_elsewhere());

@@ -71,7 +71,7 @@ impl Gateway {
         if let Some(client) = self.client(conn) {
             client.connection.on_stall(now);
         }
-        if let Some(stages) = &self.stages {
+        if let Some(stages) = &mut self.stages {
             stages.on_read(|| self.transport.take_arrival_ns(conn));
         }
         // The first bytes of a connection, or those of a read that was not recorded.
@@ -137,7 +137,7 @@ impl Gateway {
 
     fn record_wait(&mut self, visit: &Visit, messages: usize) {
         self.queue_watch.on_wait(self.arrivals.now_ns(), visit.queue_ns);
-        if let Some(stages) = &self.stages {
+        if let Some(stages) = &mut self.stages {
             stages.on_decoded(visit.wait_ns, messages);
         }
     }

@@ -21,6 +21,7 @@ mod resend_budget;
 pub mod resend_cursor;
 mod spare_shapes;
 pub mod stage_times;
+pub mod step_times;
 mod stopping;
 pub mod traces;
 
@@ -409,6 +410,9 @@ impl Gateway {
         let holds = self.budget.holds_sends();
         if holds != held_before {
             self.transport.hold_small_sends(holds);
+        }
+        if let Some(stages) = &mut self.stages {
+            stages.before_send();
         }
         self.transport.flush();
         match &mut self.stages {

@@ -91,14 +91,11 @@ impl Gateway {
 
     /// Sends a report at once if its client is live, and otherwise keeps it for later.
     fn on_report(&mut self, now: u64, event: &Event, details: Option<&Event>) {
-        if self.open
-            && let Some(stages) = &mut self.stages
-        {
-            stages.on_report(event);
-        }
         let Some(client) = self.client_of_event(event) else {
             if event.get::<j::LogonAccepted>().is_some() {
                 self.on_orphaned_logon(event);
+            } else if let Some(stages) = self.stages.as_mut().filter(|_| self.open) {
+                stages.on_report(event);
             }
             return self.message_store.offer_missed(event, details);
         };
@@ -122,6 +119,9 @@ impl Gateway {
                 .cursor
                 .begin(MessageStoreId { session: 0, generation: 0 }, event.head.number.get());
             self.log_rejected(id, event);
+        } else if let Some(stages) = &mut self.stages {
+            // The time of a logon is that of its password's hash, and is in no stage.
+            stages.on_report(event);
         }
         let Some(client) = self.client(id) else { return };
         let is_live = client.cursor.on_report(event);

@@ -9,8 +9,11 @@
 //! an order pays for six additions. `portcullis operate timings` prints the result.
 
 use crate::order_entry::priority::turn_budget::HELD_TURNS_MAX;
+use crate::order_entry::step_times::{STEPS, StepTimes};
 use crate::order_entry::traces::Tracer;
 use engine::Event;
+use engine::log::event::TIMED_ONE_IN;
+use serde_json::Value;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use sys::threads::stopwatch::Stopwatch;
@@ -30,7 +33,7 @@ const BUCKETS: usize = 64 * PER_DOUBLING;
 const DOUBLINGS: std::ops::Range<usize> = 10..35;
 
 /// A histogram with one writer.
-struct Histogram {
+pub(super) struct Histogram {
     buckets: [AtomicU64; BUCKETS],
     sum_ns: AtomicU64,
 }
@@ -45,12 +48,14 @@ pub struct Distribution {
     pub sum_ns: u64,
 }
 
-impl Histogram {
-    fn new() -> Self {
+impl Default for Histogram {
+    fn default() -> Self {
         Self { buckets: [const { AtomicU64::new(0) }; BUCKETS], sum_ns: AtomicU64::new(0) }
     }
+}
 
-    fn record(&self, ns: u64, count: u64) {
+impl Histogram {
+    pub(super) fn record(&self, ns: u64, count: u64) {
         let ns = ns | 1;
         let doublings = ns.ilog2() as usize;
         // The three bits below the highest one.
@@ -78,8 +83,17 @@ impl Counts {
         all
     }
 
+    /// The number of requests, p50, p99 and the longest time, nanoseconds, and how many took how long.
+    fn json(&self) -> Value {
+        let (count, [p50, p99, longest]) = self.quantiles([0.5, 0.99, 1.0]);
+        serde_json::json!({
+            "count": count, "p50_ns": p50, "p99_ns": p99, "max_ns": longest,
+            "histogram_ns": self.histogram(),
+        })
+    }
+
     /// The counts of the buckets that are not empty, by their upper end in nanoseconds.
-    fn histogram(&self) -> serde_json::Value {
+    fn histogram(&self) -> Value {
         let some = self.buckets.iter().enumerate().filter(|(_, count)| **count > 0);
         some.map(|(at, count)| (end_of(at).to_string(), (*count).into()))
             .collect::<serde_json::Map<_, _>>()
@@ -114,6 +128,21 @@ impl Counts {
     }
 }
 
+/// What was recorded between two results of [`StageReader::json`], in the same form.
+pub fn timings_between(before: &Value, after: &Value) -> Value {
+    let between = |(name, times): (&String, &Value)| {
+        let mut counts = Counts { buckets: vec![0; BUCKETS], sum_ns: 0 };
+        for (end, count) in times["histogram_ns"].as_object().into_iter().flatten() {
+            let earlier = before[name]["histogram_ns"][end].as_u64().unwrap_or(0);
+            if let Some(bucket) = (0..BUCKETS).find(|bucket| end.parse() == Ok(end_of(*bucket))) {
+                counts.buckets[bucket] = count.as_u64().unwrap_or(0).saturating_sub(earlier);
+            }
+        }
+        (name.clone(), counts.json())
+    };
+    after.as_object().into_iter().flatten().map(between).collect()
+}
+
 /// Adds without a locked instruction, which is safe because only one thread writes.
 fn add(sum: &AtomicU64, more: u64) {
     sum.store(sum.load(Ordering::Relaxed).wrapping_add(more), Ordering::Relaxed);
@@ -128,22 +157,18 @@ fn end_of(bucket: usize) -> u64 {
 }
 
 /// The times of all stages since the start, as one gateway writes them.
+#[derive(Default)]
 pub struct StageTimes {
     stages: [Histogram; STAGES.len()],
     receive: Option<Histogram>,
     wait: Histogram,
-}
-
-impl Default for StageTimes {
-    fn default() -> Self {
-        Self { stages: STAGES.map(|_| Histogram::new()), receive: None, wait: Histogram::new() }
-    }
+    pub(super) steps: StepTimes,
 }
 
 impl StageTimes {
     /// Also records [`RECEIVE_STAGE`].
     pub fn with_receive() -> Self {
-        Self { receive: Some(Histogram::new()), ..Self::default() }
+        Self { receive: Some(Histogram::default()), ..Self::default() }
     }
 }
 
@@ -164,18 +189,13 @@ impl StageReader {
         Counts::of(self.0.iter().map(|times| &times.wait))
     }
 
-    /// For each stage and for [`WAIT`]: the number of requests, p50, p99 and the longest time,
-    /// nanoseconds, and how many took how long.
-    pub fn json(&self) -> serde_json::Value {
-        let reported = self.stages().chain([(WAIT, self.waits())]).map(|(name, times)| {
-            let (count, [p50, p99, longest]) = times.quantiles([0.5, 0.99, 1.0]);
-            let reported = serde_json::json!({
-                "count": count, "p50_ns": p50, "p99_ns": p99, "max_ns": longest,
-                "histogram_ns": times.histogram(),
-            });
-            (name.to_owned(), reported)
-        });
-        reported.collect::<serde_json::Map<_, _>>().into()
+    /// The times of each stage, of [`WAIT`] and of each step.
+    pub fn json(&self) -> Value {
+        let step =
+            |(at, name)| (name, Counts::of(self.0.iter().map(|times| times.steps.all()[at])));
+        let steps = STEPS.into_iter().enumerate().map(step);
+        let all = self.stages().chain([(WAIT, self.waits())]).chain(steps);
+        all.map(|(name, times)| (name, times.json())).collect()
     }
 
     /// The distribution of [`WAIT`].
@@ -201,8 +221,14 @@ pub struct StageClock {
     first_report_ns: u64,
     reports: u64,
     /// The time at which this turn began, and a stopwatch since then; `None`: `now_ns` is read.
-    turn: Option<(u64, Stopwatch)>,
+    turn_ns: u64,
+    stopwatch: Option<Stopwatch>,
     held_turns: Vec<HeldTurn>,
+    /// Sends of reports up to the next one whose steps are timed; 0: they are timed now.
+    untimed: u64,
+    /// While they are timed: when the last read ended, and when the send began.
+    read_ns: u64,
+    send_ns: Option<u64>,
 }
 
 /// An earlier turn whose reports are sent with those of a later one.
@@ -221,25 +247,33 @@ impl StageClock {
             tracer: None,
             first_report_ns: 0,
             reports: 0,
-            turn: None,
+            turn_ns: 0,
+            stopwatch: None,
             held_turns: Vec::with_capacity(HELD_TURNS_MAX),
+            untimed: 0,
+            read_ns: 0,
+            send_ns: None,
         }
     }
 
     fn now(&self) -> u64 {
-        match self.turn {
-            Some((start, stopwatch)) => start.saturating_add(stopwatch.elapsed_ns()),
+        match self.stopwatch {
+            Some(stopwatch) => self.turn_ns.saturating_add(stopwatch.elapsed_ns()),
             None => (self.now_ns)().saturating_add_signed(self.log_ahead_ns),
         }
     }
 
     /// A turn begins at `now`, in the log's time.
     pub fn begin_turn(&mut self, now: u64) {
-        self.turn = Stopwatch::start().map(|stopwatch| (now, stopwatch));
+        self.turn_ns = now;
+        self.stopwatch = Stopwatch::start();
     }
 
     /// The gateway has read bytes. `arrival_ns` gives their receive timestamp, UTC.
-    pub fn on_read(&self, arrival_ns: impl FnOnce() -> Option<u64>) {
+    pub fn on_read(&mut self, arrival_ns: impl FnOnce() -> Option<u64>) {
+        if self.untimed == 0 {
+            self.read_ns = self.now();
+        }
         if let Some(receive) = &self.times.receive
             && let Some(arrival_ns) = arrival_ns()
         {
@@ -248,8 +282,29 @@ impl StageClock {
     }
 
     /// So many messages are decoded after this wait.
-    pub(super) fn on_decoded(&self, wait_ns: u64, messages: usize) {
+    pub(super) fn on_decoded(&mut self, wait_ns: u64, messages: usize) {
         self.times.wait.record(wait_ns, messages as u64);
+        if self.untimed == 0 {
+            self.time_receipt(wait_ns, messages as u64);
+        }
+    }
+
+    #[cold]
+    fn time_receipt(&self, wait_ns: u64, messages: u64) {
+        // The bytes can be those of an earlier turn's read.
+        let read_ns = self.read_ns.max(self.turn_ns);
+        self.times.steps.socket.record(wait_ns.max(read_ns - self.turn_ns), messages);
+        self.times.steps.decode.record(self.now().saturating_sub(read_ns), messages);
+    }
+
+    /// The reports of this turn are encoded.
+    #[inline]
+    pub(super) fn before_send(&mut self) {
+        if self.reports > 0 && self.untimed == 0 && self.send_ns.is_none() {
+            let now = self.now();
+            self.times.steps.encode.record(now.saturating_sub(self.first_report_ns), self.reports);
+            self.send_ns = Some(now);
+        }
     }
 
     /// A report is about to be written.
@@ -283,6 +338,12 @@ impl StageClock {
     pub(crate) fn end_turn(&mut self) {
         if self.reports > 0 || !self.held_turns.is_empty() {
             let now = self.now();
+            self.untimed = self.untimed.saturating_sub(1);
+            if let Some(send_ns) = self.send_ns.take() {
+                let reports = self.held_turns.iter().map(|held| held.reports).sum::<u64>();
+                self.times.steps.send.record(now.saturating_sub(send_ns), reports + self.reports);
+                self.untimed = TIMED_ONE_IN - 1;
+            }
             while let Some(held) = self.held_turns.pop() {
                 self.times.stages[2].record(now.saturating_sub(held.first_report_ns), held.reports);
             }
@@ -312,6 +373,17 @@ mod tests {
                 "{ns}: {reported}"
             );
         }
+    }
+
+    #[test]
+    fn the_times_between_two_readings_lack_the_earlier_ones() {
+        let times = Arc::new(StageTimes::default());
+        let reader = StageReader(vec![Arc::clone(&times)]);
+        times.steps.send.record(90_000_000, 5);
+        let before = reader.json();
+        times.steps.send.record(1000, 2);
+        let send = timings_between(&before, &reader.json())["send"].take();
+        assert_eq!((&send["count"], &send["max_ns"]), (&2.into(), &1024.into()));
     }
 
     #[test]
