@@ -9,7 +9,6 @@ use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::market_data::InstrumentDefinition;
 use sbe_schemas::types::{Side, TimeInForce};
 use sbe_schemas::units::ONE;
-use std::sync::Arc;
 
 /// Each version with its name in the names of cases.
 pub(super) const VERSIONS: [(FixVersion, &str); 3] =

@@ -19,6 +19,7 @@ use engine::{
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::Side;
 use sbe_schemas::types::{
     Boolean, CommandHead, Decimal8, Decimal8Null, EventKind, OrdType, PartyRoles, Phase, Protocol,
     SelfTrade, TimeInForce,
@@ -65,6 +66,9 @@ pub(crate) struct Script {
     /// By id: the session that entered the order, from 0.
     owners: Vec<u16>,
     replaced: Vec<Replaced>,
+    /// The lowest and highest price of a flow in which they are more than a factor of two apart. No
+    /// market order reaches so far, so each is sent as an IOC order with one of these limits.
+    far_ends: Option<[u32; 2]>,
 }
 
 /// Receives every batch and its time before the batch is applied.
@@ -100,6 +104,10 @@ impl Layer for EngineLayer {
                 owners[id as usize] = owner;
             }
         }
+        let prices = flow.ops.iter().filter(|op| op.new_id().is_some() && op.kind != Kind::Market);
+        let prices = prices.map(|op| op.price);
+        let ends = [prices.clone().min(), prices.max()].map(Option::unwrap_or_default);
+        let far_ends = Some(ends).filter(|[low, high]| *high / 2 >= *low);
         let limits = Limits {
             sessions_max: usize::from(sessions),
             instruments_max: header.symbols as usize,
@@ -112,6 +120,7 @@ impl Layer for EngineLayer {
             hash_seed: 0x9E37_79B9_7F4A_7C15,
         };
         Ok(Script {
+            far_ends,
             header,
             sessions,
             funded: plan.funded,
@@ -374,6 +383,7 @@ struct Clients {
     cancels: u64,
     /// By session: what each of its orders says about account and Parties.
     blank_orders: Vec<j::NewOrder>,
+    far_ends: Option<[u32; 2]>,
 }
 
 impl Clients {
@@ -389,7 +399,12 @@ impl Clients {
             false => j::NewOrder::ZERO,
         };
         let blank_orders = (1..=script.sessions.into()).map(blank_order).collect();
-        Self { numbers: vec![1; usize::from(script.sessions)], cancels: 0, blank_orders }
+        Self {
+            numbers: vec![1; usize::from(script.sessions)],
+            cancels: 0,
+            blank_orders,
+            far_ends: script.far_ends,
+        }
     }
 
     /// The header that a gateway would write, with the verdict Fine.
@@ -412,7 +427,11 @@ impl Clients {
     /// The command for a NewOrderSingle (D).
     fn order(&mut self, session: u16, op: &Op, time: u64) -> j::NewOrder {
         let (ord_type, price, time_in_force) = match op.kind {
-            Kind::Market => (OrdType::Market, None, TimeInForce::ImmediateOrCancel),
+            Kind::Market => {
+                let limit = self.far_ends.map(|ends| ends[usize::from(op.side == Side::Buy)]);
+                let ord_type = if limit.is_some() { OrdType::Limit } else { OrdType::Market };
+                (ord_type, limit, TimeInForce::ImmediateOrCancel)
+            }
             Kind::Ioc => (OrdType::Limit, Some(op.price), TimeInForce::ImmediateOrCancel),
             _ => (OrdType::Limit, Some(op.price), TimeInForce::GoodTillCancel),
         };
@@ -566,6 +585,7 @@ fn instrument(symbol: u32, max_price: u32) -> j::InstrumentDefine {
         lot_size: Decimal8::new(LOT),
         quantity_max: Decimal8::new(QTY_MAX),
         price_max: Decimal8::new(price_of(max_price.max(1 << 16))),
+        protection_bps: 10_000.into(),
         replace_loses_place: Boolean::True.into(),
         phase: Phase::Continuous.into(),
         ..j::InstrumentDefine::ZERO

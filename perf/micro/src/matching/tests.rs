@@ -196,6 +196,14 @@ fn flow_of(script: &str) -> Flow {
 }
 
 #[test]
+fn a_market_order_empties_a_book_of_any_width() {
+    for far in [80, 3] {
+        let flow = flow_of(&format!("add 1 buy 1 @ 100\n add 2 buy 1 @ {far}\n market 3 sell 2"));
+        assert_eq!(check_all(&flow, u64::MAX).tape.trades, 2);
+    }
+}
+
+#[test]
 fn orders_that_are_gone_are_not_cancelled_twice() {
     let flow = flow_of(
         "add 1 buy 10 @ 100
