@@ -8,7 +8,7 @@
 //!
 //! - `measure/`: the measurements of a venue and of its parts
 //! - `workload/`: the requests of a client
-//! - `client/`: FIX and SBE clients, the loop that times them, the venue that `--start` starts
+//! - `client/`: FIX and SBE clients, and the venue that `--start` starts
 //! - `baseline/`: the floor
 //! - `report/`: distributions as text and JSON, and as an HTML page
 
@@ -28,12 +28,13 @@ use measure::{codec, failover, feed, latency, load, rest, worst_case};
 use microbench::flow::recorded;
 use microbench::{instructions, matching, work_count};
 use report::page;
+use report::record::Printed;
 use std::process::ExitCode;
 
-/// Benchmark a venue end to end, or its components in isolation.
+/// Measure the latency and throughput of a venue, or of any FIX 4.4 server.
 ///
-/// End to end: run `portcullis serve`, then `portcullis-perf latency --with-floor`. Matching only:
-/// run `portcullis-perf flow busy.flow`, then `portcullis-perf match busy.flow`.
+/// Begin with `portcullis-perf load --start --rate 10000`, or see `portcullis-perf load --help` for a
+/// running server. docs/benchmarks.md has the method, and further commands for single components.
 #[derive(Parser)]
 #[command(name = "portcullis-perf", version = VERSION, propagate_version = true, term_width = 120)]
 struct Arguments {
@@ -43,15 +44,17 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Measure order and cancel acknowledgement latency over FIX or SBE.
-    Latency(Box<latency::LatencyArgs>),
     /// Measure throughput and latency under open-loop or closed-loop load.
     Load(Box<load::LoadArgs>),
+    /// Measure one session with one order at a time, also up to the feed.
+    Latency(Box<latency::LatencyArgs>),
     /// Send the REST requests of `scripts/benchmark availability` at a fixed rate, and print their
     /// latency as JSON.
+    #[command(hide = true)]
     Rest(rest::RestArgs),
     /// Measure the time from the loss of the leader to the next acknowledged order, on a temporary
     /// cluster of three hosts.
+    #[command(hide = true)]
     Failover(failover::FailoverArgs),
     /// Measure this machine's baselines: TCP echo, durable write, UDP send, thread handoff, clock.
     Floor(floor::FloorArgs),
@@ -63,22 +66,30 @@ enum Command {
     #[command(hide = true)]
     Answers(responder::ResponderArgs),
     /// Generate a deterministic workload file for `match` and `recover`.
+    #[command(hide = true)]
     Flow(recorded::FlowCommand),
     /// Measure matching throughput without network, log or threads.
+    #[command(hide = true)]
     Match(matching::MatchArgs),
     /// Measure a subscriber of the feed, from packets to order books.
+    #[command(hide = true)]
     Subscribe(matching::subscriber::SubscribeArgs),
     /// Measure order decoding and report encoding.
+    #[command(hide = true)]
     Codec(codec::CodecArgs),
     /// Measure market data packing, sending and order book reconstruction.
+    #[command(hide = true)]
     Feed(feed::FeedArgs),
-    /// Render one or two results as an HTML report with percentiles and histograms.
+    /// Render results as an HTML report with percentiles and histograms.
     Report(page::ReportArgs),
     /// Measure recovery time, from a snapshot and by full log replay.
+    #[command(hide = true)]
     Recover(matching::recover::RecoverArgs),
     /// Measure the hot thread's CPU time for the most expensive requests, on temporary venues.
+    #[command(hide = true)]
     WorstCase(worst_case::WorstCaseArgs),
     /// Check that no command's instruction count grows faster than its output. Requires valgrind.
+    #[command(hide = true)]
     WorkCount(work_count::WorkCountArgs),
     /// Count the instructions of matching, decoding and encoding.
     #[command(hide = true)]
@@ -90,10 +101,10 @@ enum Command {
 #[global_allocator]
 static MEMORY: sys::huge::Counted = sys::huge::Counted;
 
-fn main() -> ExitCode {
-    let result = match Arguments::parse().command {
-        Command::Latency(args) => latency::run(&args),
-        Command::Load(args) => load::run(&args),
+fn run(command: Command) -> anyhow::Result<Printed> {
+    let text = match command {
+        Command::Latency(args) => return latency::run(&args),
+        Command::Load(args) => return load::run(&args),
         Command::Rest(args) => rest::run(&args),
         Command::Failover(args) => failover::run(&args),
         Command::Floor(args) => floor::run(&args),
@@ -113,16 +124,19 @@ fn main() -> ExitCode {
             write(Arguments::command(), &args.directory).map(|()| "written".into())
         }
     };
-    match result {
-        Ok(printed) => {
-            println!("{printed}");
-            ExitCode::SUCCESS
+    text.map(Printed::from)
+}
+
+fn main() -> ExitCode {
+    let problems = match run(Arguments::parse().command) {
+        Ok(Printed { text, problems }) => {
+            println!("{text}");
+            problems
         }
-        Err(error) => {
-            eprintln!("portcullis-perf: {error:#}");
-            ExitCode::FAILURE
-        }
-    }
+        Err(error) => vec![format!("{error:#}")],
+    };
+    problems.iter().for_each(|problem| eprintln!("portcullis-perf: {problem}"));
+    if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 #[cfg(test)]

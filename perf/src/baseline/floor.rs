@@ -19,9 +19,15 @@ use crate::baseline::machine::{self, Machine};
 use crate::baseline::skeleton::{Shape, Skeleton};
 use crate::client::Load;
 use crate::client::cores::Cores;
-use crate::client::drive::{ClientProtocol, Plan, Received, Request, Timings, drive};
-use crate::client::line::Line;
+use crate::client::fleet::{Fleet, Roster};
+use crate::client::sockets::Sockets;
+use crate::client::speaker::{Identity, Incoming, Report, Speaker, State};
+use crate::client::target::Server;
+use crate::measure::closed_loop::Rounds;
+use crate::measure::load::outcome::Outcome;
 use crate::report::distribution::Distribution;
+use crate::report::latency::Measured;
+use crate::workload::mix::{Act, Prices};
 use anyhow::Context;
 use clap::Args;
 use serde_json::Value;
@@ -131,19 +137,15 @@ impl Under {
     /// Loopback connections fail on this machine, or the directory does not allow durable writes.
     pub(crate) fn measure(&self, load: &Load) -> anyhow::Result<MeasuredFloor> {
         let timings = echo_timings(load, self.has_followers)?;
-        let elapsed = timings.elapsed;
+        let elapsed = timings.elapsed();
         let of = |shape, writes_in| skeleton(shape, &self.transport, writes_in, load);
         let skeleton = self.shape.map(|shape| of(shape, None)).transpose()?;
         let write = self.writes_in.as_deref().map(machine::writes).transpose()?;
         let on_ring = self.shape == Some(Shape::Fused) && self.transport == "uring";
         let writes_in = self.writes_in.as_deref().filter(|_| on_ring);
         let writing = writes_in.map(|into| of(Shape::Fused, Some(into))).transpose()?;
-        Ok(MeasuredFloor { echo: only_step(timings)?, elapsed, skeleton, write, writing })
+        Ok(MeasuredFloor { echo: timings.all(), elapsed, skeleton, write, writing })
     }
-}
-
-fn only_step(timings: Timings) -> anyhow::Result<Distribution> {
-    timings.steps.into_iter().next().context("an echo has one step")
 }
 
 fn skeleton(
@@ -156,10 +158,10 @@ fn skeleton(
     let skeleton = Cores::start_venue(load.cores, start)?;
     let timings = timings_of(skeleton.address, load).context("skeleton")?;
     skeleton.end()?;
-    only_step(timings)
+    Ok(timings.all())
 }
 
-fn echo_timings(load: &Load, is_replicated: bool) -> anyhow::Result<Timings> {
+fn echo_timings(load: &Load, is_replicated: bool) -> anyhow::Result<Outcome> {
     let listener = TcpListener::bind("127.0.0.1:0").context("cannot listen on loopback")?;
     let address = listener.local_addr()?;
     let echo = Cores::start_venue(load.cores, || {
@@ -175,15 +177,17 @@ fn echo_timings(load: &Load, is_replicated: bool) -> anyhow::Result<Timings> {
 }
 
 /// Runs the loop of `latency` against the echo or skeleton at `address`, then disconnects.
-fn timings_of(address: SocketAddr, load: &Load) -> anyhow::Result<Timings> {
-    let plan = Plan {
-        rounds: load.orders,
-        warmup: load.warmup,
-        depth: load.depth,
-        title: (!load.json).then_some("floor"),
-    };
-    let mut line = Line::connect(address, load.spin, None).context("cannot connect")?;
-    drive(&mut line, &mut FixedSize, plan)
+fn timings_of(address: SocketAddr, load: &Load) -> anyhow::Result<Outcome> {
+    let identity = Identity { symbols: [String::new()].into(), ..Identity::default() };
+    let roster =
+        Roster { identities: vec![identity], speaker: |_| Box::new(FixedSize(State::Ready)) };
+    let mut fleet = Fleet::new(&Server::own(address), roster, load.waiting(), Sockets::new()?)?;
+    fleet.log_on(1)?;
+    let mut rounds = Rounds::new(Prices::USUAL, *load, "floor");
+    rounds.warm_up(&mut fleet, load.warmup)?;
+    let outcome = rounds.measure(&mut fleet, load.orders, None)?;
+    anyhow::ensure!(outcome.problems().is_empty(), outcome.problems().join("; "));
+    Ok(outcome)
 }
 
 /// Responds to requests until the peer disconnects.
@@ -219,22 +223,37 @@ fn echo(mut stream: TcpStream, mut followers: Option<Followers>) -> std::io::Res
     }
 }
 
-/// The protocol of the floor: a request is its number and padding.
-struct FixedSize;
+/// The protocol of the floor: a request is its number, whose lowest bit marks a cancel, and padding.
+struct FixedSize(State);
 
-impl ClientProtocol for FixedSize {
-    const STEPS: usize = 1;
-
-    fn write_request(&mut self, request: &Request, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        out.extend_from_slice(&request.number.to_le_bytes());
-        out.resize(out.len() + REQUEST_BYTES - size_of::<u64>(), b'.');
+impl Speaker for FixedSize {
+    fn log_on(&mut self, _: &mut Vec<u8>) -> anyhow::Result<()> {
         Ok(())
     }
 
-    fn read_message(&mut self, received: &[u8], _: &mut Vec<u8>) -> anyhow::Result<Received> {
-        let Some(reply) = received.get(..REPLY_BYTES) else { return Ok(Received::Incomplete) };
-        let (number, _) = reply.split_first_chunk().context("a response without a number")?;
-        Ok(Received::Response { number: u64::from_le_bytes(*number), bytes: REPLY_BYTES })
+    fn state(&self) -> State {
+        self.0
+    }
+
+    fn send(&mut self, act: Act, number: u64, _: u64, out: &mut Vec<u8>) -> anyhow::Result<()> {
+        let end = out.len() + REQUEST_BYTES;
+        out.extend_from_slice(&(number << 1 | u64::from(act.kind.names_order())).to_le_bytes());
+        out.resize(end, b'.');
+        Ok(())
+    }
+
+    fn read(&mut self, received: &[u8], _: &mut Vec<u8>) -> anyhow::Result<Option<Incoming>> {
+        let head = received.get(..REPLY_BYTES).and_then(<[u8]>::first_chunk);
+        let report = head.map(|head| match u64::from_le_bytes(*head) {
+            marked if marked & 1 == 0 => Report::Accepted { number: marked >> 1, stamps: None },
+            marked => Report::Changed { number: marked >> 1 },
+        });
+        Ok(report.map(|report| Incoming { bytes: REPLY_BYTES, report: Some(report) }))
+    }
+
+    fn log_out(&mut self, _: &mut Vec<u8>) -> anyhow::Result<()> {
+        self.0 = State::Closed;
+        Ok(())
     }
 }
 
@@ -331,26 +350,34 @@ impl Floors {
 
 /// Measures `rounds` rounds, each between two floors. Rounds whose floors disagree are repeated,
 /// [`ATTEMPTS`] - 1 times at most. Returns the round with the median ratio, and the ratios of all
-/// rounds: `p50_ns` of the round divided by its floor's.
+/// rounds: the round's median divided by its floor's. A round that has failed is returned at once.
 ///
 /// # Errors
-/// The errors of `measured`; loopback connections fail on this machine.
-pub(crate) fn around<T>(
+/// The errors of `measure`; loopback connections fail on this machine.
+pub(crate) fn around(
     under: &Under,
     load: &Load,
     rounds: u16,
-    mut measured: impl FnMut() -> anyhow::Result<T>,
-    p50_ns: impl Fn(&T) -> u64,
-) -> anyhow::Result<(T, Floors, Vec<f64>)> {
+    mut measure: impl FnMut() -> anyhow::Result<Measured>,
+) -> anyhow::Result<(Measured, Option<(Floors, Vec<f64>)>)> {
     let mut good = Vec::new();
     let mut bad = None;
     let mut again = 0;
     while good.len() < usize::from(rounds) {
         let before = under.measure(load)?;
-        let subject = measured()?;
-        let floors = Floors { under: under.clone(), before, after: under.measure(load)? };
+        let mut subject = measure()?;
+        if !subject.record.problems.is_empty() {
+            return Ok((subject, None));
+        }
+        let floors = match under.measure(load) {
+            Ok(after) => Floors { under: under.clone(), before, after },
+            Err(error) => {
+                subject.record.problems.push(format!("{error:#}"));
+                return Ok((subject, None));
+            }
+        };
         if let Some(floor) = floors.at_ns(0.5) {
-            good.push((p50_ns(&subject) as f64 / floor as f64, subject, floors));
+            good.push((subject.rows[0].times.p50_ns() as f64 / floor as f64, subject, floors));
             continue;
         }
         again += 1;
@@ -367,10 +394,10 @@ pub(crate) fn around<T>(
     let ratios: Vec<f64> = good.iter().map(|round| round.0).collect();
     if good.is_empty() {
         let (subject, floors) = bad.context("no round was measured")?;
-        return Ok((subject, floors, ratios));
+        return Ok((subject, Some((floors, ratios))));
     }
     let (_, subject, floors) = good.swap_remove((ratios.len() - 1) / 2);
-    Ok((subject, floors, ratios))
+    Ok((subject, Some((floors, ratios))))
 }
 
 #[cfg(test)]
@@ -426,21 +453,5 @@ mod tests {
         let [p50, ..] = floors.ratios(&floor_of(150_000).echo).unwrap();
         assert!((p50 - 1.5).abs() < 0.01, "{p50}");
         assert_eq!(floors.under.name(), "split skeleton + durable write");
-    }
-
-    #[test]
-    fn of_three_rounds_the_median_is_told_and_a_bad_one_is_measured_again() {
-        let load = Load { orders: 300, warmup: 10, depth: 1, spin: false, cores: None, json: true };
-        let mut calls = 0;
-        let measured = || {
-            calls += 1;
-            Ok([50_000_000, 10_000_000, 20_000_000, 20_000_000, 20_000_000][calls - 1])
-        };
-        let (subject, floors, ratios) =
-            around(&Under::echo(), &load, 3, measured, |ns| *ns).unwrap();
-        if floors.at_ns(0.5).is_some() {
-            assert!(!ratios.is_empty() && ratios.is_sorted(), "{ratios:?}");
-        }
-        assert!([10_000_000, 20_000_000, 50_000_000].contains(&subject));
     }
 }

@@ -1,24 +1,20 @@
 //! The floor of a FIX server: one thread that responds to every request with an ExecutionReport. It
 //! has no book, checks nothing and keeps nothing, so no server can do much less.
 //!
-//! An order at a price at which the mixes trade also gets a fill. The other side gets none.
+//! An IOC order also gets a fill. The other side gets none.
 
 use super::followers::Followers;
 use super::machine::DurableFile;
 use crate::client::hosts::command_in;
-use crate::workload::mix::{MEETING, ONE};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
-use codecs::fix::decimal::parse_uint;
 use codecs::fix::fields::{Fields, Scanner};
 use codecs::fix::frame::{Frame, next};
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
-use mio::net::{TcpListener, TcpStream};
-use mio::{Events, Interest, Poll, Token};
-use std::collections::HashMap;
-use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
+use net::{Close, ConnId, NetEvent, StreamTransport, TransportKind, TransportLimits};
+use std::io::{BufRead, BufReader, Write};
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
@@ -27,31 +23,27 @@ use sys::threads::clock::utc_now_ns;
 
 /// Longest message that is read or written.
 const MESSAGE_BYTES_MAX: usize = 1024;
-/// Bytes that are read in one call.
-const READ_BYTES: usize = 128 << 10;
-const LISTENER: Token = Token(0);
+const CONNECTIONS_MAX: u16 = 8000;
+/// With AF_XDP, each has the buffers of its TCP.
+const BYPASSED_CONNECTIONS_MAX: u16 = 1000;
 
-/// Where to listen.
+/// Where to listen, and what to do before a response.
 #[derive(Args, Debug)]
 pub(crate) struct ResponderArgs {
     /// TCP port; 0: any free one.
-    port: u16,
+    pub(crate) port: u16,
     /// Address to listen on.
     #[arg(long, default_value = "127.0.0.1")]
-    address: IpAddr,
+    pub(crate) address: IpAddr,
     /// Busy-poll for requests. Requires a dedicated core.
     #[arg(long)]
-    spin: bool,
+    pub(crate) spin: bool,
+    /// Bypass the kernel with AF_XDP.
+    #[arg(long)]
+    pub(crate) bypass: bool,
     /// Exit at the end of standard input.
     #[arg(long)]
-    attached: bool,
-    #[command(flatten)]
-    duties: Duties,
-}
-
-/// What it does before it responds.
-#[derive(Args, Debug)]
-pub(crate) struct Duties {
+    pub(crate) attached: bool,
     /// Forward the requests to two peers, and wait until one has confirmed them.
     #[arg(long)]
     pub(crate) replicated: bool,
@@ -67,22 +59,23 @@ pub(crate) struct Responder {
 }
 
 impl Responder {
-    /// Starts it on a free port, and waits until it listens.
-    pub(crate) fn start(
-        namespace: Option<&str>,
-        ip: IpAddr,
-        spin: bool,
-        duties: &Duties,
-    ) -> anyhow::Result<Self> {
+    /// Starts it, and waits until it listens.
+    pub(crate) fn start(namespace: Option<&str>, args: &ResponderArgs) -> anyhow::Result<Self> {
         let mut command = command_in(namespace, &std::env::current_exe()?);
-        command.args(["answers", "0", "--attached", "--address", &ip.to_string()]);
-        command.args(spin.then_some("--spin")).stdin(Stdio::piped()).stdout(Stdio::piped());
-        command.args(duties.replicated.then_some("--replicated"));
-        if let Some(directory) = &duties.writes_in {
+        command.args(["answers", &args.port.to_string(), "--address", &args.address.to_string()]);
+        let flags = [
+            (args.spin, "--spin"),
+            (args.bypass, "--bypass"),
+            (args.attached, "--attached"),
+            (args.replicated, "--replicated"),
+        ];
+        command.args(flags.into_iter().filter_map(|(is_set, flag)| is_set.then_some(flag)));
+        if let Some(directory) = &args.writes_in {
             command.arg("--writes-in").arg(directory);
         }
+        command.stdin(Stdio::piped()).stdout(Stdio::piped());
         let child = command.spawn().context("cannot start the floor")?;
-        let mut responder = Self { child, address: (ip, 0).into() };
+        let mut responder = Self { child, address: (args.address, 0).into() };
         let output = BufReader::new(responder.child.stdout.as_mut().context("a pipe")?);
         let address = output.lines().next().context("the floor did not start; see above")??;
         responder.address = address.parse()?;
@@ -106,13 +99,15 @@ impl Drop for Responder {
 /// # Errors
 /// The port is taken, or a client sends something else than FIX.
 pub(crate) fn run(args: &ResponderArgs) -> anyhow::Result<String> {
-    let mut listener =
-        TcpListener::bind((args.address, args.port).into()).context("cannot listen")?;
-    let mut followers = args.duties.replicated.then(Followers::start).transpose()?;
-    let mut log = args.duties.writes_in.as_deref().map(DurableFile::create).transpose()?;
-    let mut poll = Poll::new()?;
-    let mut events = Events::with_capacity(256);
-    poll.registry().register(&mut listener, LISTENER, Interest::READABLE)?;
+    let (kind, connections_max) = match args.bypass {
+        true => (TransportKind::Xdp, BYPASSED_CONNECTIONS_MAX),
+        false => (TransportKind::Mio, CONNECTIONS_MAX),
+    };
+    let limits = TransportLimits { connections_max, ..TransportLimits::default() };
+    let (mut transport, _) = net::open(kind, limits)?;
+    let address = transport.listen((args.address, args.port).into()).context("cannot listen")?;
+    let mut followers = args.replicated.then(Followers::start).transpose()?;
+    let mut log = args.writes_in.as_deref().map(DurableFile::create).transpose()?;
     if args.attached {
         std::thread::spawn(|| {
             let _ = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
@@ -120,100 +115,65 @@ pub(crate) fn run(args: &ResponderArgs) -> anyhow::Result<String> {
         });
     }
     // One write, because a reader may close the pipe after the first line.
-    std::io::stdout().write_all(format!("{}\nready\n", listener.local_addr()?).as_bytes())?;
-    let mut peers = HashMap::new();
-    let mut accepted = 0;
+    std::io::stdout().write_all(format!("{address}\nready\n").as_bytes())?;
+    let mut peers = vec![Peer::default(); connections_max.into()];
     let mut scanner = Scanner::new();
-    let mut buffer = vec![0; READ_BYTES];
+    let mut events = Vec::with_capacity(256);
     loop {
-        match poll.poll(&mut events, args.spin.then_some(Duration::ZERO)) {
-            Err(error) if error.kind() == ErrorKind::Interrupted => continue,
-            polled => polled?,
+        if transport.poll(&mut events) == 0 && !args.spin {
+            transport.wait(Duration::from_secs(1));
         }
         for event in &events {
-            let token = event.token();
-            while token == LISTENER
-                && let Some((mut stream, _)) = unless_blocked(listener.accept())?
-            {
-                accepted += 1;
-                stream.set_nodelay(true)?;
-                let interest = Interest::READABLE | Interest::WRITABLE;
-                poll.registry().register(&mut stream, Token(accepted), interest)?;
-                let peer = Peer { stream, partial: Vec::new(), out: Vec::new(), sent: 0 };
-                peers.insert(Token(accepted), peer);
-            }
-            if let Some(peer) = peers.get_mut(&token)
-                && (event.is_read_closed()
-                    || !peer.serve(&mut scanner, &mut buffer, log.as_mut(), followers.as_mut())?)
-            {
-                peers.remove(&token);
+            let conn = event.conn();
+            let peer = &mut peers[usize::from(conn.slot)];
+            match event {
+                NetEvent::Accepted { .. } => *peer = Peer::default(),
+                NetEvent::Closed { .. } => transport.close(conn, Close::Flushed),
+                NetEvent::Readable { .. } | NetEvent::Writable { .. } => {
+                    let requests = peer.read(transport.received(conn), &mut scanner)?;
+                    if !requests.is_empty() {
+                        log.iter_mut().try_for_each(DurableFile::write_block)?;
+                        followers.iter_mut().try_for_each(|it| it.pass(requests))?;
+                    }
+                    transport.consume(conn, requests.len());
+                    peer.send(&mut *transport, conn, limits.send_bytes);
+                }
             }
         }
-    }
-}
-
-fn unless_blocked<T>(result: std::io::Result<T>) -> std::io::Result<Option<T>> {
-    match result {
-        Err(error) if error.kind() == ErrorKind::WouldBlock => Ok(None),
-        result => result.map(Some),
     }
 }
 
 /// One connection.
+#[derive(Clone, Default)]
 struct Peer {
-    stream: TcpStream,
-    /// The beginning of a request.
-    partial: Vec<u8>,
     out: Vec<u8>,
     /// MsgSeqNum of the last message.
     sent: u64,
 }
 
 impl Peer {
-    /// Responds to all requests that have arrived. `false`: the connection has ended.
-    fn serve(
-        &mut self,
-        scanner: &mut Scanner,
-        buffer: &mut [u8],
-        mut log: Option<&mut DurableFile>,
-        mut followers: Option<&mut Followers>,
-    ) -> anyhow::Result<bool> {
+    /// Appends the responses to the whole requests in `received`, and returns those.
+    fn read<'a>(&mut self, received: &'a [u8], scanner: &mut Scanner) -> anyhow::Result<&'a [u8]> {
+        let mut taken = 0;
         loop {
-            let mut have = self.partial.len();
-            buffer[..have].copy_from_slice(&self.partial);
-            match unless_blocked(self.stream.read(&mut buffer[have..])) {
-                Ok(Some(0)) | Err(_) => return Ok(false),
-                Ok(bytes) => have += bytes.unwrap_or(0),
-            }
-            let mut rest = &buffer[..have];
-            loop {
-                match next(rest, MESSAGE_BYTES_MAX) {
-                    Frame::Message { body, len } => {
-                        self.respond(&scanner.scan(body))?;
-                        rest = &rest[len..];
-                    }
-                    Frame::Incomplete { .. } => break,
-                    other => bail!("what came is no FIX message: {other:?}"),
+            match next(&received[taken..], MESSAGE_BYTES_MAX) {
+                Frame::Message { body, len } => {
+                    self.respond(&scanner.scan(body))?;
+                    taken += len;
                 }
+                Frame::Incomplete { .. } => return Ok(&received[..taken]),
+                other => bail!("what came is no FIX message: {other:?}"),
             }
-            let has_requests = rest.len() < have;
-            if has_requests && let Some(log) = &mut log {
-                log.write_block()?;
-            }
-            if has_requests && let Some(followers) = &mut followers {
-                followers.pass(&buffer[..have - rest.len()])?;
-            }
-            rest.clone_into(&mut self.partial);
-            while !self.out.is_empty() {
-                match unless_blocked(self.stream.write(&self.out)) {
-                    Ok(Some(bytes)) => _ = self.out.drain(..bytes),
-                    Ok(None) => break,
-                    Err(_) => return Ok(false),
-                }
-            }
-            if have < buffer.len() {
-                return Ok(true);
-            }
+        }
+    }
+
+    fn send(&mut self, transport: &mut dyn StreamTransport, conn: ConnId, bytes_max: usize) {
+        while let count @ 1.. = self.out.len().min(bytes_max)
+            && let Some(room) = transport.reserve(conn, count)
+        {
+            room.copy_from_slice(self.out.drain(..count).as_slice());
+            transport.commit(conn, count);
+            transport.flush();
         }
     }
 
@@ -222,7 +182,8 @@ impl Peer {
         match request.get(tag::MSG_TYPE).unwrap_or_default() {
             msg_type::NEW_ORDER_SINGLE => {
                 self.report(request, b'0', b'0')?;
-                if trades(request) { self.report(request, b'F', b'2') } else { Ok(()) }
+                let trades = request.get(tag::TIME_IN_FORCE) == Some(b"3");
+                if trades { self.report(request, b'F', b'2') } else { Ok(()) }
             }
             msg_type::ORDER_CANCEL_REPLACE_REQUEST => self.report(request, b'5', b'0'),
             msg_type::ORDER_CANCEL_REQUEST => self.report(request, b'4', b'4'),
@@ -279,12 +240,4 @@ fn copy(request: &Fields<'_>, w: &mut Writer<'_>, tags: &[u16]) {
             w.text(tag, value);
         }
     }
-}
-
-/// In every mix, buy orders rest below [`MEETING`], and sell orders at or above it.
-fn trades(order: &Fields<'_>) -> bool {
-    let units = order.get(tag::PRICE).and_then(|price| price.split(|byte| *byte == b'.').next());
-    let units = units.and_then(|units| parse_uint(units).ok());
-    let is_buyer = order.get(tag::SIDE) == Some(b"1");
-    units.is_some_and(|units| is_buyer == (units >= (MEETING / ONE).unsigned_abs()))
 }

@@ -1,16 +1,13 @@
-//! A minimal FIX 4.4 client for measurements: it logs on with reset sequence numbers, sends orders
-//! and cancels, and checks for every response its number and what it responds to. It never requests
-//! a resend: a gap means a lost message, and a run with a lost message is no measurement. On the
-//! venue's machine it takes CPU time from the venue, so it does not scan the whole of a usual
-//! report.
+//! A minimal FIX 4.4 client for measurements. It logs on with reset sequence numbers, and never
+//! requests a resend: a run with a lost message is no measurement. On the venue's machine it takes
+//! CPU time from the venue, so it does not scan the whole of a usual report.
 //!
-//! It turns bytes into bytes; `line.rs` has the connection. Source: FIX 4.4 vol. 2 (session), vol.
-//! 4 (NewOrderSingle, OrderCancelRequest, ExecutionReport).
+//! Source: FIX 4.4 vol. 2 (session), vol. 4 (NewOrderSingle, OrderCancelRequest, ExecutionReport).
 
-use crate::client::drive::{ClientProtocol, Received, Request};
-use crate::client::fix_requests::{CANCEL_SUFFIX, Numbers, ORDER_SUFFIX, RequestWriter};
-use crate::workload::mix::{Act, BID, Mix, OFFER, ONE, STEPS};
-use anyhow::{Context, anyhow, bail, ensure};
+use super::fix_requests::{CANCEL_SUFFIX, Numbers, ORDER_SUFFIX, RequestWriter};
+use super::speaker::{Identity, Incoming, Report, Speaker, State};
+use crate::workload::mix::Act;
+use anyhow::{Context, bail, ensure};
 use codecs::fix::SOH;
 use codecs::fix::decimal::parse_uint;
 use codecs::fix::fields::{Fields, Scanner};
@@ -20,35 +17,25 @@ use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
 use memchr::memchr;
 use memchr::memmem::Finder;
-use std::sync::{Arc, LazyLock};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::sync::LazyLock;
 use sys::threads::clock::utc_now_ns;
 
 /// Longest message that is written, and that is read.
 const MESSAGE_BYTES_MAX: usize = 1024;
 const INBOUND_BYTES_MAX: usize = 1 << 20;
-/// HeartBtInt (108). The measuring loop is never silent for so long.
+/// HeartBtInt (108).
 const HEARTBEAT_S: u64 = 30;
+const TAG_CANCEL_ON_DISCONNECT: u16 = 8013;
 
 static MSG_SEQ_NUM: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x0134="));
 static EXEC_TYPE: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x01150="));
+static ORD_STATUS: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x0139="));
 static CL_ORD_ID: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x0111="));
-static TRADE_ID: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x01527="));
-
-/// The parties of a session, and the requests to send.
-#[derive(Clone, Debug)]
-pub(crate) struct Identity {
-    /// SenderCompID (49), also Username (553).
-    pub(crate) session: String,
-    /// Password (554).
-    pub(crate) password: String,
-    /// TargetCompID (56).
-    pub(crate) venue: String,
-    /// Symbols (55) of the instruments that it trades.
-    pub(crate) symbols: Arc<[String]>,
-    /// The kind of requests. [`Mix::trades`] says what their numbers mean.
-    pub(crate) mix: Mix,
-}
+static TEXT: LazyLock<Finder> = LazyLock::new(|| Finder::new(b"\x0158="));
+/// SecondaryExecID and TrdMatchID.
+static TRADE_IDS: LazyLock<[Finder; 2]> =
+    LazyLock::new(|| [b"\x01527=", b"\x01880="].map(Finder::new));
 
 /// One session from its first Logon to its Logout.
 pub(crate) struct Client {
@@ -59,68 +46,27 @@ pub(crate) struct Client {
 /// All but the scanner, which is borrowed while fields are read.
 struct Session {
     identity: Identity,
+    state: State,
     next_out: u64,
     next_in: u64,
+    /// `next_out` after the last chance for a Heartbeat.
+    kept_alive: u64,
     requests: RequestWriter,
     market_data_messages: u64,
-    logged_on: bool,
-    logged_out: bool,
 }
 
 impl Client {
-    /// A client before its logon. The time `started` makes ClOrdIDs that no earlier run has used.
-    pub(crate) fn new(identity: Identity, started: SystemTime) -> Self {
-        let run = format!("{:x}-", since_1970(started).as_micros());
+    pub(crate) fn new(identity: Identity) -> Self {
         let session = Session {
-            requests: RequestWriter::new(&identity, run),
+            requests: RequestWriter::new(&identity),
             identity,
+            state: State::LoggingOn,
             next_out: 1,
             next_in: 1,
+            kept_alive: 0,
             market_data_messages: 0,
-            logged_on: false,
-            logged_out: false,
         };
         Self { scanner: Scanner::new(), session }
-    }
-
-    /// The Logon has its response.
-    pub(crate) fn is_logged_on(&self) -> bool {
-        self.session.logged_on
-    }
-
-    /// The Logout has its response.
-    pub(crate) fn is_logged_out(&self) -> bool {
-        self.session.logged_out
-    }
-
-    /// Writes a Logon that resets the sequence numbers.
-    pub(crate) fn logon(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        self.session.write_message(msg_type::LOGON, out, |w, identity| {
-            w.uint(tag::ENCRYPT_METHOD, 0);
-            w.uint(tag::HEART_BT_INT, HEARTBEAT_S);
-            w.bool(tag::RESET_SEQ_NUM_FLAG, true);
-            w.text(tag::USERNAME, identity.session.as_bytes());
-            w.text(tag::PASSWORD, identity.password.as_bytes());
-        })
-    }
-
-    /// Writes the request with this `number`. A replace or cancel is for the order `previous`.
-    pub(crate) fn send(
-        &mut self,
-        act: Act,
-        number: u64,
-        previous: u64,
-        out: &mut Vec<u8>,
-    ) -> anyhow::Result<()> {
-        let numbers =
-            Numbers { msg_seq_num: self.session.next_out, request: number, order: previous };
-        self.session.next_out += 1;
-        self.session.requests.write(act, numbers, out)
-    }
-
-    /// Sets the time of the next requests.
-    pub(crate) fn read_clock(&mut self) {
-        self.session.requests.set_time(utc_now_ns());
     }
 
     /// Writes a MarketDataRequest for incremental updates of the best prices, and for trades.
@@ -146,37 +92,68 @@ impl Client {
     pub(crate) fn market_data_messages(&self) -> u64 {
         self.session.market_data_messages
     }
-
-    /// Writes a Logout.
-    pub(crate) fn logout(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        self.session.write_message(msg_type::LOGOUT, out, |_, _| {})
-    }
 }
 
-impl ClientProtocol for Client {
-    const STEPS: usize = STEPS;
-
-    fn write_request(&mut self, request: &Request, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        let &Request { number, previous, round, step } = request;
-        let Identity { symbols, mix, .. } = &self.session.identity;
-        let act = mix.act(round, step, symbols.len());
-        self.read_clock();
-        self.send(act, number, previous, out)
+impl Speaker for Client {
+    fn log_on(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
+        self.session.write_message(msg_type::LOGON, out, |w, identity| {
+            w.uint(tag::ENCRYPT_METHOD, 0);
+            w.uint(tag::HEART_BT_INT, HEARTBEAT_S);
+            w.bool(tag::RESET_SEQ_NUM_FLAG, true);
+            w.text(tag::USERNAME, identity.session.as_bytes());
+            w.text(tag::PASSWORD, &identity.password);
+            if identity.cancels_on_disconnect {
+                w.char(TAG_CANCEL_ON_DISCONNECT, b'L');
+            }
+        })
     }
 
-    fn read_message(&mut self, received: &[u8], out: &mut Vec<u8>) -> anyhow::Result<Received> {
+    fn state(&self) -> State {
+        self.session.state
+    }
+
+    fn send(&mut self, act: Act, number: u64, order: u64, out: &mut Vec<u8>) -> anyhow::Result<()> {
+        let numbers = Numbers { msg_seq_num: self.session.next_out, request: number, order };
+        self.session.next_out += 1;
+        self.session.requests.write(act, numbers, out)
+    }
+
+    fn read(&mut self, received: &[u8], out: &mut Vec<u8>) -> anyhow::Result<Option<Incoming>> {
         let (body, bytes) = match next(received, INBOUND_BYTES_MAX) {
             Frame::Message { body, len } => (body, len),
-            Frame::Incomplete { .. } => return Ok(Received::Incomplete),
-            other => bail!("what came is no FIX message: {other:?}"),
+            Frame::Incomplete { .. } => return Ok(None),
+            other => bail!("what came is no FIX message of version 4.4: {other:?}"),
         };
-        if let Some(incoming) = self.session.on_report(body, bytes) {
-            return Ok(incoming);
+        let session = &mut self.session;
+        if !session.follow_sequence(body)? {
+            return Ok(Some(Incoming { bytes, report: None }));
         }
-        if !self.session.on_market_data(body) {
-            self.session.on_other(&self.scanner.scan(body), out)?;
+        let report = match body {
+            [b'3', b'5', b'=', b'8', SOH, ..] => session.read_report(body),
+            [b'3', b'5', b'=', b'W' | b'X', SOH, ..] => {
+                session.market_data_messages += 1;
+                None
+            }
+            _ => session.on_other(&self.scanner.scan(body), out)?,
+        };
+        Ok(Some(Incoming { bytes, report }))
+    }
+
+    fn read_clock(&mut self) {
+        self.session.requests.set_time(utc_now_ns());
+    }
+
+    fn keep_alive(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
+        if self.session.kept_alive == self.session.next_out {
+            self.session.write_message(msg_type::HEARTBEAT, out, |_, _| {})?;
         }
-        Ok(Received::Aside { bytes })
+        self.session.kept_alive = self.session.next_out;
+        Ok(())
+    }
+
+    fn log_out(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
+        self.session.state = State::LoggingOut;
+        self.session.write_message(msg_type::LOGOUT, out, |_, _| {})
     }
 }
 
@@ -202,109 +179,92 @@ impl Session {
         Ok(())
     }
 
-    /// Handles an ExecutionReport that is due and expected. `None`: it is something else, and nothing
-    /// has changed.
-    fn on_report(&mut self, fields: &[u8], bytes: usize) -> Option<Received> {
-        if !fields.starts_with(b"35=8\x01") || number_in(fields, &MSG_SEQ_NUM)? != self.next_in {
-            return None;
-        }
-        let exec_type = value_in(fields, &EXEC_TYPE)?;
-        let suffix = match exec_type {
-            b"0" => ORDER_SUFFIX,
-            b"5" if self.identity.mix == Mix::Realistic => ORDER_SUFFIX,
-            b"4" => CANCEL_SUFFIX,
-            b"F" if self.identity.mix.trades() => ORDER_SUFFIX,
-            _ => return None,
-        };
-        let id = value_in(fields, &CL_ORD_ID)?;
-        let digits = id.strip_prefix(&self.requests.run[..])?.strip_suffix(&[suffix])?;
-        let number = parse_uint(digits).ok()?;
-        if exec_type == b"F" && self.identity.mix.is_market() {
-            let trade = number_in(fields, &TRADE_ID)?;
-            self.next_in += 1;
-            return Some(Received::Fill { number, trade, bytes });
-        }
-        self.next_in += 1;
-        // A resting order is confirmed by its acknowledgement, an order that trades by its
-        // execution.
-        let responses = !self.identity.mix.trades() || (exec_type == b"F") == (number % 2 == 1);
-        Some(if responses {
-            Received::Response { number, bytes }
-        } else {
-            Received::Aside { bytes }
-        })
-    }
-
-    /// Counts a snapshot or refresh that is due. `false`: it is something else.
-    fn on_market_data(&mut self, body: &[u8]) -> bool {
-        let is_due = matches!(body, [b'3', b'5', b'=', b'W' | b'X', SOH, ..])
-            && number_in(body, &MSG_SEQ_NUM) == Some(self.next_in);
-        self.next_in += u64::from(is_due);
-        self.market_data_messages += u64::from(is_due);
-        is_due
-    }
-
-    /// Handles a message that responds to no request.
-    fn on_other(&mut self, fields: &Fields<'_>, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        let kind = fields.get(tag::MSG_TYPE).unwrap_or_default();
-        if kind == msg_type::LOGOUT && self.next_in == 1 {
-            bail!(
-                "the venue rejects the Logon of {}: {}",
-                self.identity.session,
-                reject_text(fields)
+    /// `false`: the message is a copy of an earlier one.
+    fn follow_sequence(&mut self, body: &[u8]) -> anyhow::Result<bool> {
+        let number = value_in(body, &MSG_SEQ_NUM).and_then(|digits| parse_uint(digits).ok());
+        let number = number.context("a message has no MsgSeqNum")?;
+        // A server that does not reset its numbers goes on from its own.
+        if number != self.next_in && self.state != State::LoggingOn {
+            if number < self.next_in && memchr::memmem::find(body, b"\x0143=Y\x01").is_some() {
+                return Ok(false);
+            }
+            let due = self.next_in;
+            let is_reset = body.starts_with(b"35=4\x01");
+            ensure!(
+                is_reset,
+                "MsgSeqNum is {number} and {due} was due: a message is lost or came twice"
             );
         }
-        let number: u64 = parsed(fields, tag::MSG_SEQ_NUM)?;
-        ensure!(
-            number == self.next_in,
-            "MsgSeqNum is {number} and {} was due: a message is lost or came twice",
-            self.next_in
-        );
-        self.next_in += 1;
-        match kind {
-            msg_type::EXECUTION_REPORT => return Err(self.complaint(fields)),
-            msg_type::HEARTBEAT => {}
-            msg_type::TEST_REQUEST => {
+        self.next_in = number + 1;
+        Ok(true)
+    }
+
+    /// The number in a ClOrdID of this run, and its suffix.
+    fn number_of(&self, id: &[u8]) -> Option<(u64, u8)> {
+        let (suffix, digits) = id.strip_prefix(&self.requests.run[..])?.split_last()?;
+        Some((parse_uint(digits).ok()?, *suffix))
+    }
+
+    fn read_report(&self, body: &[u8]) -> Option<Report> {
+        let (number, suffix) = self.number_of(value_in(body, &CL_ORD_ID)?)?;
+        let reason = || reason_of(value_in(body, &TEXT));
+        match (value_in(body, &EXEC_TYPE)?, suffix) {
+            (b"0", ORDER_SUFFIX) => Some(Report::Accepted { number, stamps: None }),
+            (b"5", ORDER_SUFFIX) | (b"4", CANCEL_SUFFIX) => Some(Report::Changed { number }),
+            (b"F" | b"1" | b"2", ORDER_SUFFIX) => {
+                let trade = TRADE_IDS.iter().find_map(|label| value_in(body, label));
+                let hash = |id| BuildHasherDefault::<DefaultHasher>::new().hash_one(id);
+                let trade = trade.map(|id| parse_uint(id).unwrap_or_else(|_| hash(id)));
+                let is_complete = value_in(body, &ORD_STATUS) == Some(b"2");
+                Some(Report::Filled { number, trade, is_complete })
+            }
+            (b"3" | b"4" | b"C", ORDER_SUFFIX) => Some(Report::Ended { number, reason: reason() }),
+            (b"8", _) => {
+                Some(Report::Rejected { number: Some(number), reason: reason(), is_unknown: true })
+            }
+            _ => None,
+        }
+    }
+
+    fn on_other(
+        &mut self,
+        fields: &Fields<'_>,
+        out: &mut Vec<u8>,
+    ) -> anyhow::Result<Option<Report>> {
+        let kind = fields.get(tag::MSG_TYPE).unwrap_or_default();
+        let reason = || reason_of(fields.get(tag::TEXT));
+        let rejected = |id: u16, is_unknown| {
+            let number = fields.get(id).and_then(|id| self.number_of(id)).map(|(number, _)| number);
+            Ok(Some(Report::Rejected { number, reason: reason(), is_unknown }))
+        };
+        match (kind, self.state) {
+            (msg_type::LOGON, _) => self.state = State::Ready,
+            (msg_type::LOGOUT | msg_type::REJECT, State::LoggingOn) => bail!(reason()),
+            (msg_type::LOGOUT, State::LoggingOut) => self.state = State::Closed,
+            (msg_type::LOGOUT, _) => bail!("the server has sent a Logout: {}", reason()),
+            (msg_type::RESEND_REQUEST, _) => {
+                bail!("the server has lost a message, and asks for it")
+            }
+            (msg_type::MARKET_DATA_REQUEST_REJECT, _) => bail!("no subscription: {}", reason()),
+            (msg_type::SEQUENCE_RESET, _) => {
+                let number = fields.get(tag::NEW_SEQ_NO).and_then(|it| parse_uint(it).ok());
+                self.next_in = number.context("a SequenceReset has no NewSeqNo")?;
+            }
+            (msg_type::TEST_REQUEST, _) => {
                 let id = fields.get(tag::TEST_REQ_ID).unwrap_or_default();
                 self.write_message(msg_type::HEARTBEAT, out, |w, _| w.text(tag::TEST_REQ_ID, id))?;
             }
-            msg_type::LOGON => self.logged_on = true,
-            msg_type::LOGOUT if self.next_out > 2 && fields.get(tag::TEXT).is_none() => {
-                self.logged_out = true;
+            (msg_type::ORDER_CANCEL_REJECT, _) => {
+                let is_unknown =
+                    matches!(fields.get(tag::CXL_REJ_REASON), None | Some(b"0" | b"1"));
+                return rejected(tag::CL_ORD_ID, is_unknown);
             }
-            _ => bail!(
-                "an unexpected message (MsgType {}): {}",
-                String::from_utf8_lossy(kind),
-                reject_text(fields)
-            ),
-        }
-        Ok(())
-    }
-
-    /// Why an ExecutionReport ends the run.
-    fn complaint(&self, fields: &Fields<'_>) -> anyhow::Error {
-        match fields.get(tag::EXEC_TYPE).unwrap_or_default() {
-            b"8" => anyhow!("an order was rejected: {}", reject_text(fields)),
-            b"F" if !self.identity.mix.trades() => anyhow!(
-                "an order traded: somebody else's orders lie between {} and {} {}. Measure with --symbol \
-                 of an empty book",
-                BID / ONE,
-                OFFER / ONE,
-                self.identity.symbols.join(" ")
-            ),
-            b"4" if fields.get(tag::ORIG_CL_ORD_ID).is_none() && self.identity.mix.trades() => {
-                anyhow!("the venue has cancelled an order: {}", reject_text(fields))
+            (msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT, _) => {
+                return rejected(tag::BUSINESS_REJECT_REF_ID, false);
             }
-            b"0" | b"4" | b"F" => anyhow!(
-                "an ExecutionReport of a strange ClOrdID {}",
-                String::from_utf8_lossy(fields.get(tag::CL_ORD_ID).unwrap_or(b"(none)"))
-            ),
-            other => anyhow!(
-                "an unexpected ExecType {}: {}",
-                String::from_utf8_lossy(other),
-                reject_text(fields)
-            ),
+            _ => {}
         }
+        Ok(None)
     }
 }
 
@@ -315,163 +275,111 @@ fn value_in<'a>(fields: &'a [u8], label: &Finder<'_>) -> Option<&'a [u8]> {
     Some(&value[..memchr(SOH, value)?])
 }
 
-fn number_in(fields: &[u8], label: &Finder<'_>) -> Option<u64> {
-    parse_uint(value_in(fields, label)?).ok()
-}
-
-fn since_1970(time: SystemTime) -> Duration {
-    time.duration_since(UNIX_EPOCH).unwrap_or_default()
-}
-
-fn parsed(fields: &Fields<'_>, tag: u16) -> anyhow::Result<u64> {
-    let text = fields.get(tag).and_then(|value| std::str::from_utf8(value).ok());
-    let number = text.and_then(|text| text.parse().ok());
-    number.with_context(|| format!("a message without a number in tag {tag}"))
-}
-
-/// Text (58) of a message that rejects something, or a default text.
-fn reject_text(fields: &Fields<'_>) -> String {
-    let text = String::from_utf8_lossy(fields.get(tag::TEXT).unwrap_or(b"without a reason"));
-    if text.contains("too many messages") {
-        return format!(
-            "{text} (fix: raise rate_soft and rate_hard in [fix] of the venue, or --depth 1)"
-        );
-    }
-    text.into_owned()
+fn reason_of(text: Option<&[u8]>) -> String {
+    let text = String::from_utf8_lossy(text.unwrap_or(b"without a reason"));
+    text.replace(char::is_control, " ")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::workload::mix::{Mix, Prices};
 
     fn client() -> Client {
-        let identity = Identity {
+        let mut client = Client::new(Identity {
             session: "CLIENT1".into(),
             password: "client1".into(),
             venue: "PORTCULLIS".into(),
             symbols: ["ACME".into()].into(),
-            mix: Mix::OrderCancel,
-        };
-        Client::new(identity, UNIX_EPOCH + Duration::from_micros(0xabc))
+            started_ns: 0xabc * 1000,
+            is_post_only: true,
+            cancels_on_disconnect: true,
+        });
+        client.read_clock();
+        client.session.state = State::Ready;
+        client
     }
 
-    fn requested(client: &mut Client, step: usize) -> String {
+    fn requested(client: &mut Client, mix: Mix, step: usize) -> String {
         let mut out = Vec::new();
-        let request = Request { number: 70 + step as u64, previous: 70, round: 3, step };
-        client.write_request(&request, &mut out).unwrap();
+        client.send(mix.act(&Prices::USUAL, 3, step, 1), 70 + step as u64, 70, &mut out).unwrap();
         String::from_utf8(out).unwrap().replace('\x01', "|")
     }
 
-    /// How the client reads a message of the venue with this sequence number.
-    fn received(
-        client: &mut Client,
-        kind: &str,
-        number: u64,
-        fields: &[(u16, &str)],
-    ) -> Result<Received, String> {
-        let mut buffer = [0; MESSAGE_BYTES_MAX];
-        let mut w = Writer::begin(&mut buffer, kind.as_bytes());
-        w.uint(tag::MSG_SEQ_NUM, number);
-        fields.iter().for_each(|(tag, value)| w.text(*tag, value.as_bytes()));
-        let message = w.finish().unwrap().to_vec();
-        let mut out = Vec::new();
-        client.read_message(&message, &mut out).map_err(|error| format!("{error:#}"))
+    /// How a client reads the first message, which is written as `35=8|34=1|…`.
+    fn read(client: &mut Client, fields: &str) -> Result<Option<Report>, String> {
+        let text = format!("8=FIX.4.4|9={}|{fields}|", fields.len() + 1).replace('|', "\x01");
+        let sum = codecs::fix::frame::checksum(text.as_bytes());
+        let message = format!("{text}10={sum:03}\x01");
+        let incoming = client.read(message.as_bytes(), &mut Vec::new());
+        incoming.map(|incoming| incoming.unwrap().report).map_err(|error| error.to_string())
     }
 
     #[test]
-    fn an_order_and_its_cancel_name_the_same_order() {
+    fn an_order_and_its_cancel_name_the_same_order_and_only_a_resting_one_is_post_only() {
         let mut client = client();
-        let order = requested(&mut client, 0);
+        let order = requested(&mut client, Mix::OrderCancel, 0);
         assert!(order.contains("|35=D|49=CLIENT1|56=PORTCULLIS|34=1|"), "{order}");
         assert!(order.contains("|11=abc-70n|55=ACME|54=2|"), "{order}");
-        assert!(order.contains("|38=1|40=2|44=201|59=0|"), "{order}");
-        let cancel = requested(&mut client, 1);
+        assert!(order.contains("|38=1|40=2|44=201|59=0|18=6|"), "{order}");
+        assert!(order.len().abs_diff(crate::baseline::REQUEST_BYTES) < 50, "{order}");
+        let cancel = requested(&mut client, Mix::OrderCancel, 1);
         assert!(cancel.contains("|11=abc-71c|41=abc-70n|55=ACME|54=2|"), "{cancel}");
+        assert!(requested(&mut client, Mix::Trade, 1).contains("|59=3|10="));
     }
 
     #[test]
-    fn requests_are_about_as_long_as_those_of_the_floor() {
-        let length = requested(&mut client(), 0).len();
-        assert!(length.abs_diff(crate::baseline::REQUEST_BYTES) < 50, "{length}");
-    }
-
-    #[test]
-    fn acks_are_answers_and_heartbeats_are_not() {
-        let mut client = client();
-        let ack = received(&mut client, "8", 1, &[(11, "abc-70n"), (150, "0")]).unwrap();
-        assert!(matches!(ack, Received::Response { number: 70, .. }), "{ack:?}");
-        let cancelled = received(&mut client, "8", 2, &[(11, "abc-71c"), (150, "4")]).unwrap();
-        assert!(matches!(cancelled, Received::Response { number: 71, .. }), "{cancelled:?}");
-        let heartbeat = received(&mut client, "0", 3, &[]).unwrap();
-        assert!(matches!(heartbeat, Received::Aside { .. }), "{heartbeat:?}");
-    }
-
-    #[test]
-    fn of_orders_that_trade_the_first_waits_for_its_ack_and_the_second_for_its_execution() {
-        let mut client = client();
-        client.session.identity.mix = Mix::Trade;
-        let buy = requested(&mut client, 1);
-        assert!(buy.contains("35=D|") && buy.contains("|11=abc-71n|") && buy.contains("|54=1|"));
-        for (number, kind, id, responses) in [
-            (1, "0", "abc-70n", true),
-            (2, "0", "abc-71n", false),
-            (3, "F", "abc-70n", false),
-            (4, "F", "abc-71n", true),
+    fn reports_name_their_request() {
+        let reason = || "no".to_owned();
+        let rejected =
+            |number, is_unknown| Report::Rejected { number, reason: reason(), is_unknown };
+        let filled = Report::Filled { number: 7, trade: Some(9), is_complete: true };
+        for (fields, report) in [
+            ("8|34=1|11=abc-7n|150=0", Report::Accepted { number: 7, stamps: None }),
+            ("8|34=1|11=abc-7c|150=4", Report::Changed { number: 7 }),
+            ("8|34=1|11=abc-7n|150=F|39=2|880=9", filled),
+            ("8|34=1|11=abc-7n|150=C|58=no", Report::Ended { number: 7, reason: reason() }),
+            ("8|34=1|11=abc-7n|150=8|58=no", rejected(Some(7), true)),
+            ("9|34=1|11=abc-7c|102=1|58=no", rejected(Some(7), true)),
+            ("9|34=1|11=abc-7c|102=99|58=no", rejected(Some(7), false)),
+            ("j|34=1|379=abc-7c|58=no", rejected(Some(7), false)),
+            ("3|34=1|58=no", rejected(None, false)),
         ] {
-            let reported = received(&mut client, "8", number, &[(11, id), (150, kind)]).unwrap();
-            assert_eq!(matches!(reported, Received::Response { .. }), responses, "{kind} {id}");
+            assert_eq!(read(&mut client(), &format!("35={fields}")), Ok(Some(report)));
         }
     }
 
     #[test]
-    fn in_a_market_every_fill_names_its_trade_and_an_unfilled_order_ends_the_run() {
+    fn what_responds_to_no_request_is_skipped() {
         let mut client = client();
-        client.session.identity.mix = Mix::Market;
-        let fill =
-            received(&mut client, "8", 1, &[(11, "abc-70n"), (150, "F"), (527, "9")]).unwrap();
-        assert!(matches!(fill, Received::Fill { number: 70, trade: 9, .. }), "{fill:?}");
-        let error = received(&mut client, "8", 2, &[(11, "abc-71n"), (150, "4")]).unwrap_err();
-        assert!(error.contains("the venue has cancelled an order"), "{error}");
-    }
-
-    #[test]
-    fn a_test_request_is_answered_with_its_own_words() {
-        let mut client = client();
-        let mut buffer = [0; 256];
-        let mut w = Writer::begin(&mut buffer, b"1");
-        w.uint(tag::MSG_SEQ_NUM, 1);
-        w.text(tag::TEST_REQ_ID, b"there?");
-        let message = w.finish().unwrap().to_vec();
-        let mut out = Vec::new();
-        client.read_message(&message, &mut out).unwrap();
-        let out = String::from_utf8(out).unwrap();
-        assert!(out.contains("35=0\x01") && out.contains("112=there?\x01"), "{out}");
-    }
-
-    #[test]
-    fn whatever_else_comes_ends_the_run_with_its_reason() {
-        for (kind, number, fields, reason) in [
-            ("8", 1, &[(150, "8"), (58, "too dear")][..], "an order was rejected: too dear"),
-            ("8", 1, &[(11, "abc-70n"), (150, "F")], "an order traded"),
-            ("8", 1, &[(11, "abc-70n"), (150, "4")], "strange ClOrdID abc-70n"),
-            ("8", 1, &[(11, "else-70n"), (150, "0")], "strange ClOrdID else-70n"),
-            ("8", 2, &[(11, "abc-70n"), (150, "0")], "2 and 1 was due"),
-            ("9", 1, &[(58, "unknown order")], "MsgType 9): unknown order"),
-            ("3", 1, &[(58, "bad tag")], "MsgType 3): bad tag"),
-            ("5", 1, &[(58, "wrong password")], "rejects the Logon of CLIENT1: wrong password"),
+        for fields in [
+            "8|34=1|11=abc-7n|150=A",
+            "8|34=2|11=abc-8c|150=6",
+            "8|34=3|11=yesterday|150=F",
+            "B|34=4|148=news",
+            "h|34=5|340=2",
+            "8|34=1|43=Y|11=abc-7n|150=0",
+            "4|34=6|36=20",
+            "0|34=20",
         ] {
-            let reported = received(&mut client(), kind, number, fields).unwrap_err();
-            assert!(reported.contains(reason), "{reported}");
+            assert_eq!(read(&mut client, &format!("35={fields}")), Ok(None), "{fields}");
         }
+        client.log_out(&mut Vec::new()).unwrap();
+        assert_eq!(read(&mut client, "35=5|34=21|58=see you"), Ok(None));
+        assert_eq!(client.state(), State::Closed);
     }
 
     #[test]
-    fn part_of_a_message_waits_for_the_rest() {
-        let mut out = Vec::new();
-        assert_eq!(
-            client().read_message(b"8=FIX.4.4\x019=1", &mut out).unwrap(),
-            Received::Incomplete
-        );
-        assert!(client().read_message(b"GET / HTTP/1.1\r\n\r\n", &mut out).is_err());
+    fn a_gap_a_logout_or_another_protocol_ends_the_session() {
+        for (fields, reason) in [
+            ("8|34=2|11=abc-7n|150=0", "2 and 1 was due"),
+            ("5|34=1|58=closing time", "Logout: closing time"),
+            ("2|34=1|7=1|16=0", "lost a message"),
+        ] {
+            let error = read(&mut client(), &format!("35={fields}")).unwrap_err();
+            assert!(error.contains(reason), "{error}");
+        }
+        assert_eq!(client().read(b"8=FIX.4.4\x019=1", &mut Vec::new()).unwrap(), None);
+        assert!(client().read(b"GET / HTTP/1.1\r\n\r\n", &mut Vec::new()).is_err());
     }
 }

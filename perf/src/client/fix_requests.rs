@@ -1,7 +1,7 @@
 //! Writes the orders, replaces and cancels of a FIX client from prepared parts. The generator's
 //! time for a request limits the load that it can offer.
 
-use super::fix::Identity;
+use super::speaker::Identity;
 use crate::workload::mix::{Act, ActKind};
 use anyhow::ensure;
 use codecs::fix::SOH;
@@ -36,16 +36,18 @@ pub(super) struct RequestWriter {
     /// The start of every ClOrdID (11), different in each run.
     pub(super) run: Vec<u8>,
     symbols: Arc<[String]>,
+    is_post_only: bool,
     stamp: [u8; STAMP_BYTES],
 }
 
 impl RequestWriter {
-    pub(super) fn new(identity: &Identity, run: String) -> Self {
-        let Identity { session, venue, symbols, .. } = identity;
+    pub(super) fn new(identity: &Identity) -> Self {
+        let Identity { session, venue, symbols, started_ns, is_post_only, .. } = identity;
         let fields = format!("000\x0135=D\x0149={session}\x0156={venue}\x0134=");
         Self {
             header: [BEGIN, fields.as_bytes()].concat(),
-            run: run.into_bytes(),
+            run: format!("{:x}-", started_ns / 1000).into_bytes(),
+            is_post_only: *is_post_only,
             symbols: Arc::clone(symbols),
             stamp: [0; STAMP_BYTES],
         }
@@ -73,7 +75,7 @@ impl RequestWriter {
         push_number(out, |room| uint_digits(room, numbers.msg_seq_num));
         push_field(out, b"\x0152=", &self.stamp);
         self.push_cl_ord_id(out, b"\x0111=", numbers.request, suffix);
-        if matches!(act.kind, ActKind::Replace | ActKind::Cancel) {
+        if act.kind.names_order() {
             self.push_cl_ord_id(out, b"\x0141=", numbers.order, ORDER_SUFFIX);
         }
         push_field(out, b"\x0155=", self.symbols[act.instrument].as_bytes());
@@ -85,6 +87,9 @@ impl RequestWriter {
             out.extend_from_slice(b"\x0140=2\x0144=");
             push_number(out, |room| decimal_digits(room, act.price));
             push_field(out, b"\x0159=", if act.kind == ActKind::Immediate { b"3" } else { b"0" });
+        }
+        if self.is_post_only && act.kind.rests() {
+            out.extend_from_slice(b"\x0118=6");
         }
         out.push(SOH);
 

@@ -1,22 +1,35 @@
-//! The measuring clients: FIX and SBE over TCP, the loop that times them, and the venue they start.
+//! The measuring clients, and the venue that they start.
 //!
-//! `drive.rs` has the loop. It sends the requests of `fix.rs` or `sbe.rs` over a `line.rs` and
-//! times the responses. `venue.rs` starts a venue, with `config.rs` and `hosts.rs`.
+//! ```text
+//! target.rs ─► fleet.rs ─► seat.rs ─► speaker.rs: fix.rs, sbe.rs
+//! (options)       │           └─────► line.rs ─► network.rs: sockets.rs, bypass.rs
+//!              guest.rs: leaves a running server as it was
+//! ```
+//! `venue.rs` starts a venue, with `config.rs` and `hosts.rs`. The loop is `measure/load/play.rs`.
 
+mod bypass;
 pub(crate) mod config;
 pub(crate) mod cores;
-pub(crate) mod drive;
 pub(crate) mod fix;
 mod fix_requests;
+pub(crate) mod fleet;
+mod guest;
 pub(crate) mod hosts;
+pub(crate) mod interrupt;
 pub(crate) mod line;
+pub(crate) mod network;
 pub(crate) mod partitions;
-pub(crate) mod sbe;
+mod sbe;
+pub(crate) mod seat;
+pub(crate) mod sockets;
+pub(crate) mod speaker;
+pub(crate) mod target;
 pub(crate) mod tls;
 pub(crate) mod venue;
 
 use clap::Args;
 use cores::Cores;
+use fleet::Waiting;
 
 /// Any free port on loopback.
 pub(crate) const ANY_PORT: &str = "127.0.0.1:0";
@@ -47,7 +60,7 @@ pub(crate) struct Load {
     #[arg(long, value_name = "N", default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(0..=100_000_000))]
     pub(crate) warmup: u64,
     /// Requests in flight; 1 measures the latency of a single order.
-    #[arg(long, value_name = "D", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=drive::DEPTH_MAX as i64))]
+    #[arg(long, value_name = "D", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=256))]
     pub(crate) depth: u16,
     /// Busy-poll for responses. Requires a dedicated core.
     #[arg(long)]
@@ -66,5 +79,9 @@ impl Load {
     pub(crate) fn described(&self) -> String {
         let waits = if self.spin { "client spins" } else { "client blocks" };
         format!("{} at a time, {waits}, {}", self.depth, Cores::describe(self.cores))
+    }
+
+    pub(crate) fn waiting(&self) -> Waiting {
+        if self.spin { Waiting::Spin } else { Waiting::Sleep }
     }
 }

@@ -7,13 +7,12 @@ use crate::baseline::floor::Under;
 use crate::baseline::skeleton::Shape;
 use crate::client::Protocol;
 use crate::client::config::Config;
-use crate::client::hosts::{Hosts, Warnings, binary, clustered, free_addresses};
-use crate::client::tls::Certificate;
+use crate::client::hosts::{Hosts, Warnings, clustered, free_addresses};
+use crate::client::tls;
 use anyhow::Context;
 use clap::Args;
 use std::net::{IpAddr, SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// Prefix of its session names.
 pub(crate) const SESSION: &str = "SESSION";
@@ -22,30 +21,43 @@ const ELECTION_MS: u32 = 2000;
 
 /// Options for starting a temporary venue.
 #[derive(Args, Clone, Debug)]
+#[command(next_help_heading = "Temporary venue")]
 pub(crate) struct StartArgs {
     /// Start a temporary venue with free ports and empty data, using the `portcullis` binary in
     /// this program's directory.
     #[arg(long)]
     pub(crate) start: bool,
-    /// With --start: durability level (disk, process or none).
+    /// Durability level (disk, process or none).
     #[arg(long, value_name = "MODE", default_value = "disk", requires = "start")]
     pub(crate) durability: String,
-    /// With --start: thread placement (fused, split or auto).
-    #[arg(long, value_name = "MODE", default_value = "auto", requires = "start")]
+    /// Thread placement (fused, split or auto).
+    #[arg(
+        long,
+        value_name = "MODE",
+        default_value = "auto",
+        requires = "start",
+        hide_short_help = true
+    )]
     pub(crate) placement: String,
-    /// With --start: number of gateway threads.
-    #[arg(long, value_name = "N", default_value_t = 1, requires = "start")]
+    /// Number of gateway threads.
+    #[arg(long, value_name = "N", default_value_t = 1, requires = "start", hide_short_help = true)]
     pub(crate) gateways: u16,
-    /// With --start: I/O back end (uring, mio or auto).
-    #[arg(long, value_name = "MODE", default_value = "auto", requires = "start")]
+    /// I/O back end (uring, mio, xdp or auto).
+    #[arg(
+        long,
+        value_name = "MODE",
+        default_value = "auto",
+        requires = "start",
+        hide_short_help = true
+    )]
     pub(crate) transport: String,
-    /// With --start: where to store data. With `disk`, this device determines the latency. Default:
+    /// Where to store data. With `disk`, this device determines the latency. Default:
     /// the system's temporary directory.
     #[arg(long, value_name = "DIR", requires = "start")]
     pub(crate) data: Option<PathBuf>,
-    /// With --start: number of cluster hosts, all on this machine. Orders are acknowledged once a
+    /// Number of cluster hosts, all on this machine. Orders are acknowledged once a
     /// quorum has written them.
-    #[arg(long, value_name = "N", default_value_t = 1, requires = "start", value_parser = clap::value_parser!(u8).range(1..=9))]
+    #[arg(long, value_name = "N", default_value_t = 1, requires = "start", hide_short_help = true, value_parser = clap::value_parser!(u8).range(1..=9))]
     pub(crate) hosts: u8,
 }
 
@@ -71,8 +83,8 @@ impl std::str::FromStr for Namespace {
 pub(crate) struct Launch {
     /// `None`: it listens on our loopback.
     pub(crate) namespace: Option<Namespace>,
-    /// Its first host serves metrics.
-    pub(crate) has_metrics: bool,
+    /// It has ports for TLS.
+    pub(crate) has_tls: bool,
 }
 
 /// A running venue.
@@ -90,43 +102,18 @@ pub(crate) struct Venue {
     pub(crate) feed_a: SocketAddrV4,
     /// Address of the replay service of its feed.
     pub(crate) replay: Option<SocketAddr>,
-    /// Address of its metrics, if [`Launch::has_metrics`].
-    pub(crate) metrics: Option<SocketAddr>,
+    /// `host.ready` of its first host.
+    pub(crate) metrics: SocketAddr,
     /// Lines of its output: durability, placement, transport.
     pub(crate) described: Vec<String>,
 }
 
 impl Venue {
     /// Starts a venue with this number of sessions for `protocol`, and waits until it is ready.
+    /// `edit` changes its configuration, and gets a directory for files.
     ///
     /// # Errors
     /// `portcullis` is not beside this binary, or does not start; stderr has the reason.
-    pub(crate) fn start(
-        args: &StartArgs,
-        protocol: Protocol,
-        sessions: usize,
-    ) -> anyhow::Result<Self> {
-        Self::start_edited(args, protocol, sessions, |_, _| Ok(()))
-    }
-
-    /// The same with one session, and with ports for TLS.
-    ///
-    /// # Errors
-    /// The errors of [`Self::start`].
-    pub(crate) fn start_with_tls(
-        args: &StartArgs,
-        protocol: Protocol,
-        certificate: &Certificate,
-    ) -> anyhow::Result<Self> {
-        Self::start_edited(args, protocol, 1, |config, directory| {
-            config.add("tls", certificate.write(directory)?)
-        })
-    }
-
-    /// [`Self::start`] with a configuration that `edit` has changed. It gets a directory for files.
-    ///
-    /// # Errors
-    /// The errors of [`Self::start`] and of `edit`.
     pub(crate) fn start_edited(
         args: &StartArgs,
         protocol: Protocol,
@@ -148,25 +135,26 @@ impl Venue {
     ) -> anyhow::Result<Self> {
         let mut hosts = Hosts::new(args, Warnings::Shown)?;
         edit(&mut config, hosts.directory())?;
+        if launch.has_tls {
+            tls::open_ports(&mut config, hosts.directory())?;
+        }
         let members = if args.hosts > 1 { usize::from(args.hosts) } else { 0 };
-        let mut addresses = free_addresses(members + usize::from(launch.has_metrics))?;
-        let mut metrics = addresses.split_off(members).pop();
+        let mut addresses = free_addresses(members + 1)?;
+        let mut metrics = addresses.remove(members);
         if let Some(Namespace { name, address }) = &launch.namespace {
             // Fixed, because AF_XDP has no kernel that would choose them.
             config.replace("fix.listen", SocketAddr::new(*address, 9001).to_string())?;
             config.replace("sbe.listen", SocketAddr::new(*address, 9002).to_string())?;
             config
                 .replace("fix_market_data.listen", SocketAddr::new(*address, 9003).to_string())?;
-            metrics = metrics.map(|_| SocketAddr::new(*address, 9006));
+            metrics = SocketAddr::new(*address, 9006);
             hosts.namespace = Some(name.clone());
         }
         let mut configs = match members {
             0 => vec![config],
             _ => clustered(&config, &addresses, ELECTION_MS)?,
         };
-        if let Some(metrics) = metrics {
-            configs[0].add("host.ready", metrics.to_string())?;
-        }
+        configs[0].add("host.ready", metrics.to_string())?;
         hosts.start(&configs)?;
         let output = hosts.wait_until_ready().context("the venue did not start; see above")?;
         let labels = ["durability", "transport", "placement"];
@@ -224,19 +212,9 @@ impl Venue {
         if protocol == Protocol::Fix { fix } else { sbe }
     }
 
-    /// How long requests have taken in each of its parts, as `portcullis operate timings` reports
-    /// it.
-    ///
-    /// # Errors
-    /// The venue does not respond.
-    pub(crate) fn timings(&self) -> anyhow::Result<serde_json::Value> {
-        let output = Command::new(binary()?)
-            .args(["operate", "--json", "timings", "--data"])
-            .arg(self.data())
-            .output()?;
-        let response: serde_json::Value = serde_json::from_slice(&output.stdout)
-            .context("the venue reports no request timings")?;
-        Ok(response["timings"].clone())
+    /// The file of the certificate that it shows with [`Launch::has_tls`].
+    pub(crate) fn certificate(&self) -> PathBuf {
+        self.hosts.directory().join(tls::CERTIFICATE)
     }
 }
 

@@ -1,9 +1,10 @@
 //! The measurements, one file or folder each.
 //!
-//! `latency.rs`, `load/`, `tick.rs`, `abuse.rs`, `failover/` and `worst_case/` measure a running
+//! `latency/`, `load/`, `tick.rs`, `abuse.rs`, `failover/` and `worst_case/` measure a running
 //! venue, and `rest/` its web gateway; `codec.rs` and `feed/` measure one part of it alone.
 
 pub(crate) mod abuse;
+pub(crate) mod closed_loop;
 pub(crate) mod codec;
 pub(crate) mod failover;
 pub(crate) mod feed;

@@ -7,38 +7,50 @@ use hdrhistogram::Histogram;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// Longest time that is recorded exactly; the client gives up earlier.
+/// A histogram allocates only for a longer time.
 const TIME_NS_MAX: u64 = 60_000_000_000;
 const SIGNIFICANT_DIGITS: u8 = 3;
 
 /// Times of one kind of request.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Distribution {
     histogram: Histogram<u64>,
+}
+
+impl Default for Distribution {
+    fn default() -> Self {
+        Self::new()
+    }
 }
 
 impl Distribution {
     /// A distribution without times.
     pub(crate) fn new() -> Self {
         let histogram = Histogram::new_with_bounds(1, TIME_NS_MAX, SIGNIFICANT_DIGITS);
-        Self { histogram: histogram.expect("constant bounds that the histogram takes") }
+        let mut histogram = histogram.expect("constant bounds that the histogram takes");
+        histogram.auto(true);
+        Self { histogram }
+    }
+
+    pub(crate) fn histogram(&self) -> &Histogram<u64> {
+        &self.histogram
     }
 
     /// Counts one time.
     pub(crate) fn record(&mut self, time: Duration) {
-        self.histogram.saturating_record(u64::try_from(time.as_nanos()).unwrap_or(u64::MAX));
+        self.record_many(time.as_nanos() as u64, 1);
     }
 
     /// Counts one time, in nanoseconds, several times.
     pub(crate) fn record_many(&mut self, ns: u64, count: u64) {
         if count != 0 {
-            self.histogram.saturating_record_n(ns, count);
+            self.histogram.record_n(ns, count).expect("it grows");
         }
     }
 
     /// Adds all times of another distribution.
     pub(crate) fn add(&mut self, other: &Self) {
-        self.histogram.add(&other.histogram).expect("the same bounds");
+        self.histogram.add(&other.histogram).expect("it grows");
     }
 
     /// The time that this share of all times does not exceed, nanoseconds.
@@ -179,11 +191,11 @@ mod tests {
     }
 
     #[test]
-    fn a_time_beyond_every_bound_is_the_longest_not_lost() {
+    fn a_very_long_time_is_not_cut() {
         let mut times = Distribution::new();
         times.record(Duration::from_secs(1_000_000));
         assert_eq!(times.count(), 1);
-        assert!(times.figures_ns()[4] >= TIME_NS_MAX);
+        assert!(times.figures_ns()[4] >= 1_000_000_000_000_000);
     }
 
     #[test]

@@ -4,6 +4,8 @@ pub(crate) mod distribution;
 pub(crate) mod host;
 pub(crate) mod latency;
 pub(crate) mod page;
+pub(crate) mod record;
 pub(crate) mod stages;
 pub(crate) mod steal;
 pub(crate) mod thread_times;
+pub(crate) mod venue_stages;

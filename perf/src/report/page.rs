@@ -1,14 +1,16 @@
-//! `portcullis-perf report`: shows one or two measurements as a self-contained HTML page.
+//! `portcullis-perf report`: shows measurements as a self-contained HTML page.
 //!
-//! It reads the `--json` output of the other commands. Every distribution with a curve is drawn:
-//! latency over percentiles (both axes logarithmic, so that the tail has room), and a histogram.
-//! Two measurements share one plot, the second dashed, and are compared in a table.
+//! It reads the `--json` output of the other commands, and draws latency over percentiles (both axes
+//! logarithmic, so that the tail has room), and histograms. A table divides each run by the first,
+//! unless they are unlike or one has failed.
 
 use crate::report::distribution::{micros, ratio};
 use crate::report::stages;
-use anyhow::{Context, bail, ensure};
+use acceptors::order_entry::step_times::STEPS;
+use anyhow::{Context, ensure};
 use clap::Args;
 use serde_json::Value;
+use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -31,6 +33,35 @@ const PERCENTILES: [(&str, &str); 5] = [
     ("max", "max_ns"),
 ];
 
+/// The times of `load` and `latency` that are drawn, with their names. Of `floor`, all are.
+const DRAWN: [(&str, &str); 5] = [
+    ("latency", "end-to-end"),
+    ("wire", "wire"),
+    ("order to ack", "order to ack"),
+    ("order to feed", "order to feed"),
+    ("feed to trade", "feed to trade"),
+];
+/// Runs that differ in one of these have done other work, or have measured it otherwise.
+const TERMS: [&str; 16] = [
+    "/command",
+    "/protocol",
+    "/mix",
+    "/rate",
+    "/arrivals",
+    "/tick_us",
+    "/depth",
+    "/sessions",
+    "/idle",
+    "/book",
+    "/instruments",
+    "/funded",
+    "/feed",
+    "/threads",
+    "/spin",
+    "/target/transport",
+];
+const DASHES: [&str; 3] = ["none", "6 4", "2 3"];
+
 const HELP: &str = "\
 Examples
   portcullis-perf latency --start --with-floor --json > a.json
@@ -42,12 +73,9 @@ Examples
 #[derive(Args, Debug)]
 #[command(after_long_help = HELP)]
 pub(crate) struct ReportArgs {
-    /// Output of `latency --json`, `load --json` or `floor --json`.
-    #[arg(value_name = "A.json")]
-    first: PathBuf,
-    /// A second file to compare with.
-    #[arg(value_name = "B.json")]
-    second: Option<PathBuf>,
+    /// Outputs of `load --json`, `latency --json` or `floor --json`. The first is the reference.
+    #[arg(value_name = "RUN.json", required = true)]
+    runs: Vec<PathBuf>,
     /// HTML page to write.
     #[arg(long, value_name = "FILE.html", required_unless_present_any = ["svg", "png"])]
     out: Option<PathBuf>,
@@ -70,13 +98,6 @@ struct Drawn {
     count: u64,
 }
 
-impl Drawn {
-    /// Whether some of its times are above the shortest ones that a histogram distinguishes.
-    fn takes_time(&self) -> bool {
-        self.buckets.iter().any(|bucket| bucket.0 > 100.0)
-    }
-}
-
 /// One measurement, read from one file.
 struct Measured {
     label: String,
@@ -89,8 +110,16 @@ struct Measured {
 /// # Errors
 /// A file cannot be read, is not a measurement, or cannot be written.
 pub(crate) fn run(args: &ReportArgs) -> anyhow::Result<String> {
-    let paths = std::iter::once(&args.first).chain(&args.second);
-    let measured = paths.map(|path| Measured::read(path)).collect::<anyhow::Result<Vec<_>>>()?;
+    let read = args.runs.iter().map(|path| Measured::read(path));
+    let mut measured = read.collect::<anyhow::Result<Vec<_>>>()?;
+    // Files of one name in several folders.
+    let labels = BTreeSet::from_iter(measured.iter().map(|one| one.label.clone()));
+    for (one, path) in
+        measured.iter_mut().zip(&args.runs).filter(|_| labels.len() < args.runs.len())
+    {
+        one.label = path.display().to_string();
+    }
+    warnings(&measured).for_each(|warning| eprintln!("portcullis-perf: {warning}"));
     let plot = percentile_plot(&measured);
     let mut written = Vec::new();
     if let Some(file) = &args.svg {
@@ -140,26 +169,62 @@ impl Measured {
         })?;
         let mut drawn = Vec::new();
         collect("", &reported, &mut drawn);
+        drawn.retain(|one| !one.curve.is_empty());
         ensure!(
             !drawn.is_empty(),
             "{} has no times in it\n  fix: print it with --json of latency, load or floor",
             path.display()
         );
-        if drawn.iter().any(|one| one.curve.is_empty()) {
-            bail!("{}: a curve without points", path.display());
-        }
         let label = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
         Ok(Self { label, report: reported, drawn })
     }
 
-    /// All distributions except stages, which are drawn as bars.
-    fn wholes(&self) -> impl Iterator<Item = &Drawn> {
-        self.drawn.iter().filter(|one| !one.name.starts_with("stages "))
+    /// The distributions of the plots, with their names.
+    fn wholes(&self) -> impl Iterator<Item = (&str, &Drawn)> {
+        self.drawn.iter().filter_map(|one| {
+            let name = DRAWN.iter().find(|(key, _)| *key == one.name).map(|(_, name)| *name);
+            let is_floor = self.report["command"] == "floor";
+            Some((name.or(is_floor.then_some(one.name.as_str()))?, one))
+        })
+    }
+
+    /// Why its times are not those of a good run.
+    fn problems(&self) -> Vec<String> {
+        let stated = self.report["problems"].as_array().into_iter().flatten();
+        let mut problems = Vec::from_iter(stated.filter_map(Value::as_str).map(String::from));
+        if let (true, Some(lost @ 1..)) = (problems.is_empty(), self.report["lost"].as_u64()) {
+            problems.push(format!("{lost} requests got no response"));
+        }
+        if self.report["unreliable"] == true {
+            problems.push("the floors before and after are more than 15 % apart".into());
+        }
+        problems
+    }
+
+    /// The terms in which it differs from another run.
+    fn differences(&self, other: &Self) -> Vec<String> {
+        let differ = |term: &str| {
+            let (own, others) = self.report.pointer(term).zip(other.report.pointer(term))?;
+            let name = term.rsplit('/').next()?;
+            (own != others).then(|| format!("{name} {own} instead of {others}"))
+        };
+        TERMS.into_iter().filter_map(differ).collect()
     }
 
     fn named(&self, name: &str) -> Option<&Drawn> {
         self.drawn.iter().find(|one| one.name == name)
     }
+}
+
+fn warnings(measured: &[Measured]) -> impl Iterator<Item = String> {
+    let first = &measured[0];
+    measured.iter().flat_map(move |one| {
+        let label = &one.label;
+        let failed = move |problem| format!("{label} has failed, and is in no ratio: {problem}");
+        let differences = one.differences(first).join(", ");
+        let unlike = format!("{label} is not divided by {}: it has {differences}", first.label);
+        one.problems().into_iter().map(failed).chain((!differences.is_empty()).then_some(unlike))
+    })
 }
 
 /// Collects everything that has a curve, at any depth.
@@ -254,9 +319,9 @@ fn text(svg: &mut String, Point { x, y }: Point, anchor: &str, label: &str) {
     );
 }
 
-/// Plots times over percentiles for all distributions. The second measurement is dashed.
+/// Plots times over percentiles. Several runs differ in colour, and their times in dashes.
 fn percentile_plot(measured: &[Measured]) -> String {
-    let all = || measured.iter().flat_map(Measured::wholes);
+    let all = || measured.iter().flat_map(Measured::wholes).map(|(_, drawn)| drawn);
     let axes = Axes::around(all().flat_map(|one| one.curve.iter().map(|point| point.1)));
     let largest = all().map(|one| one.count).max().unwrap_or(1).max(10);
     let nines = (largest as f64).log10().ceil();
@@ -278,9 +343,11 @@ fn percentile_plot(measured: &[Measured]) -> String {
     }
     let mut nth = 0;
     for (which, one) in measured.iter().enumerate() {
-        for (colour, drawn) in one.wholes().enumerate() {
+        for (kind, (name, drawn)) in one.wholes().enumerate() {
+            let is_by_run = measured.len() > 1 && one.wholes().count() <= DASHES.len();
+            let (colour, dashes) = if is_by_run { (which, kind) } else { (kind, which) };
             let colour = COLOURS[colour % COLOURS.len()];
-            let dashes = if which == 0 { "" } else { " stroke-dasharray=\"6 4\"" };
+            let dashes = format!(" stroke-dasharray=\"{}\"", DASHES[dashes % DASHES.len()]);
             let _ = write!(
                 svg,
                 "<polyline fill=\"none\" stroke=\"{colour}\" stroke-width=\"1.8\"{dashes} points=\""
@@ -299,37 +366,45 @@ fn percentile_plot(measured: &[Measured]) -> String {
             );
             let whose =
                 if measured.len() > 1 { format!(" ({})", one.label) } else { String::new() };
-            text(
-                &mut svg,
-                Point { x: x + 32.0, y: y + 4.0 },
-                "start",
-                &format!("{}{whose}", drawn.name),
-            );
+            text(&mut svg, Point { x: x + 32.0, y: y + 4.0 }, "start", &format!("{name}{whose}"));
             nth += 1;
         }
     }
     svg + "</svg>\n"
 }
 
-/// A bar for each percentile of order to ack, with a segment for each stage: the same percentile of
-/// every stage, side by side.
+/// The venue's steps, or else the stages of order to ack, with their p50 and p99.
+fn stages_of(one: &Measured) -> Vec<(String, [u64; 2])> {
+    let find = |group: &str, key: &str| {
+        let times =
+            Some(&one.report[group][key]).filter(|times| times["count"].as_u64() > Some(0))?;
+        Some((
+            key.replace('_', " "),
+            ["p50_ns", "p99_ns"].map(|key| times[key].as_u64().unwrap_or(0)),
+        ))
+    };
+    let steps = Vec::from_iter(STEPS.iter().filter_map(|step| find("venue_stages", step)));
+    let stages = stages::NAMES.iter().filter_map(|(key, _)| find("stages", key));
+    if steps.is_empty() { stages.collect() } else { steps }
+}
+
+/// A bar for p50 and for p99, with a segment for each stage: the same percentile of every stage, side
+/// by side.
 fn stage_bars(one: &Measured) -> Option<String> {
     const HIGH: f64 = 30.0;
-    let named = |(key, _): &(&str, &str)| one.named(&format!("stages {}", key.replace('_', " ")));
-    let stages: Vec<&Drawn> = stages::NAMES.iter().filter_map(named).collect();
-    let sum = |which: usize| stages.iter().map(|drawn| drawn.figures[which] as f64).sum::<f64>();
-    // p50, p90 and p99.
-    let most = (0..3).map(sum).fold(0.0, f64::max);
+    let stages = stages_of(one);
+    let sum = |which: usize| stages.iter().map(|(_, figures)| figures[which] as f64).sum::<f64>();
+    let most = sum(1);
     if stages.is_empty() || most <= 0.0 {
         return None;
     }
-    let mut svg = begin(TOP + 3.0 * HIGH + stages.len() as f64 * 18.0 + 10.0);
-    for (which, (name, _)) in PERCENTILES.into_iter().take(3).enumerate() {
+    let mut svg = begin(TOP + 2.0 * HIGH + stages.len() as f64 * 18.0 + 10.0);
+    for (which, name) in ["p50", "p99"].into_iter().enumerate() {
         let y = TOP + which as f64 * HIGH;
         let mut x = LEFT;
         text(&mut svg, Point { x: LEFT - 6.0, y: y + 15.0 }, "end", name);
-        for (drawn, colour) in stages.iter().zip(COLOURS) {
-            let ns = drawn.figures[which];
+        for ((_, figures), colour) in stages.iter().zip(COLOURS) {
+            let ns = figures[which];
             let width = ns as f64 / most * (WIDTH - LEFT - RIGHT);
             let _ = write!(
                 svg,
@@ -341,13 +416,12 @@ fn stage_bars(one: &Measured) -> Option<String> {
             x += width;
         }
     }
-    for (n, (drawn, colour)) in stages.iter().zip(COLOURS).enumerate() {
-        let y = TOP + 3.0 * HIGH + n as f64 * 18.0;
+    for (n, ((name, _), colour)) in stages.iter().zip(COLOURS).enumerate() {
+        let y = TOP + 2.0 * HIGH + n as f64 * 18.0;
         let _ = write!(
             svg,
             "<rect x=\"{LEFT}\" y=\"{y:.1}\" width=\"12\" height=\"12\" fill=\"{colour}\" fill-opacity=\"0.7\"/>"
         );
-        let name = drawn.name.trim_start_matches("stages ");
         text(&mut svg, Point { x: LEFT + 20.0, y: y + 10.0 }, "start", name);
     }
     Some(svg + "</svg>\n")
@@ -369,7 +443,7 @@ fn histogram(drawn: &[(&str, &Drawn)]) -> String {
         text(&mut svg, Point { x: at(ns), y: bottom + 16.0 }, "middle", &named(ns));
     }
     text(&mut svg, Point { x: LEFT - 6.0, y: TOP + 8.0 }, "end", &format!("{:.1} %", most * 100.0));
-    for (n, ((label, one), colour)) in drawn.iter().zip(COLOURS).enumerate() {
+    for (n, ((label, one), colour)) in drawn.iter().zip(COLOURS.iter().cycle()).enumerate() {
         if drawn.len() > 1 {
             let y = TOP + 4.0 + 16.0 * n as f64;
             let _ = write!(
@@ -404,15 +478,8 @@ fn page(measured: &[Measured], plot: &str) -> String {
          td:first-child,th:first-child{{text-align:left}}svg{{width:100%;height:auto}}.warning{{background:#fde0d0;padding:.6em}}\n\
          </style>\n<h1>{title}</h1>\n"
     );
-    for one in measured {
-        if one.report["unreliable"] == true {
-            let label = escaped(&one.label);
-            let _ = writeln!(
-                html,
-                "<p class=\"warning\">{label}: the floors before and after are more than 15 % apart. The machine was busy \
-                 with something else: these times are unreliable.</p>"
-            );
-        }
+    for warning in warnings(measured) {
+        let _ = writeln!(html, "<p class=\"warning\">{}</p>", escaped(&warning));
     }
     let _ = writeln!(html, "<h2>Percentiles</h2>\n{plot}\n<p>Times in µs.</p>");
     html += &table(measured);
@@ -421,19 +488,18 @@ fn page(measured: &[Measured], plot: &str) -> String {
             let label = escaped(&one.label);
             let _ = writeln!(
                 html,
-                "<h2>Stages of order to ack, {label}</h2>\n{bars}\n<p>µs; percentiles of each stage by itself.</p>"
+                "<h2>Stages, {label}</h2>\n{bars}\n<p>µs; percentiles of each stage by itself.</p>"
             );
         }
     }
     html += "<h2>Distributions</h2>\n";
     let Some(first) = measured.first() else { return html };
-    // A stage of a fused venue may take no time at all on the venue's clock.
-    for drawn in first.drawn.iter().filter(|drawn| drawn.takes_time()) {
+    for (name, drawn) in first.wholes() {
         let mut both = vec![(first.label.as_str(), drawn)];
         both.extend(
             measured.iter().skip(1).filter_map(|m| Some((m.label.as_str(), m.named(&drawn.name)?))),
         );
-        let _ = writeln!(html, "<h3>{}</h3>\n{}", escaped(&drawn.name), histogram(&both));
+        let _ = writeln!(html, "<h3>{}</h3>\n{}", escaped(name), histogram(&both));
     }
     html += "<h2>Machine and settings</h2>\n<table>\n";
     for one in measured {
@@ -443,18 +509,18 @@ fn page(measured: &[Measured], plot: &str) -> String {
     html + "</table>\n</html>\n"
 }
 
-/// The figures of every distribution. With two measurements, the second's also as a multiple of the
-/// first's.
+/// The figures of every distribution. Those of like runs also as a multiple of the first's.
 fn table(measured: &[Measured]) -> String {
     let mut html = "<table><tr><th></th><th>count</th>".to_owned();
     PERCENTILES.iter().for_each(|(name, _)| html += &format!("<th>{name}</th>"));
     html += "</tr>\n";
     let Some(first) = measured.first() else { return html };
     for (which, one) in measured.iter().enumerate() {
+        let flaws = [one.differences(first), one.problems(), first.problems()].concat();
         for drawn in &one.drawn {
             let whose =
                 if measured.len() > 1 { format!(" ({})", one.label) } else { String::new() };
-            let base = first.named(&drawn.name).filter(|_| which > 0);
+            let base = first.named(&drawn.name).filter(|_| which > 0 && flaws.is_empty());
             let _ = write!(
                 html,
                 "<tr><td>{}</td><td>{}</td>",
@@ -475,7 +541,7 @@ fn table(measured: &[Measured]) -> String {
 /// All other values of the JSON, one row each.
 fn settings(name: &str, reported: &Value, html: &mut String) {
     match reported {
-        Value::Object(object) if !object.contains_key("curve") => {
+        Value::Object(object) if !object.contains_key("p50_ns") => {
             for (key, inner) in object {
                 let name = if name.is_empty() { key.clone() } else { format!("{name} {key}") };
                 settings(&name.replace('_', " "), inner, html);
@@ -505,6 +571,7 @@ mod tests {
     fn times_are_found_at_any_depth_and_words_cannot_leave_their_place() {
         let reported: Value = serde_json::json!({
             "floor": { "echo": { "curve": [[0.5, 10_000], [1.0, 90_000]], "buckets": [[12_000, 3]], "count": 3, "p50_ns": 10_000 } },
+            "command": "floor",
             "host": { "processor": "<script>" },
         });
         let mut drawn = Vec::new();
@@ -520,19 +587,30 @@ mod tests {
         assert_eq!(html.matches("<svg").count(), html.matches("</svg>").count());
     }
 
-    #[test]
-    fn stages_are_drawn_where_they_are_known() {
-        let stage = serde_json::json!({ "curve": [[0.5, 4_000]], "buckets": [[4_000, 1]], "count": 1, "p50_ns": 4_000, "p90_ns": 5_000, "p99_ns": 6_000 });
-        let reported =
-            serde_json::json!({ "stages": { "to_the_gateway": stage, "to_the_engine": stage } });
+    fn run(label: &str, more: &Value) -> Measured {
+        let times = serde_json::json!({ "curve": [[0.5, 4_000]], "buckets": [[4_000, 1]], "count": 1, "p50_ns": 4_000, "p99_ns": 6_000 });
+        let mut report = serde_json::json!({ "command": "load", "rate": 200, "latency": times, "wire": times, "order": times, "venue_stages": { "log": times } });
+        report.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
         let mut drawn = Vec::new();
-        collect("", &reported, &mut drawn);
-        let measured = Measured { label: "a".into(), report: reported, drawn };
-        let bars = stage_bars(&measured).unwrap();
-        assert_eq!(bars.matches("<rect").count(), 1 + 3 * 2 + 2, "{bars}");
-        assert!(bars.contains(">to the engine<") && bars.contains(">4.0<"), "{bars}");
-        let none = Measured { drawn: Vec::new(), ..measured };
-        assert!(stage_bars(&none).is_none());
+        collect("", &report, &mut drawn);
+        Measured { label: label.into(), report, drawn }
+    }
+
+    #[test]
+    fn only_like_runs_without_problems_are_divided_and_the_others_say_why() {
+        for (more, warning) in [
+            (Value::Null, None),
+            (serde_json::json!({ "rate": 2000 }), Some("rate 2000 instead of 200")),
+            (serde_json::json!({ "lost": 3 }), Some("3 requests got no response")),
+            (serde_json::json!({ "problems": ["interrupted"] }), Some("no ratio: interrupted")),
+        ] {
+            let runs = [run("a", &Value::Null), run("b", &more), run("c", &more)];
+            let plot = percentile_plot(&runs);
+            assert_eq!(plot.matches("<polyline").count(), 6);
+            let html = page(&runs, &plot);
+            assert_eq!(html.contains("(×"), warning.is_none());
+            assert!(html.contains(warning.unwrap_or(">log<")), "{warning:?}");
+        }
     }
 
     #[test]

@@ -1,23 +1,26 @@
-//! Splits the time of an order into stages, by the timestamps in the venue's reports.
+//! Splits the time of an order into stages, by the timestamps in the venue's SBE reports.
 //!
 //! ```text
 //! sent ── to gateway ──► received ── to engine ──► engine time ── commit, match, back ──► report
 //! ```
-//! `received` is the clock of the gateway's turn that read the bytes, `engine time` that of the
-//! batch with the order. The last stage covers the log, matching, the report and TCP. FIX has these
-//! times only in milliseconds, so there are stages over SBE alone, and only if client and venue
-//! read the same clock.
+//! Only a venue that this program has started is known to read the same clock. Of any other, only
+//! `to engine` is known, and the rest of the round trip.
 //!
-//! A thread of the venue reads the clock first and its input second. If it is preempted in between,
-//! its timestamp is earlier than the previous moment, by any amount. That stage then counts as 0,
-//! and the order as stamped early.
+//! A thread of the venue reads the clock first and its input second, so its timestamp can be earlier
+//! than the previous moment. That stage then counts as 0, and the order as stamped early.
 
+use crate::client::sockets::utc_offset_ns;
 use crate::report::distribution::Distribution;
 use serde_json::{Value, json};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::ops::Range;
 
-/// Smaller contradictions between timestamps are normal: a turn begins before its input arrives.
-const CLOCKS_APART_NS: u64 = 1_000_000;
+/// Names of the stages in order: for JSON, and for text.
+pub(crate) const NAMES: [(&str, &str); 4] = [
+    ("to_the_gateway", "to gateway"),
+    ("to_the_engine", "to engine"),
+    ("commit_match_and_back", "commit, back"),
+    ("the_rest", "the rest"),
+];
 
 /// Timestamps of the venue, nanoseconds since 1970-01-01 UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,88 +32,53 @@ pub(crate) struct Stamps {
 }
 
 /// One distribution for each stage.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Stages {
-    /// The same moment on both clocks.
-    begun: (Instant, u64),
-    times: [Distribution; 3],
-    /// Orders with a timestamp far before the previous moment.
+    /// The venue's clock minus our monotonic one, if that is known.
+    offset_ns: Option<u64>,
+    times: [Distribution; NAMES.len()],
     stamped_early: u64,
-    /// A timestamp was after the arrival of its report, which no preemption explains.
-    is_venue_ahead: bool,
 }
 
-/// Names of the stages in order: for JSON, and for text.
-pub(crate) const NAMES: [(&str, &str); 3] = [
-    ("to_the_gateway", "to gateway"),
-    ("to_the_engine", "to engine"),
-    ("commit_match_and_back", "commit, back"),
-];
-
 impl Stages {
-    /// Stages without times.
-    pub(crate) fn new() -> Self {
-        // Preemption between the two reads would look like a clock offset: the fastest pair counts.
-        let pairs = (0..5).map(|_| {
-            let before = Instant::now();
-            let utc = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-            (before.elapsed(), before, utc)
-        });
-        let (_, at, utc) = pairs.min().expect("five pairs");
-        let begun = (at, u64::try_from(utc.as_nanos()).unwrap_or(u64::MAX));
-        let times = [(); 3].map(|()| Distribution::new());
-        Self { begun, times, stamped_early: 0, is_venue_ahead: false }
+    /// For a venue on this machine.
+    pub(crate) fn on_one_clock() -> Self {
+        Self { offset_ns: Some(utc_offset_ns()), ..Self::default() }
     }
 
-    fn utc_ns(&self, at: Instant) -> u64 {
-        self.begun.1 + at.saturating_duration_since(self.begun.0).as_nanos() as u64
+    /// Records one order, whose round trip is on the monotonic clock.
+    pub(crate) fn record(&mut self, round_trip: Range<u64>, stamps: Stamps) {
+        let [to_gateway, to_engine, back, rest] = &mut self.times;
+        let Range { start, end } = round_trip;
+        let Some(offset) = self.offset_ns else {
+            let inside = stamps.engine.saturating_sub(stamps.received).min(end - start);
+            to_engine.record_many(inside, 1);
+            return rest.record_many(end - start - inside, 1);
+        };
+        let received = stamps.received.saturating_sub(offset);
+        self.stamped_early += u64::from(received < start);
+        let received = received.clamp(start, end);
+        let engine = stamps.engine.saturating_sub(offset).clamp(received, end);
+        to_gateway.record_many(received - start, 1);
+        to_engine.record_many(engine - received, 1);
+        back.record_many(end - engine, 1);
     }
 
-    /// Records one order.
-    pub(crate) fn record(&mut self, sent: Instant, came: Instant, stamps: Stamps) {
-        let sent = self.utc_ns(sent);
-        let came = self.utc_ns(came);
-        let received = stamps.received.max(sent);
-        let engine = stamps.engine.max(received);
-        let early = (received - stamps.received).max(engine - stamps.engine);
-        self.stamped_early += u64::from(early > CLOCKS_APART_NS);
-        self.is_venue_ahead |= engine > came + CLOCKS_APART_NS;
-        let stages = [received - sent, engine - received, came.saturating_sub(engine)];
-        for (ns, times) in stages.into_iter().zip(&mut self.times) {
-            times.record(Duration::from_nanos(ns));
-        }
-    }
-
-    /// A clock that is behind stamps nearly all orders early; preemption only some.
-    fn clocks_differ(&self) -> bool {
-        self.is_venue_ahead || self.stamped_early * 10 > self.times[0].count() * 9
-    }
-
-    /// Whether there are times to report.
-    fn is_known(&self) -> bool {
-        self.times[0].count() > 0 && !self.clocks_differ()
+    fn known(&self) -> impl Iterator<Item = ((&'static str, &'static str), &Distribution)> {
+        NAMES.into_iter().zip(&self.times).filter(|(_, times)| times.count() > 0)
     }
 
     /// The result as text.
-    pub(crate) fn rows(&self) -> Vec<String> {
-        if self.clocks_differ() {
-            return vec!["stages: unknown, because client and venue have different clocks".into()];
-        }
-        let known = self.is_known();
-        let rows = NAMES.iter().zip(&self.times).filter(|_| known);
-        let early = (self.stamped_early > 0)
-            .then(|| format!("stages: the venue stamped {} orders early", self.stamped_early));
-        rows.map(|((_, name), times)| times.row(&format!("- {name}"))).chain(early).collect()
+    pub(crate) fn rows(&self) -> impl Iterator<Item = String> {
+        self.known().map(|((_, name), times)| times.row(&format!("- {name}")))
     }
 
     /// The result as JSON; null if the stages are not known.
     pub(crate) fn json(&self) -> Value {
-        if !self.is_known() {
-            return Value::Null;
-        }
-        let mut reported = json!({"stamped_early": self.stamped_early});
-        for ((name, _), times) in NAMES.iter().zip(&self.times) {
+        let mut reported = Value::Null;
+        for ((name, _), times) in self.known() {
             reported[name] = times.json();
+            reported["stamped_early"] = json!(self.stamped_early);
         }
         reported
     }
@@ -120,52 +88,19 @@ impl Stages {
 mod tests {
     use super::*;
 
-    fn recorded(received: i64, engine: i64) -> Stages {
-        let mut stages = Stages::new();
-        record(&mut stages, received, engine);
-        stages
-    }
-
-    /// An order that was sent at 100 µs and acknowledged at 150 µs.
-    fn record(stages: &mut Stages, received: i64, engine: i64) {
-        let sent = stages.begun.0 + Duration::from_micros(100);
-        let at = |us: i64| stages.begun.1.saturating_add_signed(us * 1_000);
-        let stamps = Stamps { received: at(received), engine: at(engine) };
-        stages.record(sent, sent + Duration::from_micros(50), stamps);
+    /// The medians for an order that was sent at 100 and acknowledged at 150.
+    fn recorded(offset_ns: Option<u64>, received: u64, engine: u64) -> Vec<(&'static str, u64)> {
+        let mut stages = Stages { offset_ns, ..Stages::default() };
+        stages.record(100..150, Stamps { received, engine });
+        stages.known().map(|((_, name), times)| (name, times.p50_ns())).collect()
     }
 
     #[test]
-    fn a_preempted_thread_of_the_venue_is_no_other_clock() {
-        for (received, engine) in [(-5_000, 130), (110, -5_000)] {
-            let mut stages = recorded(110, 130);
-            record(&mut stages, received, engine);
-            record(&mut stages, 110, 130);
-            let json = stages.json();
-            assert_eq!(json["stamped_early"], 1, "{json}");
-            for (name, _) in NAMES {
-                assert_eq!(json[name]["count"], 3, "{json}");
-                assert!(json[name]["max_ns"].as_u64() < Some(50_000), "{json}");
-            }
-        }
-    }
-
-    #[test]
-    fn the_stages_of_an_order_are_its_whole_time() {
-        let reported = recorded(110, 130).json();
-        for (name, us) in
-            [("to_the_gateway", 10), ("to_the_engine", 20), ("commit_match_and_back", 20)]
-        {
-            let ns = reported[name]["p50_ns"].as_u64().unwrap();
-            assert!(ns.abs_diff(us * 1_000) < 50, "{name}: {ns}");
-        }
-    }
-
-    #[test]
-    fn a_turn_that_began_a_little_before_is_no_other_clock_and_a_second_is() {
-        assert!(recorded(90, 90).is_known());
-        let other = recorded(-1_000_000, -1_000_000);
-        assert!(other.json().is_null() && other.rows()[0].contains("different clocks"));
-        assert!(recorded(1_000_000, 1_000_000).json().is_null());
-        assert!(Stages::new().rows().is_empty() && Stages::new().json().is_null());
+    fn the_stages_of_an_order_are_its_whole_time_whatever_the_venues_clock_says() {
+        let on_one_clock = |received, engine| recorded(Some(1000), received, engine).into_iter();
+        assert!(on_one_clock(1110, 1130).map(|(_, ns)| ns).eq([10, 20, 20]));
+        assert!(on_one_clock(500, 1130).map(|(_, ns)| ns).eq([0, 30, 20]));
+        assert_eq!(recorded(None, 900_110, 900_130), [("to engine", 20), ("the rest", 30)]);
+        assert!(Stages::default().json().is_null());
     }
 }

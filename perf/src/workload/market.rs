@@ -1,7 +1,7 @@
 //! The mixes `market` and `realistic`: orders, cancels and trades on books that stay full.
 //!
 //! ```text
-//!   deep orders     quotes     150     quotes     deep orders
+//!   deep orders     quotes   middle    quotes     deep orders
 //!   2000 prices    20 prices    │    20 prices    2000 prices
 //!   all sessions    makers      │     makers      all sessions
 //!   only cancelled  only traded │   only traded   only cancelled
@@ -17,14 +17,13 @@
 //! takers count only on acknowledged quotes, so every reject is a failure. `load/audit.rs` checks
 //! the venue's reports.
 
-use super::mix::{Act, ActKind, MEETING, ONE};
+use super::mix::{Act, ActKind, Prices};
 use microbench::random::Rng;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 
-const TICK: i64 = ONE / 100;
 /// Prices on each side.
-const QUOTE_LEVELS: u32 = 20;
+pub(super) const QUOTE_LEVELS: u32 = 20;
 const DEEP_LEVELS: u32 = 2000;
 const REALISTIC_DEEP_LEVELS: u32 = 200;
 /// The quotes of one side are this fraction of the book.
@@ -45,14 +44,14 @@ pub(crate) struct Terms {
     /// The number of orders that stay open.
     pub(crate) book: u64,
     pub(crate) instruments: usize,
-    pub(crate) quantity: i64,
+    pub(crate) prices: Prices,
     pub(crate) seed: u64,
     pub(crate) is_realistic: bool,
 }
 
 /// One side of one instrument.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct BookSide {
+struct BookSide {
     instrument: u16,
     is_buyer: bool,
 }
@@ -71,7 +70,7 @@ struct Trader {
     is_maker: bool,
     deep: Vec<Resting>,
     deep_target: usize,
-    quotes: BTreeMap<u64, Resting>,
+    quotes: BTreeSet<u64>,
 }
 
 /// The quotes of a [`BookSide`].
@@ -83,7 +82,7 @@ struct Quotes {
     reserve: u64,
 }
 
-/// Chooses the requests of its sessions. Each gets an even `number`; an IOC order adds one to it.
+/// Chooses the requests of its sessions. A new order gets the given `number`.
 pub(crate) struct Market {
     terms: Terms,
     traders: Vec<Trader>,
@@ -120,7 +119,7 @@ impl Market {
             is_maker: session.is_multiple_of(2),
             deep: Vec::new(),
             deep_target: (deep + session - sessions.start) / sessions.len(),
-            quotes: BTreeMap::new(),
+            quotes: BTreeSet::new(),
         };
         let traders = sessions.clone().map(trader).collect();
         Self { terms, traders, activity, quotes, owed, trades_in_flight: 0, trades_skipped: 0 }
@@ -149,15 +148,12 @@ impl Market {
         self.terms.choice(ActKind::Cancel, victim)
     }
 
-    /// The next cancel that empties the book, once all trades have been reported.
-    pub(crate) fn closing(&mut self, session: usize) -> Option<Choice> {
-        let Trader { deep, quotes, .. } = &mut self.traders[session];
-        let order = deep.pop().or_else(|| quotes.pop_first().map(|(_, quote)| quote))?;
-        Some(self.terms.choice(ActKind::Cancel, order))
-    }
-
-    pub(crate) fn on_quote_accepted(&mut self, side: BookSide) {
-        self.quotes_of(side).available += 1;
+    pub(crate) fn on_accepted(&mut self, order: Act) {
+        let Prices { middle, tick, .. } = self.terms.prices;
+        if (order.price - middle).abs() <= i64::from(QUOTE_LEVELS) * tick {
+            let side = BookSide { instrument: order.instrument as u16, is_buyer: order.is_buyer };
+            self.quotes_of(side).available += 1;
+        }
     }
 
     pub(crate) fn on_taker_filled(&mut self) {
@@ -166,7 +162,7 @@ impl Market {
 
     /// `false`: the session has no such quote.
     pub(crate) fn on_maker_filled(&mut self, session: usize, number: u64) -> bool {
-        self.traders[session].quotes.remove(&number).is_some()
+        self.traders[session].quotes.remove(&number)
     }
 
     fn quotes_of(&mut self, side: BookSide) -> &mut Quotes {
@@ -182,7 +178,7 @@ impl Market {
         let trader = Some(&mut self.traders[session]).filter(|trader| trader.is_maker)?;
         let side = self.owed.pop_front()?;
         let quote = Resting { number, side, ticks: 1 + trader.rng.below(QUOTE_LEVELS) };
-        trader.quotes.insert(number, quote);
+        trader.quotes.insert(number);
         Some(self.terms.choice(ActKind::Day, quote))
     }
 
@@ -201,7 +197,7 @@ impl Market {
         quotes.available -= 1;
         self.owed.push_back(side);
         self.trades_in_flight += 1;
-        let worst_quote = Resting { number: number + 1, side, ticks: QUOTE_LEVELS };
+        let worst_quote = Resting { number, side, ticks: QUOTE_LEVELS };
         let (act, number) = self.terms.choice(ActKind::Immediate, worst_quote);
         Some((Act { is_buyer: !side.is_buyer, ..act }, number))
     }
@@ -227,36 +223,39 @@ impl Market {
 }
 
 impl Terms {
+    /// No order is further from the middle.
+    pub(crate) fn ticks_max(&self) -> u32 {
+        QUOTE_LEVELS + self.deep_levels() + 1
+    }
+
+    fn deep_levels(&self) -> u32 {
+        if self.is_realistic { REALISTIC_DEEP_LEVELS } else { DEEP_LEVELS }
+    }
+
     /// The book is thickest near the best prices.
     fn draw_deep_ticks(&self, rng: &mut Rng) -> u32 {
-        let levels = if self.is_realistic { REALISTIC_DEEP_LEVELS } else { DEEP_LEVELS };
+        let levels = self.deep_levels();
         QUOTE_LEVELS + 1 + rng.below(levels).min(rng.below(levels))
     }
 
     fn choice(&self, kind: ActKind, order: Resting) -> Choice {
         let BookSide { instrument, is_buyer } = order.side;
-        let away = i64::from(order.ticks) * TICK;
-        let price = if is_buyer { MEETING - away } else { MEETING + away };
+        let Prices { middle, tick, quantity, .. } = self.prices;
+        let away = i64::from(order.ticks) * tick;
+        let price = if is_buyer { middle - away } else { middle + away };
         let instrument = instrument.into();
-        (Act { kind, is_buyer, price, quantity: self.quantity, instrument }, order.number)
+        (Act { kind, is_buyer, price, quantity, instrument }, order.number)
     }
-}
-
-/// The side on which a request enters a quote, if it does.
-pub(crate) fn quoted_side(act: Act) -> Option<BookSide> {
-    let is_near = (act.price - MEETING).abs() <= i64::from(QUOTE_LEVELS) * TICK;
-    let side = BookSide { instrument: act.instrument as u16, is_buyer: act.is_buyer };
-    (act.kind == ActKind::Day && is_near).then_some(side)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::BTreeSet;
 
     const BOOK: u64 = 4000;
+    const MEETING: i64 = Prices::USUAL.middle;
     const TERMS: Terms =
-        Terms { book: BOOK, instruments: 1, quantity: ONE, seed: 1, is_realistic: false };
+        Terms { book: BOOK, instruments: 1, prices: Prices::USUAL, seed: 1, is_realistic: false };
 
     /// A market and a plain order book that reads each session's requests when it likes.
     struct Model {
@@ -304,7 +303,6 @@ mod tests {
         fn apply(&mut self, session: usize, (act, number): Choice) {
             let entry = ((act.price - MEETING).abs(), number, session);
             let is_immediate = act.kind == ActKind::Immediate;
-            assert_eq!(is_immediate, number % 2 == 1);
             assert_eq!(is_immediate, act.is_buyer == (act.price > MEETING), "it crosses");
             if act.kind == ActKind::Cancel {
                 assert!(self.book[usize::from(act.is_buyer)].remove(&entry), "cancel rejected");
@@ -319,7 +317,7 @@ mod tests {
                 self.trades += 1;
             } else {
                 self.book[usize::from(act.is_buyer)].insert(entry);
-                quoted_side(act).into_iter().for_each(|side| self.market.on_quote_accepted(side));
+                self.market.on_accepted(act);
             }
         }
 
@@ -354,9 +352,10 @@ mod tests {
         let mut requests = [0_u32; 1000];
         for number in 0..200_000 {
             let (act, _) = market.next(number as usize % 200, 2 * number);
-            quoted_side(act).into_iter().for_each(|side| market.on_quote_accepted(side));
-            if act.kind == ActKind::Immediate {
-                market.on_taker_filled();
+            match act.kind {
+                ActKind::Day => market.on_accepted(act),
+                ActKind::Immediate => market.on_taker_filled(),
+                ActKind::Replace | ActKind::Cancel => {}
             }
             // By then, the books are full.
             if number >= 100_000 {
@@ -382,13 +381,6 @@ mod tests {
                 }
             }
             assert!(model.trades > 0 && model.market.trades_skipped > 0);
-            (0..sessions).for_each(|session| model.read(session));
-            for session in 0..sessions {
-                while let Some(choice) = model.market.closing(session) {
-                    model.apply(session, choice);
-                }
-            }
-            assert_eq!(model.open(), 0);
         }
     }
 }

@@ -139,6 +139,7 @@ fn a_reject_or_a_rejected_logon_ends_the_run_with_the_venues_reason() {
     for (arguments, reason) in [
         ("--symbol NONE --orders 10", "an order was rejected"),
         ("--password wrong --orders 10", "rejects the Logon of CLIENT1"),
+        ("--password file:/nowhere", "no secret at file:/nowhere"),
         ("--session NOBODY --orders 10", "rejects the Logon of NOBODY"),
     ] {
         let output = measure(&venue, arguments);

@@ -1,5 +1,6 @@
 //! `portcullis-perf load` with a venue that it starts itself: what it says, never how fast.
 
+use hdrhistogram::serialization::interval_log::{IntervalLogIterator, LogEntry};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
@@ -20,8 +21,14 @@ fn load(command_line: &str) -> Output {
 
 fn result(command_line: &str) -> Value {
     let output = load(command_line);
-    assert!(output.status.success(), "{command_line}: {}", String::from_utf8_lossy(&output.stderr));
-    serde_json::from_slice(&output.stdout).unwrap()
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    // A busy machine can miss any rate.
+    let mut problems = result["problems"].as_array().into_iter().flatten();
+    let is_late = |problem: &Value| problem.as_str().unwrap().starts_with("the rate was missed");
+    let is_whole = result.is_object() && problems.all(is_late);
+    assert!(is_whole, "{command_line}: {}", String::from_utf8_lossy(&output.stderr));
+    assert_eq!(output.status.success(), result["problems"][0].is_null());
+    result
 }
 
 fn number(result: &Value, name: &str) -> u64 {
@@ -201,6 +208,28 @@ fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
     assert!(highest.is_none_or(|rate| found["rate"] == rate), "{found}");
     let none = result("--seconds 0.1 --find-max --p99-us 1 --rate 1000");
     assert!(none["search"]["highest_rate"].is_null(), "{none}");
+}
+
+#[test]
+fn a_run_over_tls_has_its_own_steps_and_a_log_of_histograms() {
+    let file =
+        PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.hlog", std::process::id()));
+    let result =
+        result(&format!("--tls --rate 300 --seconds 2 --book 1000 --hlog {}", file.display()));
+    assert_eq!(result["target"]["transport"], "TLS");
+    // Without the orders that have filled the book.
+    assert!((600..1000).contains(&number(&result["venue_stages"]["write"], "count")), "{result}");
+    for step in ["socket", "decode", "log", "engine", "encode", "send"] {
+        let p50 = number(&result["venue_stages"][step], "p50_ns");
+        assert!((1..number(&result["latency"], "max_ns")).contains(&p50), "{step}: {p50}");
+    }
+    let log = std::fs::read(&file).unwrap();
+    std::fs::remove_file(&file).unwrap();
+    let tags = IntervalLogIterator::new(&log).filter_map(|entry| match entry.unwrap() {
+        LogEntry::Interval(interval) => Some(interval.tag().map(|tag| tag.as_str())),
+        _ => None,
+    });
+    assert!(tags.eq([None, Some("wire"), None, Some("wire")]));
 }
 
 #[test]

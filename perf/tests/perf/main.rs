@@ -11,6 +11,7 @@ mod codec;
 mod common;
 mod failover;
 mod feed;
+mod guest;
 mod instructions;
 mod latency;
 mod load;

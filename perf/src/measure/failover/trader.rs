@@ -4,7 +4,7 @@
 //! old connection to fail. It resumes with a signed Establish, which needs no password hash.
 
 use crate::client::venue::SESSION;
-use crate::workload::mix::{BID, ONE};
+use crate::workload::mix::{ONE, Prices};
 use anyhow::{Context, bail, ensure};
 use sbe_client::{Driver, Key, Memory, Received, Session, Wants, Width};
 use sbe_schemas::header::{Message, text};
@@ -100,7 +100,7 @@ impl Trader {
         self.last_request += 1;
         let order = oe::NewOrderShort {
             cl_ord_id: self.last_cl_ord_id.into(),
-            price: Decimal8Null::new(Some(BID)),
+            price: Decimal8Null::new(Some(Prices::USUAL.bid)),
             order_qty: Decimal8::new(ONE),
             instrument: instrument.into(),
             side: Side::Buy.into(),

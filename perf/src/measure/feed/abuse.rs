@@ -7,14 +7,15 @@
 
 use crate::client::ANY_PORT;
 use crate::client::Protocol;
-use crate::client::venue::{SESSION, StartArgs, Venue};
-use crate::measure::latency::{self, LatencyArgs};
+use crate::client::target::Server;
+use crate::client::venue::{StartArgs, Venue};
+use crate::measure::latency::LatencyArgs;
 use crate::measure::rounds::{Rounds, alternate};
 use anyhow::{Context, anyhow};
 use clap::{Args, Parser};
 use feed::replay::control::{ControlPacket, OPEN, push_framed};
 use sbe_schemas::market_data as md;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::io::Write;
 use std::net::{SocketAddr, TcpStream, UdpSocket};
 use std::sync::Arc;
@@ -143,18 +144,9 @@ fn orders(orders: u64, venue: SocketAddr) -> anyhow::Result<(u64, u64)> {
         #[command(flatten)]
         latency: LatencyArgs,
     }
-    let venue = venue.to_string();
-    let orders = orders.to_string();
-    let session = format!("{SESSION}1");
-    let arguments =
-        ["latency", "--json", "--warmup", "500", "--connect", &venue, "--orders", &orders];
-    let arguments = arguments.into_iter().chain(["--session", &session]);
-    let reported = latency::run(&CommandLine::try_parse_from(arguments)?.latency)?;
-    let reported: Value = serde_json::from_str(&reported)?;
-    let figure = |name: &str| {
-        reported["order_to_ack"][name].as_u64().with_context(|| format!("no {name} in {reported}"))
-    };
-    Ok((figure("p50_ns")?, figure("p99_ns")?))
+    let arguments = ["latency", "--json", "--warmup", "500", "--orders", &orders.to_string()];
+    let times = CommandLine::try_parse_from(arguments)?.latency.time_orders(&Server::own(venue))?;
+    Ok((times.p50_ns(), times.at_ns(0.99)))
 }
 
 fn abuse_it(

@@ -1,8 +1,8 @@
 //! Checks from the venue's reports that a market did the work that it claims: every trade
 //! is between two different sessions, and the book stays full and bounded. It does not rely on what
-//! `market.rs` intended. The clients end a run at any reject.
+//! `market.rs` intended. Any reject ends a run.
 
-use anyhow::{bail, ensure};
+use anyhow::{Context, bail, ensure};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -31,7 +31,7 @@ pub(crate) struct Work {
 pub(super) enum Reported {
     Accepted,
     Cancelled,
-    Filled { trade: u64, party: Party },
+    Filled { trade: Option<u64>, party: Party },
 }
 
 /// The audit, for any thread.
@@ -53,7 +53,10 @@ impl SharedAudit {
             match *report {
                 Reported::Accepted => audit.on_order_accepted(),
                 Reported::Cancelled => audit.on_order_removed()?,
-                Reported::Filled { trade, party } => audit.on_fill(trade, party)?,
+                Reported::Filled { trade, party } => {
+                    let problem = "a fill has neither SecondaryExecID (527) nor TrdMatchID (880), which this mix needs";
+                    audit.on_fill(trade.context(problem)?, party)?;
+                }
             }
         }
         Ok(())

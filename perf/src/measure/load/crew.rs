@@ -5,14 +5,18 @@
 
 use super::LoadArgs;
 use super::audit::{Audit, SharedAudit};
-use super::fleet::Fleet;
 use super::outcome::Outcome;
-use super::play::{DRAIN_NS, Pace, Play, Span};
+use super::play::{DRAIN_NS, Pace, Plan, Play};
+use crate::client::fleet::{Fleet, Roster};
+use crate::client::sockets::Sockets;
+use crate::client::speaker::Identity;
+use crate::client::target::Server;
 use crate::workload::market::Market;
 use anyhow::anyhow;
-use std::net::SocketAddr;
 use std::ops::Range;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Barrier, OnceLock};
+use std::time::Duration;
 use sys::threads::clock::monotonic_ns;
 
 /// From the moment at which all threads are ready to the start of a run.
@@ -25,16 +29,18 @@ struct Lane {
     play: Play,
 }
 
-pub(super) struct Crew {
+pub(super) struct Crew<'a> {
+    args: &'a LoadArgs,
     lanes: Vec<Lane>,
     /// `None`: there is no market, or the server is the floor.
     pub(super) audit: Option<SharedAudit>,
 }
 
-impl Crew {
+impl<'a> Crew<'a> {
     pub(super) fn new(
-        args: &LoadArgs,
-        address: SocketAddr,
+        args: &'a LoadArgs,
+        server: &Server,
+        identities: &[Identity],
         audit: Option<Audit>,
     ) -> anyhow::Result<Self> {
         let audit = audit.map(SharedAudit::new);
@@ -42,17 +48,20 @@ impl Crew {
         let all = args.sessions();
         let lane = |index: usize| {
             let sessions = all * index / threads..all * (index + 1) / threads;
-            let market = args.market().map(|mut terms| {
+            let end = if index + 1 == threads { identities.len() } else { sessions.end };
+            let roster = Roster::new(args.target.protocol, identities[sessions.start..end].into());
+            let sockets = if args.is_open() { Sockets::with_timestamps() } else { Sockets::new() };
+            let fleet = Fleet::new(server, roster, args.waiting(), sockets?)?;
+            let mut play = Play::new(args.mix(), args.prices()?, sessions.clone(), all, args.seed);
+            play.audit.clone_from(&audit);
+            play.market = args.market()?.map(|mut terms| {
                 terms.book = share_of(terms.book, index, threads);
                 Market::new(sessions.clone(), terms)
             });
-            let names = args.names_from(sessions.start);
-            let fleet = Fleet::new(address, names, args.waiting(), args.is_open())?;
-            let play = Play::new(sessions.clone(), all, market, audit.clone());
             Ok(Lane { sessions, fleet, play })
         };
         let lanes = (0..threads).map(lane).collect::<anyhow::Result<_>>()?;
-        Ok(Self { lanes, audit })
+        Ok(Self { args, lanes, audit })
     }
 
     /// Logs on the first `count` sessions.
@@ -65,45 +74,53 @@ impl Crew {
         Ok(())
     }
 
-    pub(super) fn log_out(self) -> anyhow::Result<()> {
-        self.lanes.into_iter().try_for_each(|lane| lane.fleet.log_out())
+    /// Returns what is wrong afterwards.
+    pub(super) fn leave(&mut self) -> Vec<String> {
+        self.lanes.iter_mut().filter_map(|lane| lane.fleet.leave()).collect()
     }
 
     pub(super) fn fill_book(&mut self) -> anyhow::Result<()> {
+        let prices = self.args.prices()?;
+        let fleet = &mut self.lanes[0].fleet;
+        let reach = |instrument| self.args.mix().reach(&prices, instrument);
+        fleet.check_clear((0..fleet.instruments()).flat_map(reach))?;
         self.lanes.iter_mut().try_for_each(|lane| lane.play.fill_book(&mut lane.fleet))
     }
 
-    pub(super) fn empty_book(&mut self) -> anyhow::Result<()> {
-        self.lanes.iter_mut().try_for_each(|lane| lane.play.empty_book(&mut lane.fleet))
-    }
-
-    /// How often the kernel has accepted no more bytes.
+    /// How often the network has accepted no more bytes.
     pub(super) fn pushed_back(&self) -> u64 {
-        self.lanes.iter().flat_map(|lane| &lane.fleet.seats).map(|seat| seat.pushed_back).sum()
+        self.lanes.iter().flat_map(|lane| lane.fleet.traffic()).map(|it| it.pushed_back).sum()
     }
 
     /// Plays one run on all threads. The first lane runs on the calling one.
     ///
     /// # Errors
-    /// A reject, a lost connection, a response without a request, or a failed [`Audit`].
-    pub(super) fn run(
-        &mut self,
-        pace: Pace,
-        span: Span,
-        title: Option<&str>,
-    ) -> anyhow::Result<Outcome> {
+    /// Errors of the operating system.
+    pub(super) fn run(&mut self, pace: Pace, title: Option<&str>) -> anyhow::Result<Outcome> {
         self.audit.iter().for_each(|audit| audit.lock().begin_run());
+        let args = self.args;
         let threads = self.lanes.len();
         let ready = Barrier::new(threads);
         let start = OnceLock::new();
+        let has_failed = &AtomicBool::new(false);
         let await_start = || {
             ready.wait();
             *start.get_or_init(|| monotonic_ns() + START_DELAY_NS)
         };
         let run = &|index: usize, lane: &mut Lane| {
-            let requests = span.requests.map(|requests| share_of(requests, index, threads));
-            let title = title.filter(|_| index == 0);
-            lane.play.run(&mut lane.fleet, pace, Span { requests, ..span }, title, await_start)
+            let plan = Plan {
+                pace,
+                warmup: Duration::from_secs_f64(args.warmup),
+                measured: Duration::from_secs_f64(args.seconds),
+                requests: args.requests.map(|requests| share_of(requests, index, threads)),
+                title: title.filter(|_| index == 0),
+                has_failed,
+            };
+            let outcome = match pace {
+                Pace::Open(_) => Outcome::with_windows(plan.measured),
+                Pace::Closed(_) => Outcome::without_windows(),
+            };
+            lane.play.run(&mut lane.fleet, plan, outcome, await_start)
         };
 
         let (first, others) = self.lanes.split_first_mut().expect("there is a thread");
@@ -112,13 +129,16 @@ impl Crew {
             let running = Vec::from_iter((1..).zip(others).map(spawn));
             let mut outcome = run(0, first)?;
             for thread in running {
-                outcome.add(&thread.join().map_err(|_| anyhow!("a client has crashed"))??);
+                outcome.add(thread.join().map_err(|_| anyhow!("a client has crashed"))??);
             }
             Ok(outcome)
         })?;
-        if let Some(audit) = self.audit.clone().filter(|_| outcome.lost == 0) {
-            self.await_fills(&audit)?;
-            outcome.work = Some(audit.lock().verify()?);
+        let is_whole = outcome.lost == 0 && outcome.failure.is_none();
+        if let Some(audit) = self.audit.clone().filter(|_| is_whole) {
+            match self.await_fills(&audit).and_then(|()| audit.lock().verify()) {
+                Ok(work) => outcome.work = Some(work),
+                Err(error) => outcome.failure = Some(error.to_string()),
+            }
         }
         Ok(outcome)
     }

@@ -4,7 +4,6 @@
 //! args.rs     the options
 //! mod.rs      the runs against the venue and against its floor
 //! crew.rs     the threads of the generator
-//! fleet.rs    the sessions of one thread
 //! play.rs     when requests are sent: open and closed loop
 //! outcome.rs  how long they take
 //! audit.rs    checks of the work that the venue reports
@@ -18,62 +17,59 @@
 mod args;
 mod audit;
 mod crew;
-mod fleet;
-mod outcome;
+pub(crate) mod outcome;
 mod partitions;
-mod play;
+pub(crate) mod play;
 mod result;
 mod search;
 mod subscriber;
 mod watch;
 
-use crate::baseline::responder::{Duties, Responder};
-use crate::client::Protocol;
+use crate::baseline::responder::{Responder, ResponderArgs};
 use crate::client::config::Config;
 use crate::client::cores::Cores;
+use crate::client::speaker::Identity;
+use crate::client::target::Server;
 use crate::client::venue::{self, Launch, Venue};
+use crate::client::{Protocol, interrupt};
+use crate::report::record::Printed;
 use crate::report::steal::Steal;
 use crate::report::thread_times::ThreadTime;
-use crate::workload::arrivals::Arrivals;
+use crate::report::venue_stages::Timings;
 use crate::workload::mix::Mix;
 use anyhow::{Context, ensure};
 pub(crate) use args::LoadArgs;
 use audit::Audit;
 use crew::Crew;
-use outcome::Outcome;
-use play::{Pace, Span};
+use play::Pace;
 use result::{LoadReport, Memory, Step};
 use search::Search;
 use std::net::Ipv4Addr;
-use std::time::Duration;
 use subscriber::Subscriber;
 use watch::{Probe, Watch};
 
 /// The first rate of a search, requests a second.
 const FIRST_RATE: u64 = 1_000;
 const RATE_MAX: u64 = 10_000_000;
-/// A rate holds if at least this share of the due requests gets its response in time, percent.
-const ACHIEVED_PERCENT: u64 = 98;
 
 /// Runs the command and returns its output.
 ///
 /// # Errors
-/// The venue cannot be reached, rejects a logon or a request, or closes a connection; a file cannot
-/// be written.
-pub(crate) fn run(args: &LoadArgs) -> anyhow::Result<String> {
+/// Nothing was measured: the server cannot be reached, or rejects a logon or the first requests.
+pub(crate) fn run(args: &LoadArgs) -> anyhow::Result<Printed> {
     args.check()?;
+    interrupt::catch()?;
     if let Some(count) = args.partitions {
-        return partitions::compare(args, count.into());
+        return partitions::compare(args, count.into()).map(Printed::from);
     }
     let mut report = load_venue(args)?;
-    if args.with_floor {
-        report.floor = Some(load_floor(args, report.reported().pace).context("the floor")?);
+    if args.with_floor && report.reported().outcome.failure.is_none() {
+        match load_floor(args, &report) {
+            Ok(floor) => report.floor = Some(floor),
+            Err(error) => report.problems.push(format!("the floor: {error:#}")),
+        }
     }
-    if let Some(file) = &args.hgrm {
-        std::fs::write(file, report.reported().outcome.all().hgrm())
-            .with_context(|| format!("cannot write {}", file.display()))?;
-    }
-    Ok(if args.json { report.json().to_string() } else { report.text() })
+    Ok(report.print())
 }
 
 /// A started venue has ended when this returns, so it takes nothing from the floor.
@@ -81,58 +77,68 @@ fn load_venue(args: &LoadArgs) -> anyhow::Result<LoadReport<'_>> {
     let sessions = args.sessions() + usize::from(args.idle);
     let small_kib = small_kib(args, sessions)?;
     let started = args.venue.start.then(|| start(args, sessions)).transpose()?;
+    let mut server = args.target.server(started.as_ref())?;
+    server.is_running &= !args.is_partition;
+    ensure!(
+        !args.with_floor || !server.is_running || server.is_local(),
+        "--with-floor runs on this host, and says nothing about a server on another"
+    );
     let pid = started.as_ref().map(Venue::pid).or(args.pid);
-    let metrics = started.as_ref().map_or(args.metrics, |venue| venue.metrics);
-    let probe = metrics.map(|metrics| Probe { metrics, data: started.as_ref().map(Venue::data) });
+    let metrics = started.as_ref().map(|it| it.metrics.to_string()).or(args.target.metrics.clone());
+    let is_watched = args.is_open() || args.watch || started.is_none();
+    let data = started.as_ref().map(Venue::data);
+    let probe = metrics.clone().filter(|_| is_watched).map(|metrics| Probe { metrics, data });
     let audit = args.book().map(|book| Audit::new(book, args.sessions()));
-    let mut crew = Crew::new(args, args.address(started.as_ref()), audit)?;
+    let identities = args.identities(&server, sessions)?;
+    let mut crew = Crew::new(args, &server, &identities, audit)?;
     let memory = log_on(&mut crew, sessions, pid, small_kib)?;
-    let subscriber = subscribe(args, started.as_ref())?;
+    let subscriber = subscribe(args, started.as_ref(), identities[0].clone())?;
     crew.fill_book()?;
-    let mut target = Target { args, name: "", crew, pid, probe };
+    let mut target = Target { args, name: "", crew, pid, probe, metrics };
     let (steps, found) = match args.find_max {
         true => find_max(&mut target)?,
         false => (vec![target.step(args.pace())?], None),
     };
-    let memory = match (memory, pid) {
-        (Some(memory), Some(pid)) => {
-            Some(Memory { after_kib: venue::resident_kib(pid)?, ..memory })
-        }
-        _ => None,
-    };
-    let pushed_back = target.crew.pushed_back();
-    let subscription = subscriber.map(Subscriber::finish).transpose()?;
-    if started.is_none() && steps.iter().all(|step| step.outcome.lost == 0) {
-        target.crew.empty_book()?;
-    }
-    target.crew.log_out()?;
-    let described = started.as_ref().map(|v| v.described.clone()).unwrap_or_default();
+    steps[0].outcome.check_measured()?;
+    let after_kib = pid.and_then(|pid| venue::resident_kib(pid).ok());
     Ok(LoadReport {
         args,
+        server,
+        identities,
         steps,
         found,
         floor: None,
-        memory,
-        pushed_back,
-        subscription,
-        venue: described,
+        memory: memory.zip(after_kib).map(|(memory, after_kib)| Memory { after_kib, ..memory }),
+        pushed_back: target.crew.pushed_back(),
+        subscription: subscriber.map(Subscriber::finish).transpose()?,
+        problems: target.crew.leave(),
+        venue: started.as_ref().map(|venue| venue.described.clone()).unwrap_or_default(),
     })
 }
 
 /// The same sessions, requests and arrival times against a responder that does no work.
-fn load_floor(args: &LoadArgs, pace: Pace) -> anyhow::Result<Step> {
-    let (namespace, ip) = match &args.namespace {
-        Some(namespace) => (Some(namespace.name.as_str()), namespace.address),
-        None => (None, Ipv4Addr::LOCALHOST.into()),
+fn load_floor(args: &LoadArgs, report: &LoadReport<'_>) -> anyhow::Result<Step> {
+    let namespace = args.namespace.as_ref();
+    let options = ResponderArgs {
+        address: namespace.map_or(Ipv4Addr::LOCALHOST.into(), |it| it.address),
+        spin: args.has_separate_cores(),
+        bypass: args.venue.transport == "xdp",
+        replicated: args.floor_replicated,
+        writes_in: args.floor_writes_in.clone(),
+        port: 0,
+        attached: true,
     };
-    let duties =
-        Duties { writes_in: args.floor_writes_in.clone(), replicated: args.floor_replicated };
-    let start = || Responder::start(namespace, ip, args.has_separate_cores(), &duties);
+    let start = || Responder::start(namespace.map(|it| it.name.as_str()), &options);
     let responder = Cores::start_venue(args.cores, start)?;
-    let mut crew = Crew::new(args, responder.address, None)?;
-    crew.log_on(args.sessions() + usize::from(args.idle))?;
+    let mut server = Server::own(responder.address);
+    server.is_bypassed = args.target.bypass;
+    let mut crew = Crew::new(args, &server, &report.identities, None)?;
+    crew.log_on(report.identities.len())?;
     crew.fill_book()?;
-    Target { args, name: "floor, ", crew, pid: Some(responder.pid()), probe: None }.step(pace)
+    let pid = Some(responder.pid());
+    let mut floor = Target { args, name: "floor, ", crew, pid, probe: None, metrics: None };
+    let step = floor.step(report.reported().pace)?;
+    step.outcome.check().map(|()| step)
 }
 
 fn start(args: &LoadArgs, sessions: usize) -> anyhow::Result<Venue> {
@@ -144,17 +150,16 @@ fn start(args: &LoadArgs, sessions: usize) -> anyhow::Result<Venue> {
             options.placement = "fused".into();
         }
     }
-    let has_metrics = args.is_open() || args.watch;
-    let launch = Launch { namespace: args.namespace.clone(), has_metrics };
+    let launch = Launch { namespace: args.namespace.clone(), has_tls: args.target.tls };
     let start = || Venue::launch(&options, config, &launch, |_, _| Ok(()));
     Cores::start_pinned_venue(args.cores, start)
 }
 
 /// The configuration of a started venue.
 fn configure(args: &LoadArgs, sessions: usize, partitions: u32) -> anyhow::Result<Config> {
-    let mut config = Config::new(args.protocol, sessions)?;
+    let mut config = Config::new(args.target.protocol, sessions)?;
     if args.mix() == Mix::Realistic {
-        let added = if args.symbols.is_none() { args.symbols() } else { Vec::new() };
+        let added = if args.target.symbols.is_none() { args.symbols() } else { Vec::new() };
         config.make_realistic(&added, args.model(), partitions)?;
     }
     for (key, value) in &args.settings {
@@ -163,12 +168,18 @@ fn configure(args: &LoadArgs, sessions: usize, partitions: u32) -> anyhow::Resul
     Ok(config)
 }
 
-fn subscribe(args: &LoadArgs, started: Option<&Venue>) -> anyhow::Result<Option<Subscriber>> {
+fn subscribe(
+    args: &LoadArgs,
+    started: Option<&Venue>,
+    mut identity: Identity,
+) -> anyhow::Result<Option<Subscriber>> {
     let own = started.filter(|_| args.mix() == Mix::Realistic).and_then(|venue| venue.market_data);
-    let Some(address) = own.or(args.market_data) else { return Ok(None) };
-    let names = args.names_from(0);
-    let prefix = if args.protocol == Protocol::Fix { &names.prefix } else { "CLIENT" };
-    let start = || Subscriber::start(address, names.identity(&format!("{prefix}1")));
+    let given = args.market_data.as_ref().map(|name| args.target.server_at(name)).transpose()?;
+    let Some(server) = given.or(own.map(Server::own)) else { return Ok(None) };
+    if args.target.protocol == Protocol::Sbe {
+        identity = Identity { session: "CLIENT1".into(), password: "client1".into(), ..identity };
+    }
+    let start = || Subscriber::start(&server, identity);
     Cores::start_aside(args.cores, start).context("the subscriber").map(Some)
 }
 
@@ -180,16 +191,15 @@ fn small_kib(args: &LoadArgs, sessions: usize) -> anyhow::Result<Option<u64>> {
         return Ok(None);
     }
     let venue = start(args, 1)?;
-    let mut crew = Crew::new(args, venue.address(args.protocol), None)?;
+    let server = args.target.server(Some(&venue))?;
+    let mut crew = Crew::new(args, &server, &args.identities(&server, sessions)?, None)?;
     crew.log_on(1)?;
-    let kib = venue::settled_resident_kib(venue.pid())?;
-    crew.log_out()?;
-    Ok(Some(kib))
+    venue::settled_resident_kib(venue.pid()).map(Some)
 }
 
 /// Logs all sessions on, and measures the venue's memory with one of them and with all.
 fn log_on(
-    crew: &mut Crew,
+    crew: &mut Crew<'_>,
     sessions: usize,
     pid: Option<u32>,
     small_kib: Option<u64>,
@@ -213,39 +223,35 @@ struct Target<'a> {
     args: &'a LoadArgs,
     /// Start of the progress line.
     name: &'static str,
-    crew: Crew,
+    crew: Crew<'a>,
     pid: Option<u32>,
     probe: Option<Probe>,
+    /// `host.ready` of a venue.
+    metrics: Option<String>,
 }
 
 impl Target<'_> {
-    /// One run at one rate or depth.
+    /// One run at one rate or depth. Once it has begun, no error of the server loses its result.
     fn step(&mut self, pace: Pace) -> anyhow::Result<Step> {
-        let Self { args, name, crew, pid, probe } = self;
-        let span = Span {
-            warmup: Duration::from_secs_f64(args.warmup),
-            measured: Duration::from_secs_f64(args.seconds),
-            requests: args.requests,
-        };
+        let Self { args, name, crew, pid, probe, metrics } = self;
         let title = (!args.json).then(|| match pace {
             Pace::Open(offer) => format!("{name}{} requests/s", offer.rate),
             Pace::Closed(depth) => format!("{name}depth {depth}"),
         });
         let watch =
             Cores::start_aside(args.cores, || probe.as_ref().map(Watch::start).transpose())?;
+        let timings = metrics.as_deref().map(Timings::read).transpose()?.flatten();
         let cpu = || pid.map(ThreadTime::by_name).transpose();
         let before = cpu()?;
         let steal = Steal::read()?;
-        let outcome = Cores::on_client(args.cores, || crew.run(pace, span, title.as_deref()))?;
+        let mut outcome = Cores::on_client(args.cores, || crew.run(pace, title.as_deref()))?;
         let steal = Steal::read()?.since(steal);
-        ensure!(
-            outcome.completed > 0,
-            "no response arrived in the measured time: {} requests are lost",
-            outcome.lost
-        );
+        let venue_stages = timings.and_then(|timings| timings.since());
+
         // The times include the work with which the shadow engine catches up.
-        let background = watch.map(|watch| watch.finish(&outcome.measured)).transpose()?;
-        let used = before.zip(cpu()?).map(|(before, mut after)| {
+        let watch = watch.filter(|_| outcome.failure.is_none());
+        let background = watch.map(|watch| watch.finish(&outcome.measured)).transpose();
+        let used = before.zip(cpu().ok().flatten()).map(|(before, mut after)| {
             for (thread, time) in &mut after {
                 *time =
                     time.since(before.get(thread).copied().unwrap_or_default()).per(outcome.sent);
@@ -253,13 +259,20 @@ impl Target<'_> {
             after
         });
         // A running venue may have the orders of others too.
-        if let Some((audit, probe)) = crew.audit.as_ref().zip(probe.as_ref())
-            && args.venue.start
-            && outcome.lost == 0
-        {
-            probe.verify_open_orders(|counted| audit.lock().verify_open_orders(counted))?;
-        }
-        Ok(Step { pace, outcome, times_per_request: used, steal, background })
+        let verified = background.and_then(|background| {
+            if let Some((audit, probe)) = crew.audit.as_ref().zip(probe.as_ref())
+                && args.venue.start
+                && outcome.work.is_some()
+            {
+                probe.verify_open_orders(|counted| audit.lock().verify_open_orders(counted))?;
+            }
+            Ok(background)
+        });
+        let background = verified.unwrap_or_else(|error| {
+            outcome.failure = Some(format!("{error:#}"));
+            None
+        });
+        Ok(Step { pace, outcome, times_per_request: used, steal, background, venue_stages })
     }
 }
 
@@ -271,22 +284,23 @@ fn find_max(target: &mut Target<'_>) -> anyhow::Result<(Vec<Step>, Option<usize>
     let mut search = Search::new(args.seconds);
     let mut next = Some(args.rate.unwrap_or(FIRST_RATE));
     while let Some(rate) = next {
-        let step = target.step(args.open_loop(rate))?;
-        let offered =
-            if args.arrivals() == Arrivals::Even { rate } else { step.outcome.due_rate() };
-        let held = is_held(&step.outcome, offered, args.p99_us);
+        let step = match (target.step(args.open_loop(rate)), steps.last_mut()) {
+            (Err(error), Some(last)) => {
+                last.outcome.failure = Some(format!("{error:#}"));
+                break;
+            }
+            (step, _) => step?,
+        };
+        let outcome = &step.outcome;
+        let is_whole = outcome.lost == 0 && outcome.failure.is_none();
+        let is_fast = outcome.all().at_ns(0.99) <= args.p99_us() * 1_000;
+        let held = is_whole && is_fast && outcome.keeps_up();
         if held {
             best = Some(steps.len());
         }
         // Late responses would be mistaken for those of the next rate.
-        next = search.next_rate(rate, held).filter(|_| step.outcome.lost == 0);
+        next = search.next_rate(rate, held).filter(|_| is_whole);
         steps.push(step);
     }
     Ok((steps, best))
-}
-
-fn is_held(outcome: &Outcome, rate: u64, p99_us: u64) -> bool {
-    outcome.lost == 0
-        && outcome.rate() * 100 >= rate * ACHIEVED_PERCENT
-        && outcome.all().at_ns(0.99) <= p99_us * 1_000
 }

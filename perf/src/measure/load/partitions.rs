@@ -78,21 +78,19 @@ fn measure(args: &LoadArgs, count: usize) -> anyhow::Result<Vec<Share>> {
     let share = args.share(count)?;
     let mut config = configure(args, share.sessions() + usize::from(args.idle), count as u32)?;
     config.make_sessions_direct(|_| true);
-    let venue = Partitions::start(&args.venue, config, args.protocol, count, args.model())?;
+    let venue = Partitions::start(&args.venue, config, args.target.protocol, count, args.model())?;
     let of_partition = |at: usize| {
-        let connect = Some(venue.addresses[at]);
-        let pid = Some(venue.pid(at));
         let mut own = share.clone();
-        own.connect = connect;
-        own.pid = pid;
-        own.metrics = Some(venue.metrics[at]);
-        own.symbols = Some(vec![symbol(at)]);
+        own.target.connect = Some(venue.addresses[at].to_string());
+        own.pid = Some(venue.pid(at));
+        own.target.metrics = Some(venue.metrics[at].to_string());
+        own.target.symbols = Some(vec![symbol(at)]);
         if args.mix() == Mix::Realistic {
-            own.symbols = Some(args.symbols().into_iter().skip(at).step_by(count).collect());
-            own.market_data = (at == 0).then_some(venue.market_data);
+            own.target.symbols = Some(args.symbols().into_iter().skip(at).step_by(count).collect());
+            own.market_data = (at == 0).then(|| venue.market_data.to_string());
         }
         own.seed += at as u64;
-        load(&own, &Probe { metrics: venue.metrics[at], data: None })
+        load(&own, &Probe { metrics: venue.metrics[at].to_string(), data: None })
             .with_context(|| format!("partition {}", at + 1))
     };
     std::thread::scope(|scope| {
@@ -108,6 +106,7 @@ fn load(args: &LoadArgs, probe: &Probe) -> anyhow::Result<Share> {
     let report = load_venue(args)?;
     let step = report.reported();
     let outcome = &report.reported().outcome;
+    outcome.check()?;
     ensure!(outcome.lost == 0, "{} requests are lost", outcome.lost);
     let is_hot =
         |name: &str| ["portcullis", "engine", "gateway"].iter().any(|it| name.starts_with(it));

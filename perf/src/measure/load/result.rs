@@ -1,17 +1,23 @@
 //! Results of a load as text and JSON. Times are in nanoseconds, and printed in microseconds.
 
 use super::LoadArgs;
-use super::outcome::{Kind, Outcome, Window};
+use super::outcome::{Outcome, Part};
 use super::play::Pace;
 use super::subscriber::Subscription;
 use super::watch::Background;
 use crate::client::cores::Cores;
+use crate::client::speaker::Identity;
+use crate::client::target::Server;
 use crate::report::distribution::{Distribution, head, micros};
+use crate::report::record::{Interval, Printed, Record};
 use crate::report::steal::Steal;
 use crate::report::thread_times::ThreadTime;
-use crate::workload::mix::Mix;
+use crate::report::venue_stages;
+use crate::workload::mix::{ActKind, Prices};
+use sbe_schemas::Amount;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 /// Threads with less CPU time for each request are not printed.
 const THREAD_NS_MIN: u64 = 20;
@@ -61,6 +67,8 @@ pub(crate) struct Step {
     pub(crate) steal: Steal,
     /// `None`: the metrics were not sampled.
     pub(crate) background: Option<Background>,
+    /// During the run and its warm-up. `None`: the server reports none.
+    pub(crate) venue_stages: Option<Value>,
 }
 
 impl Step {
@@ -94,7 +102,24 @@ impl Step {
 
     /// Open loop: responses that have no wire time.
     fn unstamped(&self) -> Option<u64> {
-        self.rate().map(|_| self.outcome.completed - self.outcome.wire.count())
+        self.rate().map(|_| self.outcome.unstamped)
+    }
+
+    /// The requests during which a generator that polls was never paused, and their share of all.
+    fn unpaused(&self) -> Option<(&Part, f64)> {
+        let Outcome { unpaused, due, .. } = &self.outcome;
+        let count = unpaused.latency.count();
+        (count > 0).then(|| (unpaused, count as f64 / *due as f64))
+    }
+
+    fn rows(&self) -> Vec<String> {
+        let mut rows = Vec::from_iter(self.wire().map(|wire| wire.row("wire")));
+        rows.push(self.outcome.late.row("client late"));
+        if let Some((Part { latency, wire }, share)) = self.unpaused() {
+            rows.extend([latency.row("unpaused"), wire.row("unpaused wire")]);
+            rows.push(format!("unpaused: {:.0} % of the requests", share * 100.0));
+        }
+        rows
     }
 
     /// Open loop: the generator's own time for each request.
@@ -103,7 +128,7 @@ impl Step {
     }
 
     /// The lowest, median and highest p99 of the windows.
-    fn spread_ns(&self, of: impl Fn(&Window) -> &Distribution) -> Option<[u64; 3]> {
+    fn spread_ns(&self, of: impl Fn(&Part) -> &Distribution) -> Option<[u64; 3]> {
         let all = self.outcome.windows.iter().map(of).filter(|times| times.count() > 0);
         let mut p99s: Vec<_> = all.map(|times| times.at_ns(0.99)).collect();
         p99s.sort_unstable();
@@ -119,7 +144,7 @@ impl Step {
                 "spread: {name} p99 of each {window_s} s: {min} to {max} us, median {median}"
             ))
         };
-        let mut lines = Vec::new();
+        let mut lines = Vec::from_iter(self.venue_stages.iter().flat_map(venue_stages::lines));
         lines.extend(spread("wire", self.spread_ns(|window| &window.wire)));
         lines.extend(spread("latency", self.spread_ns(|window| &window.latency)));
         if let Some((ns, unstamped)) = self.client_ns().zip(self.unstamped()) {
@@ -156,9 +181,9 @@ impl Step {
     }
 
     /// The keys that the venue and its floor have in common.
-    fn json(&self, kinds: &[Kind]) -> Value {
+    fn json(&self, kinds: &[ActKind]) -> Value {
         let outcome = &self.outcome;
-        let spread = |of: fn(&Window) -> &Distribution| {
+        let spread = |of: fn(&Part) -> &Distribution| {
             let p99 = |times: &Distribution| (times.count() > 0).then(|| times.at_ns(0.99));
             let each: Vec<_> = outcome.windows.iter().map(of).map(p99).collect();
             self.spread_ns(of).map(|[min, median, max]| {
@@ -171,7 +196,12 @@ impl Step {
             "answered": outcome.completed,
             "answered_per_s": outcome.rate(),
             "lost": outcome.lost,
+            "rejected": outcome.rejected,
             "held_back": outcome.held_back,
+            "unpaused": self.unpaused().map(|(Part { latency, wire }, share)| {
+                json!({ "share": share, "latency": latency.json(), "wire": wire.json() })
+            }),
+            "venue_stages": self.venue_stages,
             "latency": outcome.all().json(),
             "service": outcome.service.json(),
             "wire": self.wire().map(Distribution::json),
@@ -201,6 +231,10 @@ impl Step {
 /// The result of `portcullis-perf load`.
 pub(crate) struct LoadReport<'a> {
     pub(crate) args: &'a LoadArgs,
+    pub(crate) server: Server,
+    pub(crate) identities: Vec<Identity>,
+    /// Those that are not of a run.
+    pub(crate) problems: Vec<String>,
     /// All runs; there is only one unless it was a search.
     pub(crate) steps: Vec<Step>,
     /// The run with the highest rate that held, if it was a search.
@@ -222,13 +256,32 @@ impl LoadReport<'_> {
         found.or(self.steps.last()).expect("a load has a run")
     }
 
-    fn kinds(&self) -> &'static [Kind] {
-        match self.args.mix() {
-            Mix::OrderCancel | Mix::LimitCancel => &[Kind::Order, Kind::Cancel],
-            Mix::Trade => &[Kind::Order, Kind::Trade],
-            Mix::Market => &[Kind::Order, Kind::Cancel, Kind::Trade],
-            Mix::Realistic => &[Kind::Order, Kind::Replace, Kind::Cancel, Kind::Trade],
+    /// Writes the files of histograms too.
+    pub(super) fn print(self) -> Printed {
+        let outcome = &self.reported().outcome;
+        let target = self.args.target.json(&self.server);
+        let mut record = Record::new(target, outcome.measured.start, outcome.length());
+        record.problems = outcome.problems();
+        // A search expects rates that are too high, but nothing else that ends a run.
+        let last = self.steps.last().filter(|last| !std::ptr::eq(&last.outcome, outcome));
+        let failure = last.and_then(|last| last.rate().zip(last.outcome.failure.as_ref()));
+        let ended = |(rate, reason)| format!("the search ended at {rate} requests/s: {reason}");
+        record.problems.extend(failure.map(ended).into_iter().chain(self.problems.clone()));
+
+        let all = outcome.all();
+        let whole =
+            Interval { tag: None, from: Duration::ZERO, length: outcome.length(), times: &all };
+        let mut intervals = Vec::from_iter(outcome.windows.is_empty().then_some(whole));
+        for (number, Part { latency, wire }) in (0..).zip(&outcome.windows) {
+            let step = Duration::from_secs(outcome.window_s);
+            let from = step * number;
+            let length = outcome.length().saturating_sub(from).min(step);
+            let interval = |(tag, times)| Interval { tag, from, length, times };
+            intervals.extend([(None, latency), (Some("wire"), wire)].map(interval));
         }
+        intervals.retain(|interval| interval.times.count() > 0);
+        record.save(&self.args.files, &all, &intervals);
+        record.print(self.args.json, self.text(), self.json())
     }
 
     /// The venue's times divided by the floor's, at each of [`COMPARED`].
@@ -247,8 +300,7 @@ impl LoadReport<'_> {
     fn floor_text(&self, floor: &Step) -> Vec<String> {
         let mut lines = vec!["floor: a responder that does no work".to_owned(), head()];
         lines.push(floor.outcome.all().row("latency"));
-        lines.extend(floor.wire().map(|wire| wire.row("wire")));
-        lines.push(floor.outcome.late.row("client late"));
+        lines.extend(floor.rows());
         lines.push(format!(
             "{} requests/s answered · {} lost",
             floor.outcome.rate(),
@@ -262,7 +314,7 @@ impl LoadReport<'_> {
     }
 
     /// The result as text.
-    pub(crate) fn text(&self) -> String {
+    fn text(&self) -> String {
         let step = self.reported();
         let outcome = &step.outcome;
         let mut lines = self.venue.clone();
@@ -274,8 +326,9 @@ impl LoadReport<'_> {
             idle => format!(" and {idle} idle"),
         };
         lines.push(format!(
-            "{} over TCP, {} sessions{idle}, {}, {}",
-            self.args.protocol.name(),
+            "{} over {}, {} sessions{idle}, {}, {}",
+            self.args.target.protocol.name(),
+            self.server.transport(),
             self.args.sessions(),
             self.args.mix().name(),
             described(step.pace),
@@ -285,10 +338,11 @@ impl LoadReport<'_> {
             false => format!("client on core {}", cores.client),
         }));
         lines.push(head());
-        lines.extend(self.kinds().iter().map(|kind| outcome.latency(*kind).row(kind.name())));
+        lines.extend(
+            self.args.mix().kinds().iter().map(|kind| outcome.latency(*kind).row(kind.name())),
+        );
         lines.push(outcome.service.row("service"));
-        lines.extend(step.wire().map(|wire| wire.row("wire")));
-        lines.push(outcome.late.row("client late"));
+        lines.extend(step.rows());
         lines.push(format!(
             "{} requests/s answered · {} lost · {} held back · {} pushed back",
             outcome.rate(),
@@ -341,13 +395,13 @@ impl LoadReport<'_> {
             ));
         }
         if self.found.is_none() {
-            lines.push(format!("no rate holds a p99 of {} us", self.args.p99_us));
+            lines.push(format!("no rate holds a p99 of {} us", self.args.p99_us()));
         }
         lines
     }
 
     /// The result as JSON. Unknown figures of the venue are null.
-    pub(crate) fn json(&self) -> Value {
+    fn json(&self) -> Value {
         let args = self.args;
         let step = self.reported();
         let depth = if let Pace::Closed(depth) = step.pace { Some(depth) } else { None };
@@ -367,14 +421,18 @@ impl LoadReport<'_> {
             self.ratios(floor).into_iter().map(|(name, ratios)| (name, named(ratios))).collect()
         };
         let settings = args.settings.iter().map(|(key, value)| format!("{key} = {value}"));
-        let mut json = step.json(self.kinds());
+        let mut json = step.json(self.args.mix().kinds());
         for (key, value) in [
             ("command", json!("load")),
-            ("protocol", json!(args.protocol.name())),
+            ("protocol", json!(args.target.protocol.name())),
             ("mix", json!(args.mix().name())),
             ("book", json!(args.book())),
             ("sessions", json!(args.sessions())),
             ("instruments", json!(args.symbols().len())),
+            ("symbols", json!(args.target.symbols)),
+            ("orders", json!(args.prices().ok().map(prices_json))),
+            ("funded", json!(args.funded)),
+            ("warmup_s", json!(args.warmup)),
             ("threads", json!(args.threads)),
             ("tick_us", json!(args.tick_us)),
             ("market_data_messages", json!(self.subscription.as_ref().map(|it| it.messages))),
@@ -408,12 +466,17 @@ impl LoadReport<'_> {
             json[key] = value;
         }
         json["search"] = json!(args.find_max.then(|| json!({
-            "p99_us": args.p99_us,
+            "p99_us": args.p99_us(),
             "highest_rate": self.found.and_then(|n| self.steps.get(n)?.rate()),
             "tried": self.steps.iter().map(tried).collect::<Vec<_>>(),
         })));
         json
     }
+}
+
+fn prices_json(Prices { middle, tick, quantity, .. }: Prices) -> Value {
+    let text = |units: i64| Amount::from_mantissa(units.into()).to_string();
+    json!({ "price": text(middle), "tick": text(tick), "quantity": text(quantity) })
 }
 
 fn verified_json(outcome: &Outcome) -> Value {

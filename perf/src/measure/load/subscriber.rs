@@ -1,15 +1,16 @@
 //! A FIX market data client beside the load. It follows the best prices and the trades of the most
 //! active instruments, on a thread of its own.
 
-use crate::client::drive::{ClientProtocol, Received};
-use crate::client::fix::{Client, Identity};
-use anyhow::{Context, anyhow, bail, ensure};
+use crate::client::fix::Client;
+use crate::client::line::{Line, READ_BYTES};
+use crate::client::sockets::Sockets;
+use crate::client::speaker::{Identity, Speaker, State};
+use crate::client::target::Server;
+use anyhow::{anyhow, ensure};
 use std::fmt;
-use std::io::{ErrorKind, Read, Write};
-use std::net::{SocketAddr, TcpStream};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 const INSTRUMENTS_MAX: usize = 100;
 const INSTRUMENTS_PER_REQUEST: usize = 20;
@@ -18,7 +19,6 @@ const READ_INTERVAL: Duration = Duration::from_millis(5);
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// After the load, this much silence means that all messages have arrived.
 const SILENCE: Duration = Duration::from_millis(200);
-const READ_BYTES: usize = 64 << 10;
 
 /// What a subscriber has received.
 #[derive(Clone, Debug)]
@@ -48,11 +48,10 @@ pub(super) struct Subscriber {
 }
 
 struct Connection {
-    stream: TcpStream,
+    sockets: Sockets,
+    line: Line,
     client: Client,
     buffer: Vec<u8>,
-    unread: Vec<u8>,
-    out: Vec<u8>,
 }
 
 impl Subscriber {
@@ -60,19 +59,16 @@ impl Subscriber {
     ///
     /// # Errors
     /// The venue cannot be reached, or rejects the Logon or a subscription.
-    pub(super) fn start(address: SocketAddr, identity: Identity) -> anyhow::Result<Self> {
+    pub(super) fn start(server: &Server, identity: Identity) -> anyhow::Result<Self> {
         let symbols = Vec::from_iter(identity.symbols.iter().take(INSTRUMENTS_MAX).cloned());
-        let stream = TcpStream::connect(address)
-            .with_context(|| format!("no FIX market data at {address}"))?;
-        stream.set_nonblocking(true)?;
-        let client = Client::new(identity, SystemTime::now());
-        let buffer = vec![0; READ_BYTES];
-        let mut connection =
-            Connection { stream, client, buffer, unread: Vec::new(), out: Vec::new() };
-        connection.client.logon(&mut connection.out)?;
-        connection.exchange_until(Client::is_logged_on)?;
+        let mut sockets = Sockets::new()?;
+        let line = Line::connect(&mut sockets, 0, server)?;
+        let client = Client::new(Identity { cancels_on_disconnect: false, ..identity });
+        let mut connection = Connection { sockets, line, client, buffer: vec![0; READ_BYTES] };
+        connection.client.log_on(&mut connection.line.out)?;
+        connection.exchange_until(|client| client.state() == State::Ready)?;
         for chunk in symbols.chunks(INSTRUMENTS_PER_REQUEST) {
-            connection.client.subscribe(chunk, &mut connection.out)?;
+            connection.client.subscribe(chunk, &mut connection.line.out)?;
         }
         let snapshots = symbols.len() as u64;
         connection.exchange_until(|client| client.market_data_messages() >= snapshots)?;
@@ -135,21 +131,15 @@ impl Connection {
 
     /// Sends what waits, and handles all that has arrived.
     fn exchange(&mut self) -> anyhow::Result<()> {
-        self.stream.write_all(&std::mem::take(&mut self.out))?;
-        loop {
-            match self.stream.read(&mut self.buffer) {
-                Ok(0) => bail!("the venue has closed the connection"),
-                Ok(bytes) => self.unread.extend_from_slice(&self.buffer[..bytes]),
-                Err(error) if error.kind() == ErrorKind::WouldBlock => return Ok(()),
-                Err(error) => return Err(error.into()),
-            }
+        let Self { sockets, line, client, buffer } = self;
+        line.flush(sockets)?;
+        while line.read(sockets, buffer)?.is_some() {
             let mut taken = 0;
-            while let Received::Aside { bytes } =
-                self.client.read_message(&self.unread[taken..], &mut self.out)?
-            {
-                taken += bytes;
+            while let Some(message) = client.read(&line.received[taken..], &mut line.out)? {
+                taken += message.bytes;
             }
-            self.unread.drain(..taken);
+            line.received.drain(..taken);
         }
+        Ok(())
     }
 }

@@ -1,10 +1,10 @@
 //! What the venue does in the background of a run: the shadow engine's lag, snapshots and reused
 //! log segments. A thread of its own samples the venue's metrics and its journal directory.
 
+use crate::report::venue_stages::get;
 use anyhow::{Context, ensure};
 use std::collections::{BTreeSet, HashMap};
 use std::io::ErrorKind;
-use std::net::SocketAddr;
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -16,14 +16,14 @@ use sys::threads::clock::monotonic_ns;
 /// A scrape takes CPU time from the generator or the shadow engine, so they are rare.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(250);
 const CATCH_UP_POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// The shadow engine must advance, and a scrape must end, within this time.
+/// The shadow engine must advance within this time.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Where to look.
 #[derive(Clone, Debug)]
 pub(super) struct Probe {
     /// `host.ready` of the venue.
-    pub(super) metrics: SocketAddr,
+    pub(super) metrics: String,
     /// `None`: the venue was not started here.
     pub(super) data: Option<PathBuf>,
 }
@@ -97,9 +97,7 @@ impl Probe {
 
     /// `None`: the venue could not yet read the state of its shadow engine.
     fn sample(&self) -> anyhow::Result<Option<Sample>> {
-        let text = self.scrape().with_context(|| {
-            format!("no metrics at {}\n  fix: give --metrics the venue's host.ready", self.metrics)
-        })?;
+        let text = get(&self.metrics, "metrics")?;
         let float = |name: &str| {
             let mut lines = text.lines().filter_map(|line| line.strip_prefix("portcullis_"));
             let value = lines.find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?;
@@ -123,12 +121,6 @@ impl Probe {
             waited_us: float("funds_wait_seconds_total")
                 .map_or(0, |seconds| (seconds * 1e6) as u64),
         }))
-    }
-
-    fn scrape(&self) -> Result<String, ureq::Error> {
-        let request = ureq::get(format!("http://{}/metrics", self.metrics));
-        let request = request.config().proxy(None).timeout_global(Some(TIMEOUT)).build();
-        request.call()?.body_mut().read_to_string()
     }
 }
 
@@ -244,7 +236,7 @@ mod tests {
     /// A venue without lag, which has these totals in its successive scrapes.
     fn probe_of(totals: [&'static str; 2]) -> Probe {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let metrics = listener.local_addr().unwrap();
+        let metrics = listener.local_addr().unwrap().to_string();
         let head = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n";
         let lag = "portcullis_log_bytes_total 9\nportcullis_snapshot_commands 0\n\
             portcullis_derived_data_behind_commands 0\n";

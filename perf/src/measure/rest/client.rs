@@ -1,10 +1,11 @@
 //! The connections of one run. Each request is sent once, on a connection that has no other.
 
-use super::connection::Connection;
-use super::mix::{Mix, Order, Request};
+use super::connection::{Connection, Response};
+use super::mix::{Mix, Request};
 use crate::report::distribution::Distribution;
 use mio::net::TcpStream;
 use mio::{Events, Interest, Poll, Token};
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::net::SocketAddr;
@@ -16,6 +17,7 @@ const CONNECTIONS_MAX: usize = 2000;
 const READ_BYTES: usize = 256 << 10;
 
 /// What has become of the requests.
+#[derive(Default)]
 pub(super) struct Outcomes {
     /// From the scheduled time.
     pub(super) latency: Distribution,
@@ -23,29 +25,20 @@ pub(super) struct Outcomes {
     pub(super) latency_without_lag: Distribution,
     pub(super) failed: u64,
     pub(super) first_failure: Option<String>,
+    /// A line of JSON for each request, if the caller wants them.
+    pub(super) lines: Option<String>,
 }
 
-impl Default for Outcomes {
-    fn default() -> Self {
-        Self {
-            latency: Distribution::new(),
-            latency_without_lag: Distribution::new(),
-            failed: 0,
-            first_failure: None,
-        }
-    }
-}
-
-#[derive(Clone, Copy)]
 struct Open {
     due: Instant,
     submitted: Instant,
-    resting: Option<Order>,
+    request: Request,
 }
 
 pub(super) struct Client {
     pub(super) mix: Mix,
     pub(super) outcomes: Outcomes,
+    pub(super) began: Instant,
     address: SocketAddr,
     poll: Poll,
     events: Events,
@@ -55,7 +48,7 @@ pub(super) struct Client {
     /// The latest is reused first.
     idle: Vec<Token>,
     in_flight: BTreeMap<Token, Open>,
-    waiting: VecDeque<(Open, String)>,
+    waiting: VecDeque<Open>,
 }
 
 impl Client {
@@ -63,6 +56,7 @@ impl Client {
         Ok(Self {
             mix,
             outcomes: Outcomes::default(),
+            began: Instant::now(),
             address,
             poll: Poll::new()?,
             events: Events::with_capacity(CONNECTIONS_MAX),
@@ -75,8 +69,8 @@ impl Client {
         })
     }
 
-    pub(super) fn submit(&mut self, Request { message, resting }: Request, due: Instant) {
-        self.waiting.push_back((Open { due, submitted: Instant::now(), resting }, message));
+    pub(super) fn submit(&mut self, request: Request, due: Instant) {
+        self.waiting.push_back(Open { due, submitted: Instant::now(), request });
         self.send_waiting();
     }
 
@@ -100,15 +94,16 @@ impl Client {
 
     fn send_waiting(&mut self) {
         while self.in_flight.len() < CONNECTIONS_MAX
-            && let Some((open, message)) = self.waiting.pop_front()
+            && let Some(mut open) = self.waiting.pop_front()
         {
             let token = match self.idle.pop().map_or_else(|| self.connect(), Ok) {
                 Ok(token) => token,
                 Err(error) => {
-                    self.record(open, Some(error.to_string()));
+                    self.record(open, Err(error.to_string()));
                     continue;
                 }
             };
+            let message = std::mem::take(&mut open.request.message);
             self.in_flight.insert(token, open);
             let connection = self.connections.get_mut(&token).expect("an idle one is open");
             if let Err(error) = connection.send(message) {
@@ -139,7 +134,7 @@ impl Client {
             Err(error) => return self.abort(token, &error.to_string()),
         };
         let Some(open) = self.in_flight.remove(&token) else { return self.close(token) };
-        self.record(open, response.failure);
+        self.record(open, Ok(&response));
         if response.closes_connection { self.close(token) } else { self.idle.push(token) }
     }
 
@@ -149,15 +144,15 @@ impl Client {
         let cause = || format!("no response within {} s", TIMEOUT.as_secs());
         let late = self.in_flight.iter().filter(|(_, open)| is_late(open)).map(|(token, _)| *token);
         Vec::from_iter(late).into_iter().for_each(|token| self.abort(token, &cause()));
-        while let Some((open, _)) = self.waiting.pop_front_if(|(open, _)| is_late(open)) {
-            self.record(open, Some(cause()));
+        while let Some(open) = self.waiting.pop_front_if(|open| is_late(open)) {
+            self.record(open, Err(cause()));
         }
     }
 
     /// Fails the connection's request, if it has one.
     fn abort(&mut self, token: Token, cause: &str) {
         if let Some(open) = self.in_flight.remove(&token) {
-            self.record(open, Some(cause.into()));
+            self.record(open, Err(cause.into()));
         }
         self.close(token);
     }
@@ -167,14 +162,35 @@ impl Client {
         self.idle.retain(|idle| *idle != token);
     }
 
-    fn record(&mut self, open: Open, failure: Option<String>) {
+    fn record(&mut self, open: Open, result: Result<&Response, String>) {
         let now = Instant::now();
+        let response = result.as_ref().ok().copied();
+        let failure = match result {
+            Ok(Response { status: 200, .. }) => None,
+            Ok(Response { status, body, .. }) => Some(format!("{status}: {body}")),
+            Err(cause) => Some(cause),
+        };
+        if let Some(lines) = &mut self.outcomes.lines {
+            let order = response.filter(|_| open.request.kind == "order");
+            let order = order.and_then(|it| serde_json::from_str::<Value>(&it.body).ok());
+            let line = json!({
+                "kind": open.request.kind,
+                "cl_ord_id": open.request.cl_ord_id,
+                "due_s": (open.due - self.began).as_secs_f64(),
+                "send_lag_s": (open.submitted - open.due).as_secs_f64(),
+                "latency_s": (now - open.due).as_secs_f64(),
+                "status": response.map(|it| it.status),
+                "failure": failure,
+                "web_order_id": order.as_ref().map(|order| &order["orderId"]),
+            });
+            *lines += &format!("{line}\n");
+        }
         self.outcomes.latency.record(now - open.due);
         self.outcomes.latency_without_lag.record(now - open.submitted);
         if let Some(failure) = failure {
             self.outcomes.failed += 1;
             self.outcomes.first_failure.get_or_insert(failure);
-        } else if let Some(order) = open.resting {
+        } else if let Some(order) = open.request.resting {
             self.mix.on_resting(order);
         }
     }

@@ -18,8 +18,9 @@ pub(super) struct Connection {
 
 /// A complete response.
 pub(super) struct Response {
-    /// Its status and the beginning of its body, unless the status is 200.
-    pub(super) failure: Option<String>,
+    pub(super) status: u16,
+    /// Its beginning.
+    pub(super) body: String,
     pub(super) closes_connection: bool,
 }
 
@@ -84,28 +85,24 @@ impl Response {
         if received_bytes - head_bytes < body_bytes {
             return Ok(None);
         }
-        let describe =
-            |code| format!("{code}: {}", String::from_utf8_lossy(&beginning[head_bytes..]));
         Ok(Some(Self {
-            failure: head.code.filter(|code| *code != 200).map(describe),
+            status: head.code.unwrap_or_default(),
+            body: String::from_utf8_lossy(&beginning[head_bytes..]).into(),
             closes_connection: value_of("connection").is_some_and(|it| it == "close"),
         }))
     }
 }
 
 #[test]
-fn a_response_counts_only_when_it_is_complete_and_fails_without_status_200() {
+fn a_response_counts_only_when_it_is_complete() {
     let text =
         b"HTTP/1.1 429 Too Many Requests\r\nContent-Length: 4\r\nconnection: close\r\n\r\nslow";
     for length in 0..text.len() {
         assert!(Response::of(&text[..length], length).unwrap().is_none(), "{length}");
     }
     let response = Response::of(text, text.len()).unwrap().unwrap();
-    assert_eq!(
-        (response.failure.as_deref(), response.closes_connection),
-        (Some("429: slow"), true)
-    );
+    assert_eq!((response.status, &*response.body, response.closes_connection), (429, "slow", true));
     let head = b"HTTP/1.1 200 OK\r\ncontent-length: 9000\r\n\r\n";
-    assert!(Response::of(head, head.len() + 9000).unwrap().unwrap().failure.is_none());
+    assert!(Response::of(head, head.len() + 9000).unwrap().is_some());
     assert!(Response::of(b"HTTP/1.1 200 OK\r\n\r\n", 19).is_err());
 }

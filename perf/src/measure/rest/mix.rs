@@ -1,8 +1,8 @@
 //! The availability mix. Of twenty requests, eight are orders, two cancels, four of an account, two
-//! of history and four public. `perf/benchmarks/availability/mix.py` sends the same ones when it
-//! audits the orders.
+//! of history and four public.
 
 use hmac::{Hmac, KeyInit, Mac};
+use serde::Deserialize;
 use sha2::Sha256;
 use std::collections::VecDeque;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -18,9 +18,15 @@ const RESTING_ORDERS: usize = 100;
 const RESTING_ORDERS_MAX: usize = 110;
 
 /// A request, ready to be sent.
+#[derive(Default, Deserialize)]
 pub(super) struct Request {
+    pub(super) kind: String,
     pub(super) message: String,
+    /// Of the order that it enters or cancels.
+    #[serde(skip)]
+    pub(super) cl_ord_id: String,
     /// The order that rests once it has succeeded.
+    #[serde(skip)]
     pub(super) resting: Option<Order>,
 }
 
@@ -35,6 +41,8 @@ pub(super) struct Mix {
     mac: Hmac<Sha256>,
     /// Tells the client order ids of this run from those of earlier ones.
     run: u128,
+    /// A parameter of each signed request, or nothing.
+    recv_window: String,
     next_number: u64,
     resting: VecDeque<Order>,
 }
@@ -45,9 +53,13 @@ fn now_us() -> u128 {
 
 impl Mix {
     /// All keys have this secret.
-    pub(super) fn new(secret: &str) -> Self {
+    pub(super) fn new(secret: &str, recv_window_ms: u32) -> Self {
+        let recv_window = match recv_window_ms {
+            0 => String::new(),
+            ms => format!("&recvWindow={ms}"),
+        };
         let mac = Hmac::new_from_slice(secret.as_bytes()).expect("a key can have any length");
-        Self { mac, run: now_us(), next_number: 0, resting: VecDeque::new() }
+        Self { mac, run: now_us(), recv_window, next_number: 0, resting: VecDeque::new() }
     }
 
     pub(super) fn next_request(&mut self) -> Request {
@@ -90,39 +102,47 @@ impl Mix {
     /// Of the oldest resting order.
     pub(super) fn next_cancel(&mut self) -> Option<Request> {
         let Order { key, number } = self.resting.pop_front()?;
-        let query = format!("{SYMBOL}&origClientOrderId={:x}-{number}", self.run);
-        Some(self.signed(key, "DELETE", "order", &query))
+        let cl_ord_id = format!("{:x}-{number}", self.run);
+        let query = format!("{SYMBOL}&origClientOrderId={cl_ord_id}");
+        Some(Request { cl_ord_id, ..self.signed(key, "DELETE", "order", &query) })
     }
 
     fn order(&self, Order { key, number }: Order, side: &str, price: u32) -> Request {
+        let cl_ord_id = format!("{:x}-{number}", self.run);
         let query = format!(
             "{SYMBOL}&type=LIMIT&timeInForce=GTC&quantity=0.001&side={side}&price={price}\
-             &newClientOrderId={:x}-{number}",
-            self.run
+             &newClientOrderId={cl_ord_id}"
         );
-        self.signed(key, "POST", "order", &query)
+        Request { cl_ord_id, ..self.signed(key, "POST", "order", &query) }
     }
 
     fn signed(&self, key: u64, method: &str, path: &str, query: &str) -> Request {
-        let query = format!("{query}&recvWindow=60000&timestamp={}", now_us());
+        let query = format!("{query}{}&timestamp={}", self.recv_window, now_us());
         let signature = hex::encode(self.mac.clone().chain_update(&query).finalize().into_bytes());
         let message = format!(
             "{method} /api/v3/{path}?{query}&signature={signature} HTTP/1.1\r\n\
              X-MBX-APIKEY: CLIENT{key}\r\n\r\n"
         );
-        Request { message, resting: None }
+        let kind = match (method, path) {
+            ("POST", _) => "order",
+            ("DELETE", _) => "cancel",
+            (_, "account" | "openOrders") => "account",
+            _ => "history",
+        };
+        Request { kind: kind.into(), message, ..Request::default() }
     }
 }
 
 fn public(path: &str) -> Request {
-    Request { message: format!("GET /api/v3/{path}&{SYMBOL} HTTP/1.1\r\n\r\n"), resting: None }
+    let message = format!("GET /api/v3/{path}&{SYMBOL} HTTP/1.1\r\n\r\n");
+    Request { kind: "public".into(), message, ..Request::default() }
 }
 
 #[test]
 fn twenty_requests_have_the_shares_of_the_manual() {
-    let mut mix = Mix::new("secret");
+    let mut mix = Mix::new("secret", 0);
     let mut requests = Vec::from_iter((0..2000).map(|_| {
-        let Request { message, resting } = mix.next_request();
+        let Request { message, resting, .. } = mix.next_request();
         resting.inspect(|order| mix.on_resting(*order));
         message
     }));

@@ -6,13 +6,16 @@ mod client;
 mod connection;
 mod mix;
 
+use crate::client::interrupt;
+use anyhow::Context;
 use clap::{Args, value_parser};
 use client::{Client, Outcomes};
-use mix::Mix;
+use mix::{Mix, Request};
 use serde_json::json;
 use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-use sys::threads::clock::thread_cpu_ns;
+use sys::threads::clock::{monotonic_ns, thread_cpu_ns};
 
 /// Requests sent in one turn, so that a generator that is behind still reads its responses.
 const TURN_REQUESTS_MAX: u32 = 64;
@@ -25,39 +28,65 @@ pub(crate) struct RestArgs {
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8080")]
     connect: SocketAddr,
     /// The secret of the API keys CLIENT1 to CLIENT8, which trade BTCUSD
-    #[arg(long)]
-    secret: String,
+    #[arg(long, required_unless_present = "requests")]
+    secret: Option<String>,
     /// Requests per second
     #[arg(long, default_value_t = 500, value_parser = value_parser!(u32).range(1..=1_000_000))]
     rate: u32,
-    /// Duration of the load
-    #[arg(long, default_value_t = 8, value_parser = value_parser!(u32).range(1..=3600))]
-    seconds: u32,
+    /// Duration of the load. SIGINT ends it earlier
+    #[arg(long, default_value_t = 8.0)]
+    seconds: f64,
+    /// The recvWindow of signed requests; 0: the server's default
+    #[arg(long, value_name = "MS", default_value_t = 60_000)]
+    recv_window: u32,
+    /// Send these instead of the mix, each once: lines of JSON with `kind`, and the HTTP `message`
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["secret", "seconds", "recv_window"])]
+    requests: Option<PathBuf>,
+    /// Write a line of JSON with the outcome of each request
+    #[arg(long, value_name = "FILE")]
+    outcomes: Option<PathBuf>,
+}
+
+fn read_requests(path: &Path) -> anyhow::Result<Vec<Request>> {
+    let text = std::fs::read_to_string(path);
+    let text = text.with_context(|| format!("cannot read {}", path.display()))?;
+    Ok(text.lines().map(serde_json::from_str).collect::<Result<_, _>>()?)
 }
 
 /// Returns the result as JSON.
 pub(crate) fn run(args: &RestArgs) -> anyhow::Result<String> {
     // With fewer, the requests that find no connection fail and say why.
     let _ = sys::host::raise_open_files(OPEN_FILES);
-    let mut client = Client::new(args.connect, Mix::new(&args.secret))?;
-    let count = args.rate * args.seconds;
-    let began = Instant::now();
+    interrupt::catch()?;
+    let given = args.requests.as_deref().map(read_requests).transpose()?;
+    let usual = (f64::from(args.rate) * args.seconds).round() as u32;
+    let count = given.as_ref().map_or(usual, |given| given.len() as u32);
+    let mut given = given.into_iter().flatten();
+    let mix = Mix::new(args.secret.as_deref().unwrap_or_default(), args.recv_window);
+    let mut client = Client::new(args.connect, mix)?;
+    client.outcomes.lines = args.outcomes.as_ref().map(|_| String::new());
+    let began = client.began;
+    let began_ns = monotonic_ns();
     let began_cpu_ns = thread_cpu_ns();
     let due = |number: u32| began + Duration::from_secs(number.into()) / args.rate;
     let mut sent = 0;
-    while sent < count {
+    while sent < count && !interrupt::is_requested() {
         let turn_end = count.min(sent + TURN_REQUESTS_MAX);
         while sent < turn_end && due(sent) <= Instant::now() {
-            let request = client.mix.next_request();
+            let request = given.next().unwrap_or_else(|| client.mix.next_request());
             client.submit(request, due(sent));
             sent += 1;
         }
         client.turn(due(sent).saturating_duration_since(Instant::now()))?;
     }
     client.finish()?;
-    let cpu_share = (thread_cpu_ns() - began_cpu_ns) as f64 / began.elapsed().as_nanos() as f64;
-    let Outcomes { latency, latency_without_lag, failed, first_failure } =
+    let cpu_ns = thread_cpu_ns() - began_cpu_ns;
+    let cpu_share = cpu_ns as f64 / began.elapsed().as_nanos() as f64;
+    let Outcomes { latency, latency_without_lag, failed, first_failure, lines } =
         std::mem::take(&mut client.outcomes);
+    if let Some((path, lines)) = args.outcomes.as_ref().zip(lines) {
+        std::fs::write(path, lines).with_context(|| format!("cannot write {}", path.display()))?;
+    }
 
     // The next run finds the book as this one did.
     while let Some(cancel) = client.mix.next_cancel() {
@@ -73,6 +102,8 @@ pub(crate) fn run(args: &RestArgs) -> anyhow::Result<String> {
         "p50_ms": ms(latency.p50_ns()),
         "p99_ms": ms(latency.at_ns(0.99)),
         "p99_without_lag_ms": ms(latency_without_lag.at_ns(0.99)),
+        "began_monotonic_s": began_ns as f64 / 1e9,
+        "generator_cpu_s": cpu_ns as f64 / 1e9,
         "generator_cpu_share": cpu_share,
     });
     Ok(result.to_string())

@@ -27,9 +27,11 @@ pub(super) struct TlsConnector {
     server_name: Option<ServerName<'static>>,
 }
 
-impl TlsConnector {
-    pub(super) fn new(options: &TlsOptions) -> Result<Self, Error> {
-        let trusted = match &options.ca_file {
+impl TlsOptions {
+    /// For this project's own programs.
+    #[doc(hidden)]
+    pub fn client_config(&self) -> Result<Arc<ClientConfig>, Error> {
+        let trusted = match &self.ca_file {
             Some(path) => read_certificates(path)?,
             None => rustls_native_certs::load_native_certs().certs,
         };
@@ -43,7 +45,7 @@ impl TlsConnector {
             .with_safe_default_protocol_versions()
             .map_err(|error| Error::system("TLS", error))?
             .with_root_certificates(roots);
-        let config = match &options.identity {
+        let config = match &self.identity {
             None => builder.with_no_client_auth(),
             Some((certificate, key_file)) => {
                 let key = PrivateKeyDer::from_pem_slice(&read_pem(key_file)?)
@@ -53,11 +55,18 @@ impl TlsConnector {
                     .map_err(|error| unusable(key_file, error))?
             }
         };
+        Ok(Arc::new(config))
+    }
+}
+
+impl TlsConnector {
+    pub(super) fn new(options: &TlsOptions) -> Result<Self, Error> {
+        let config = options.client_config()?;
         let server_name = options.server_name.clone().map(ServerName::try_from).transpose();
         let server_name = server_name.map_err(|_| {
             Error::invalid("server_name is not a host name or address without a port")
         })?;
-        Ok(Self { config: Arc::new(config), server_name })
+        Ok(Self { config, server_name })
     }
 
     pub(super) fn connect(&self, host: &str, tcp: Tcp) -> io::Result<Tls> {
