@@ -2,10 +2,11 @@
 
 Every server gets the same sessions, requests and arrival times, and sends one ExecutionReport for each request. The
 others have no order book, so the requests are orders and their cancels. Each has one hot thread, which polls on a core
-of its own. AF_XDP does not work on loopback, so that venue and its reference are each behind a veth pair.
+of its own. On loopback, a server's send also runs the client's TCP. From afar it does not: each server is behind a veth
+pair, and the generator bypasses the kernel.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
@@ -17,48 +18,59 @@ from . import curves, fix_servers, floor, open_loop, rounds, running_venue, tabl
 from .bench import Bench, Result
 from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
-from .processes import progress, warn
+from .processes import fail, progress
 
 RATES = [10_000, 25_000]
-ROUNDS = 60
 ROUND_S = 0.2
 WARM_UP_STEP_S = 0.3
 IMAGE = "images/fix-latency.svg"
 FLOW = ["--mix", "order-cancel"]
-XDP_NOTE = (
-    "With AF_XDP, portcullis bypasses the kernel's TCP, which all rivals use. "
-    "Its reference is Philadelphia behind the same kind of veth pair."
-)
 
 
 @dataclass(frozen=True)
 class Entrant:
     name: str
     server: Server
-    is_behind_veth: bool = False
     # Of portcullis.
     transport: str = "auto"
 
+    @property
+    def old(self) -> "Entrant":
+        return Entrant(self.name.replace(", process", "") + ", old build", fix_servers.OLD, self.transport)
 
-def entrant(key: str) -> Entrant:
-    server = fix_servers.SERVERS[key]
-    return Entrant(server.name, server)
+
+@dataclass(frozen=True)
+class Comparison:
+    # By the names of `--servers`.
+    entrants: dict[str, Entrant]
+    rates: Sequence[int]
+    rounds: int
+    # The measure and the percentile of each heading: of the times, and of the ratios to Philadelphia.
+    times: dict[str, tuple[str, str]]
+    ratios: dict[str, tuple[str, str]]
+    is_afar: bool = False
 
 
-VENUE = entrant("portcullis")
-OLD = Entrant(fix_servers.OLD.name, fix_servers.OLD)
-PHILADELPHIA = entrant("philadelphia")
-FLOOR = entrant("floor")
-XDP = Entrant("portcullis, AF_XDP on veth", VENUE.server, is_behind_veth=True, transport="xdp")
-PHILADELPHIA_ON_VETH = Entrant("Philadelphia, kernel TCP on veth", PHILADELPHIA.server, is_behind_veth=True)
-# By the names of `--servers`.
-ENTRANTS = {
-    "portcullis": [VENUE],
-    "philadelphia": [PHILADELPHIA],
-    "artio-log": [entrant("artio-log")],
-    "floor": [FLOOR],
-    "xdp": [XDP, PHILADELPHIA_ON_VETH],
+def headings(title: str, measure: str) -> dict[str, tuple[str, str]]:
+    return {f"{title} {at}": (measure, at) for at in ("p50", "p99")}
+
+
+KEYS = ("portcullis", "philadelphia", "artio-log", "floor")
+ENTRANTS = {key: Entrant(fix_servers.SERVERS[key].name, fix_servers.SERVERS[key]) for key in KEYS}
+VENUE, PHILADELPHIA, ARTIO, FLOOR = ENTRANTS.values()
+BYPASSED_FLOOR = replace(FLOOR.server, command=lambda at: fix_servers.responder(at, "--bypass"))
+UNPAUSED = headings("unpaused", "unpaused")
+LOOPBACK = Comparison(ENTRANTS, RATES, 60, open_loop.LATENCIES, headings("wire", "wire"))
+AFAR_ENTRANTS = {
+    "uring": Entrant("portcullis, io_uring", VENUE.server, "uring"),
+    "xdp": Entrant("portcullis, AF_XDP", VENUE.server, "xdp"),
+    "philadelphia": PHILADELPHIA,
+    "artio-log": ARTIO,
+    "floor": Entrant("floor, kernel TCP", FLOOR.server),
+    "floor-xdp": Entrant("floor, AF_XDP", BYPASSED_FLOOR),
 }
+AFAR_RATES = [10_000, 50_000, 100_000]
+AFAR = Comparison(AFAR_ENTRANTS, AFAR_RATES, 18, UNPAUSED, UNPAUSED | headings("all", "wire"), is_afar=True)
 
 Points = dict[tuple[int, Entrant], Point]
 
@@ -72,54 +84,41 @@ class Started:
     measure: Callable[[int, int], Result]
 
 
-def generate_block(bench: Bench, loop: OpenLoop, page: Path, old: Bench | None) -> str:
-    short = rounds.shortened(bench, per_round=20, seconds=ROUND_S)
+def generate_block(bench: Bench, loop: OpenLoop, comparison: Comparison, page: Path, old: Bench | None) -> str:
+    short = rounds.shortened(bench, per_round=comparison.rounds // 3, seconds=ROUND_S)
     short_old = replace(short, programs=old.programs) if old else None
-    return generate(short, loop, select(list(ENTRANTS)), old=short_old, page=page)
-
-
-def select(keys: Sequence[str]) -> list[Entrant]:
-    """The named servers, as far as they can be built here."""
-    named = [each for key in keys for each in ENTRANTS[key]]
-    installed = fix_servers.installed(dict.fromkeys(each.server for each in named))
-    return [each for each in named if each.server in installed]
+    return generate(short, loop, comparison, old=short_old, page=None if comparison.is_afar else page)
 
 
 def generate(
-    bench: Bench, loop: OpenLoop, entrants: Sequence[Entrant], *, old: Bench | None = None, page: Path | None = None
+    bench: Bench,
+    loop: OpenLoop,
+    comparison: Comparison,
+    keys: Sequence[str] | None = None,
+    *,
+    old: Bench | None = None,
+    page: Path | None = None,
 ) -> str:
-    """`old` adds a row for its venue. With a page, also writes a plot relative to it."""
+    """`old` adds its venue with each transport, whatever the `keys`. With a page, also writes a plot relative to it."""
     waiting.require_separate(loop.cores)
-    rates = loop.rates or RATES
+    if comparison.is_afar and (obstacle := xdp.obstacle()):
+        fail(f"the generator cannot bypass the kernel, because {obstacle}", "measure on loopback instead")
+    rates = loop.rates or comparison.rates
+    named = [comparison.entrants[key] for key in keys or comparison.entrants]
+    builds = {each: bench for each in named if fix_servers.installed([each.server])}
+    if old:
+        builds |= {each.old: old for each in comparison.entrants.values() if each.server == VENUE.server}
     with ExitStack() as stack:
         stack.enter_context(open_loop.receive_timestamps())
         started: dict[Entrant, Started] = {}
-        xdp_obstacle = xdp.obstacle() if XDP in entrants else None
-        for each in [*entrants, OLD] if old else entrants:
-            if each.is_behind_veth and xdp_obstacle:
-                continue
+        for each, build in builds.items():
             progress(f"FIX servers, open loop: starting {each.name}")
-            build = old if old and each == OLD else bench
-            try:
-                started[each] = stack.enter_context(running(build, loop, each, max(rates)))
-            except SystemExit as ended:
-                if each != XDP or ended.code != 1:
-                    raise
-                xdp_obstacle = "portcullis could not serve with it on this machine"
-                continue
+            started[each] = stack.enter_context(running(build, loop, each, max(rates), is_afar=comparison.is_afar))
             rounds.suspend(started[each].pids)
-        if xdp_obstacle:
-            warn(f"not measured: AF_XDP, because {xdp_obstacle}")
         points = measure(bench, started, rates)
     omit_disturbed_floors(bench, points)
-    notes = tables.paragraph(
-        rounds.method(bench),
-        XDP_NOTE if XDP in started else "",
-        f"AF_XDP is not measured, because {xdp_obstacle}." if xdp_obstacle else "",
-        fix_servers.versions([each.server for each in started]),
-        loop.note(),
-    )
-    text = "\n\n".join(filter(None, [latency_table(points), old_build_table(points), notes]))
+    notes = tables.paragraph(rounds.method(bench), fix_servers.versions([each.server for each in started]), loop.note())
+    text = "\n\n".join(filter(None, [latency_table(comparison, points), old_build_table(comparison, points), notes]))
     if page is None:
         return text
     plot(points, page.parent / IMAGE)
@@ -127,18 +126,17 @@ def generate(
 
 
 @contextmanager
-def running(bench: Bench, loop: OpenLoop, entrant: Entrant, warm_up_rate: int) -> Iterator[Started]:
+def running(bench: Bench, loop: OpenLoop, entrant: Entrant, warm_up_rate: int, *, is_afar: bool) -> Iterator[Started]:
     with ExitStack() as stack:
-        network = xdp.LOOPBACK
-        if entrant.is_behind_veth:
-            network = stack.enter_context(xdp.veth())
+        network = stack.enter_context(xdp.veth(is_client_bypassed=True)) if is_afar else xdp.LOOPBACK
+        flow = [*FLOW, "--bypass"] if is_afar else FLOW
 
         def load(target: Command, rate: int, seed: int) -> Result:
-            options = [*target, *loop.options(rate), *FLOW, "--seed", str(seed)]
+            options = [*target, *loop.options(rate), *flow, "--seed", str(seed)]
             return checked(bench.load(options, warm_up_s=rounds.RESUME_S, prefix=network.prefix))
 
         def warm_up(target: Command) -> None:
-            bench.load([*target, *loop.options(warm_up_rate), *FLOW], seconds=WARM_UP_STEP_S, prefix=network.prefix)
+            bench.load([*target, *loop.options(warm_up_rate), *flow], seconds=WARM_UP_STEP_S, prefix=network.prefix)
 
         if entrant.server.command:
             rival = stack.enter_context(fix_servers.running(bench, loop.cores, entrant.server, warm_up, network))
@@ -185,33 +183,50 @@ def omit_disturbed_floors(bench: Bench, points: Points) -> None:
             del points[rate, FLOOR]
 
 
-def latency_table(points: Points) -> str:
-    rows = []
-    for (rate, each), point in points.items():
-        times = [tables.latencies_us(point.rounds, at, measure) for measure, at in open_loop.LATENCIES.values()]
-        cells = [tables.with_interval(values) for values in times]
-        reference = points.get((rate, PHILADELPHIA_ON_VETH if each.is_behind_veth else PHILADELPHIA))
-        ratios = ["", ""]
-        if reference and reference is not point:
-            ratios = [point.ratio_cell(reference, at, "wire") for at in ("p50", "p99")]
-        rows.append([each.name, point.rate_cell, *cells, *ratios])
-    return tables.table(["server", *open_loop.BRIEF_HEADER, "wire p50 / Philadelphia", "wire p99 / Philadelphia"], rows)
+def times_us(point: Point, measure: str, at: str) -> dict[int, float]:
+    """By round. A round in which the generator was always paused has no unpaused wire time."""
+    times = [(each[measure] or {}).get("wire") if measure == "unpaused" else each[measure] for each in point.rounds]
+    return {number: each[f"{at}_ns"] / 1000 for number, each in enumerate(times) if each}
 
 
-def old_build_table(points: Points) -> str:
-    """The ratio of the venue to the old build. Empty without one."""
+def cell(values: Collection[float], text: Callable[[float], str]) -> str:
+    return tables.with_interval(values, text) if values else ""
+
+
+def ratio_cell(point: Point, reference: Point | None, measure: str, at: str) -> str:
+    own = times_us(point, measure, at)
+    other = times_us(reference, measure, at) if reference and reference is not point else {}
+    return cell([own[number] / other[number] for number in own if number in other], tables.hundredths)
+
+
+def latency_table(comparison: Comparison, points: Points) -> str:
     rows = []
     for (rate, each), point in points.items():
-        if each == VENUE and (old := points.get((rate, OLD))):
-            ratios = [point.ratio_cell(old, at, measure) for measure, at in open_loop.LATENCIES.values()]
-            rows.append([each.name, point.rate_cell, *ratios])
-    return tables.table(["ratio to the old build", "requests/s", *open_loop.LATENCIES], rows) if rows else ""
+        cells = [cell(times_us(point, *column).values(), tables.tenths) for column in comparison.times.values()]
+        cells += [ratio_cell(point, points.get((rate, PHILADELPHIA)), *column) for column in comparison.ratios.values()]
+        if comparison.is_afar:
+            shares = [100 * (result["unpaused"] or {}).get("share", 0) for result in point.rounds]
+            cells.append(cell(shares, tables.whole))
+        rows.append([each.name, point.rate_cell, *cells])
+    header = ["server", "requests/s", *(f"{heading} µs" for heading in comparison.times)]
+    header += [f"{heading} / Philadelphia" for heading in comparison.ratios]
+    return tables.table([*header, "unpaused, %"] if comparison.is_afar else header, rows)
+
+
+def old_build_table(comparison: Comparison, points: Points) -> str:
+    """The ratios of the venue to the old build. Empty without one."""
+    columns = comparison.times | comparison.ratios
+    rows = []
+    for (rate, each), point in points.items():
+        if old := points.get((rate, each.old)):
+            rows.append([each.name, point.rate_cell, *(ratio_cell(point, old, *column) for column in columns.values())])
+    return tables.table(["ratio to the old build", "requests/s", *columns], rows) if rows else ""
 
 
 def plot(points: Points, image: Path) -> None:
-    """Of the servers on loopback, without the old build."""
+    """Without the old build."""
     by_server: curves.Curves = {}
     for (_, each), point in points.items():
-        if not each.is_behind_veth and each != OLD:
+        if each != VENUE.old:
             by_server.setdefault(each.name, []).append(point)
     curves.plot(curves.install_matplotlib(), by_server, image, curves.PANELS[:2], measure="wire")

@@ -40,7 +40,7 @@ class Launch:
     port: str
     data: str
     shared_memory: str
-    # Only Philadelphia listens elsewhere than on loopback.
+    # The two QuickFIX servers ignore it.
     address: str = xdp.LOOPBACK.address
 
 
@@ -71,7 +71,7 @@ def philadelphia(launch: Launch) -> Command:
 
 
 def artio(launch: Launch, *options: str) -> Command:
-    arguments = [launch.port, launch.data, f"{launch.shared_memory}/aeron", *options]
+    arguments = [launch.port, launch.address, launch.data, f"{launch.shared_memory}/aeron", *options]
     # Like the other rivals, it does not validate messages against a dictionary.
     properties = ["-Dfix.codecs.no_validation=true", *rivals.AERON_TIMEOUTS]
     return [*rivals.java("artio", "512m"), *properties, "Acceptor", *arguments]
@@ -83,6 +83,10 @@ def quickfixj(launch: Launch, *options: str) -> Command:
 
 def quickfix(launch: Launch, *options: str) -> Command:
     return [rivals.build_quickfix("acceptor"), launch.port, "threaded", *options]
+
+
+def responder(launch: Launch, *options: str) -> Command:
+    return [launch.bench.perf, "answers", launch.port, "--address", launch.address, "--spin", *options]
 
 
 SERVERS = {
@@ -99,7 +103,7 @@ SERVERS = {
     "quickfix-files": Server(
         "QuickFIX C++, files", "`kill -9`", command=lambda at: quickfix(at, "store", at.data), polls=False
     ),
-    "floor": Server("floor", "nothing", command=lambda at: [at.bench.perf, "answers", at.port, "--spin"]),
+    "floor": Server("floor", "nothing", command=responder),
 }
 FLOOR = SERVERS["floor"]
 REFERENCE = SERVERS["philadelphia"]

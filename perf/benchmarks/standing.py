@@ -13,8 +13,8 @@ from .readme import VENUE, numbers
 
 BLOCK = "standing"
 SOURCES = {"fix-open-loop", "fix-servers", "engines", "cluster-latency"}
-# The rows of baselines and of portcullis's other settings, and the rival of the AF_XDP row.
-NO_RIVALS = ("floor", "portcullis", "Philadelphia, kernel TCP")
+# The rows of baselines and of portcullis's other settings.
+NO_RIVALS = ("floor", "portcullis")
 LATENCIES = {"p50": "p50 µs", "p99": "p99 µs"}
 RATE = "requests/s"
 

@@ -6,6 +6,7 @@ Run by `scripts/test benchmark-rules`. The load generator is replaced by prepare
 import io
 import itertools
 import random
+import re
 import signal
 import sys
 import tempfile
@@ -303,62 +304,59 @@ class OpenLoopServers(Planted):
     def setUp(self) -> None:
         super().setUp()
         self.idle_strategy = waiting.POLLING
-        self.has_xdp = True
         self.results = {
             "bin": responder(24, 80),
             "old": responder(30, 160),
             "Philadelphia": responder(20, 64),
             "floor": responder(),
-            "veth xdp": responder(20, 70),
-            "veth Philadelphia": responder(25, 70),
         }
         self.load.side_effect = lambda options, prefix, **_: self.results[" ".join([*prefix, options[0]])]
         self.obstacle = self.enterContext(patch.object(xdp, "obstacle", return_value=None))
-        self.enterContext(patch.object(xdp, "veth", lambda: nullcontext(self.VETH)))
+        self.enterContext(patch.object(xdp, "veth", lambda **_: nullcontext(self.VETH)))
         self.enterContext(patch.object(running_venue, "running", self.start_venue))
         self.enterContext(patch.object(fix_servers, "running", self.start_rival))
         self.enterContext(patch.object(running_venue.Venue, "wait_until_idle"))
         self.enterContext(patch("os.kill"))
 
     def start_venue(self, bench: Bench, setup: running_venue.Setup) -> nullcontext[running_venue.Venue]:
-        if setup.transport == "xdp" and not self.has_xdp:
-            fail("portcullis exited", "see its messages")
-        name = "xdp" if setup.transport == "xdp" else bench.programs.name
+        name = f"{bench.programs.name} {setup.transport}".removesuffix(" auto")
         return nullcontext(running_venue.Venue([], [f"placement   fused · {self.idle_strategy}"], [name], []))
 
     def start_rival(self, _: Bench, __: Cores, server: fix_servers.Server, *___: object) -> nullcontext[object]:
         return nullcontext(fix_servers.Rival(0, [server.name]))
 
     def generate(self) -> str:
-        keys = ("portcullis", "philadelphia", "floor", "xdp")
-        entrants = [each for key in keys for each in fix_open_loop.ENTRANTS[key]]
-        return " ".join(fix_open_loop.generate(replace(BENCH, rounds=6), LOOP, entrants, old=self.OLD_BENCH).split())
+        return self.table(fix_open_loop.LOOPBACK, "portcullis", "philadelphia", "floor")
 
-    def test_each_server_is_divided_by_philadelphia_on_its_own_network(self) -> None:
-        text = self.generate()
-        self.assertIn("| 80 (80 to 80) | 1.20 (1.20 to 1.20) | 1.25 (1.25 to 1.25) | | Philadelphia |", text)
-        self.assertIn("| 0.80 (0.80 to 0.80) | 1.00 (1.00 to 1.00) | | Philadelphia, kernel TCP on veth |", text)
-        self.assertIn("the kernel's TCP, which all rivals use", text)
+    def table(self, comparison: fix_open_loop.Comparison, *keys: str) -> str:
+        text = fix_open_loop.generate(replace(BENCH, rounds=6), LOOP, comparison, keys, old=self.OLD_BENCH)
+        return re.sub(r" \([\d.]+ to [\d.]+\)", "", text)
+
+    def test_each_server_is_divided_by_philadelphia(self) -> None:
+        self.assertIn("| 80 | 1.20 | 1.25 |\n| Philadelphia |", self.generate())
 
     def test_the_new_build_is_divided_by_the_old_one(self) -> None:
-        self.assertIn("| portcullis, process | 50 000 | 0.80 (0.80 to 0.80) | 0.50 (0.50 to 0.50) |", self.generate())
+        self.assertIn("| portcullis, process | 50 000 | 0.80 | 0.50 |", self.generate())
 
     def test_no_load_scrapes_a_server(self) -> None:
         self.generate()
         words = {word for call in self.load.call_args_list for word in call.args[0]}
         self.assertEqual(words & {"--start", "--metrics", "--watch"}, set())
 
-    def test_without_root_the_table_says_that_af_xdp_is_not_measured(self) -> None:
-        self.obstacle.return_value = "it needs root"
-        text = self.generate()
-        self.assertIn("AF_XDP is not measured, because it needs root.", text)
-        self.assertNotIn("on veth", text)
+    def test_from_afar_an_old_venue_alone_is_divided_by_its_unpaused_times_and_by_all(self) -> None:
+        self.results = {
+            "veth Philadelphia": responder(20, 100) | {"unpaused": {"share": 0.9, "wire": times(15, 24)}},
+            "veth old xdp": responder(18, 200) | {"unpaused": {"share": 0.75, "wire": times(12, 36)}},
+            "veth old uring": responder(30, 300) | {"unpaused": None},
+        }
+        text = self.table(fix_open_loop.AFAR, "philadelphia")
+        self.assertIn("| portcullis, AF_XDP, old build | 50 000 | 12 | 36 | 0.80 | 1.50 | 0.90 | 2.00 | 75 |", text)
+        self.assertIn("| portcullis, io_uring, old build | 50 000 |  |  |  |  | 1.50 | 3.00 | 0 |", text)
+        self.assertTrue(all("--bypass" in call.args[0] for call in self.load.call_args_list))
 
-    def test_a_kernel_without_af_xdp_leaves_the_other_rows(self) -> None:
-        self.has_xdp = False
-        text = self.generate()
-        self.assertIn("AF_XDP is not measured", text)
-        self.assertNotIn("on veth", text)
+    def test_without_root_nothing_is_measured_from_afar(self) -> None:
+        self.obstacle.return_value = "it needs root"
+        self.assert_rejected(lambda: self.table(fix_open_loop.AFAR), "because it needs root")
 
     def test_a_floor_above_the_venue_is_rejected(self) -> None:
         self.results["floor"] = responder(14, 90)

@@ -51,7 +51,7 @@ def obstacle() -> str | None:
 
 
 @contextmanager
-def veth() -> Iterator[Network]:
+def veth(*, is_client_bypassed: bool = False) -> Iterator[Network]:
     pair = f"{os.getpid()}-{next(pair_numbers)}"
     venue, client = (f"portcullis-{role}-{pair}" for role in ("venue", "client"))
     with ExitStack() as stack:
@@ -60,7 +60,8 @@ def veth() -> Iterator[Network]:
             stack.callback(run, ["ip", "netns", "del", namespace])
         run(["ip", "link", "add", "v0", "netns", venue, "type", "veth", "peer", "v0", "netns", client])
         # With checksum offload, veth leaves checksums incomplete, and xdp would drop every segment.
-        run([*inside(client), "ethtool", "-K", "v0", "tx", "off"])
+        for sender in (client, venue) if is_client_bypassed else (client,):
+            run([*inside(sender), "ethtool", "-K", "v0", "tx", "off"])
         for namespace, address in ((venue, VENUE_ADDRESS), (client, CLIENT_ADDRESS)):
             run(["ip", "-n", namespace, "addr", "add", f"{address}/24", "dev", "v0"])
             for link in ("lo", "v0"):

@@ -11,7 +11,7 @@ COMMANDS = {
     "docs": "regenerate the figures of docs/performance.md and the README",
     "fanout": "market data with up to 100 subscribers of unicast, TCP and FIX; compares builds",
     "faults": "how long clients pause when a host or web gateway dies, hangs or is cut off; needs root",
-    "fix-open-loop": "open-loop latency beside Philadelphia and Artio, also with AF_XDP; compares two builds",
+    "fix-open-loop": "open-loop latency beside Philadelphia and Artio, on loopback or from afar; compares two builds",
     "full": "run most measurements once, and keep their results in a directory",
     "goals": "latency and throughput against their goals, in about two minutes",
     "growth": "the engine and whole processes, as orders, instruments and accounts grow",

@@ -16,8 +16,8 @@ The comparisons with rivals, and `bypass`, have several short rounds for each of
 --against adds an old build to the comparisons with rivals; `engines` needs its `portcullis-perf` too.
 Other rounds of latency last 10 s, or --seconds if that is longer.
 `readme`, `limits` and `standing` are derived from the other blocks, and run whenever one of their sources is measured.
-The plots go to images/ beside the page. The veth pairs of `curves` and `fix-open-loop` need root, ip and ethtool;
-without them, these use loopback and leave out xdp, and `bypass` fails. `records` and `records-age` need PostgreSQL, and
+The plots go to images/ beside the page. Veth pairs need root, ip and ethtool; without them, `curves` uses loopback and
+leaves out xdp, and `fix-afar` and `bypass` fail. `records` and `records-age` need PostgreSQL, and
 `web` needs haproxy. `stores` needs redis-server, a JDK, Maven, and a recorder with its default features.
 `benchmark rival --help` lists what the comparisons need.
 """
@@ -31,6 +31,7 @@ from argparse import Namespace
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 from .. import (
@@ -139,8 +140,8 @@ def replicated_latency(bench: Bench, args: Namespace) -> str:
     return cluster_latency.generate_block(bench, args.rates or cluster_latency.RATES, old_build(bench, args))
 
 
-def open_loop_servers(bench: Bench, args: Namespace) -> str:
-    return fix_open_loop.generate_block(bench, loop(bench, args), args.page, old_build(bench, args))
+def open_loop_servers(comparison: fix_open_loop.Comparison, bench: Bench, args: Namespace) -> str:
+    return fix_open_loop.generate_block(bench, loop(bench, args), comparison, args.page, old_build(bench, args))
 
 
 def matching_engines(bench: Bench, args: Namespace) -> str:
@@ -163,7 +164,8 @@ BLOCKS = {
     fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),
     "cluster-latency": Block(450, replicated_latency),
     "realistic-rate": Block(450, lambda it, args: rate_block.generate(it, rate_plan(it, args, "realistic"), args.page)),
-    "fix-open-loop": Block(335, open_loop_servers),
+    "fix-open-loop": Block(250, partial(open_loop_servers, fix_open_loop.LOOPBACK)),
+    "fix-afar": Block(360, partial(open_loop_servers, fix_open_loop.AFAR)),
     bypass.BLOCK: Block(270, lambda bench, args: bypass.generate(bench, rate_plan(bench, args, "realistic"))),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
     "engines": Block(150, matching_engines),
@@ -186,7 +188,7 @@ BLOCKS = {
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts", stores.BLOCK, availability.BLOCK}
 NEED_PLOTS = {"realistic-rate", "fix-open-loop", "curves"}
-NEED_DOWNLOADS = {"fix-servers", "engines", "cluster", "cluster-latency", stores.BLOCK, *NEED_PLOTS}
+NEED_DOWNLOADS = {"fix-afar", "fix-servers", "engines", "cluster", "cluster-latency", stores.BLOCK, *NEED_PLOTS}
 # The first has the CPU in its table, and the second is not measured on this machine.
 WITHOUT_CPU_NOTE = {"machine", "instructions"}
 UNPUBLISHED = {"cluster", "curves", "disk", "sustained", "sustained-rate"}

@@ -2,7 +2,7 @@
 // ExecutionReport Canceled. No book, no checks. scripts/benchmark rival generates its codecs (package
 // `rival`), builds and runs it.
 //
-//   Acceptor PORT DIR AERON_DIR [log]
+//   Acceptor PORT ADDRESS DIR AERON_DIR [log]
 //
 // Artio's engine and library share one thread that busy-polls, as the venue's fused hot thread does.
 // With `log`, Artio keeps every message in its archive.
@@ -97,9 +97,9 @@ public final class Acceptor implements SessionHandler {
     public void onSessionStart(Session session) {}
 
     public static void main(String[] words) throws Exception {
-        boolean logs = words.length > 3;
-        String directory = words[1];
-        String aeron = words[2];
+        boolean logs = words.length > 4;
+        String directory = words[2];
+        String aeron = words[3];
         EngineIdleStrategy engineIdle = new EngineIdleStrategy();
         MediaDriver.Context driver = new MediaDriver.Context()
                 .aeronDirectoryName(aeron)
@@ -107,7 +107,7 @@ public final class Acceptor implements SessionHandler {
                 .sharedIdleStrategy(new SleepingMillisIdleStrategy(1))
                 .dirDeleteOnStart(true);
         EngineConfiguration engine = new EngineConfiguration()
-                .bindTo("127.0.0.1", Integer.parseInt(words[0]))
+                .bindTo(words[1], Integer.parseInt(words[0]))
                 .libraryAeronChannel(CommonContext.IPC_CHANNEL)
                 .logFileDir(directory + "/logs")
                 .logInboundMessages(logs)
