@@ -1,4 +1,4 @@
-"""The code of scripts/benchmark.
+"""The code of scripts/benchmark. It starts servers, searches and reports; `portcullis-perf` sends and times the loads.
 
 commands/         the subcommands and their options
 bench.py          options, scratch directory and load generator of one run
@@ -12,6 +12,7 @@ waiting.py        the same idle strategy and cores for all servers of a comparis
 network.py        a network namespace with a route for the feed
 processes.py      errors, progress and the servers of a run; scripts/rig starts the servers
 demo.py           the demo venue and a recorder; postgres.py starts its database
+rest_load.py      starts the HTTP load generator, and reads the outcome of each request
 history.py        a log with trades on each of 400 days
 realistic_log.py  the realistic flow on a demo venue, for the recorder and the web gateway
 tables.py         Markdown tables and their figures
@@ -35,7 +36,7 @@ accounts.py       memory and time as accounts and instruments grow
 fan_out/          market data with many subscribers
 interfaces/       CPU time of every interface at two sizes, and in two builds
 client_programs.py  the programs that send orders through the C and Rust libraries
-web.py            the web gateway; uses http_loop.py
+web.py            the web gateway
 http_floor.py     an HTTP server that does no work
 availability/     REST requests while the leader and a web gateway are killed
 records.py        the recorder with PostgreSQL and SQLite, in both layouts

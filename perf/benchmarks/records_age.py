@@ -5,10 +5,10 @@ import re
 import shutil
 from contextlib import ExitStack
 from dataclasses import dataclass
+from http.client import HTTPResponse
 
 from . import demo, history, tables, web
 from .bench import ROOT, Bench
-from .http_loop import is_complete
 from .postgres import Postgres
 from .processes import Servers, fail, progress, spawn
 from .records import LAYOUTS
@@ -127,12 +127,8 @@ def request_pages(gateway: web.Web, limit: int, pages: int) -> None:
     with gateway.connect() as connection:
         for _ in range(pages):
             connection.sendall(web.signed("GET", "myTrades", f"symbol=BTCUSD&limit={limit}"))
-            response = b""
-            while not is_complete(response):
-                chunk = connection.recv(1 << 20)
-                if not chunk:
-                    web.reject(response)
-                response += chunk
-            head, body = response.split(b"\r\n\r\n", 1)
-            if not head.startswith(b"HTTP/1.1 200") or len(json.loads(body)) != limit:
-                web.reject(response[:1000])
+            with HTTPResponse(connection) as response:
+                response.begin()
+                body = response.read()
+            if response.status != 200 or len(json.loads(body)) != limit:
+                web.reject(body[:1000])

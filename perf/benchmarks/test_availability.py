@@ -1,34 +1,28 @@
-"""`benchmark availability` finds planted faults, and its generator keeps the schedule. Nothing is measured.
+"""`benchmark availability` finds planted faults. Nothing is measured.
 
 Run by `scripts/test benchmark-rules`.
 """
 
 import json
 import os
-import socket
-import socketserver
 import subprocess
 import sys
 import tempfile
-import threading
-import time
 import unittest
 from collections import Counter
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
-from . import http_floor
-from .availability import cpu_time, load, report, search, steal
+from . import rest_load
+from .availability import cpu_time, report, search, steal
 from .availability.audit import Evidence, RecordedOrder, find_violations
-from .availability.load import Generator, Outcome
 from .availability.search import Step
 from .processes import spawn
+from .rest_load import Outcome
 
 ACKNOWLEDGED = Outcome("order", "a", 0, status=200, web_order_id=1)
 ORDER, OTHER_ORDER = RecordedOrder(1, "New"), RecordedOrder(2, "New")
-OK = b'HTTP/1.1 200 OK\r\nContent-Length: 13\r\n\r\n{"orderId":7}'
 
 
 def check(outcome: Outcome, *recorded: RecordedOrder, logged: int = 1) -> list[str]:
@@ -68,160 +62,38 @@ class Audits(unittest.TestCase):
         self.assertFalse(any(report.check_targets([ACKNOWLEDGED] * 98 + [bad] * 2, {"doubled": ["a"]}).values()))
 
 
-@contextmanager
-def serve(respond: Callable[[socket.socket], object]) -> Iterator[int]:
-    """Yields the port of an HTTP server that calls `respond` for each request, on a thread for each connection."""
-
-    class Handler(socketserver.StreamRequestHandler):
-        disable_nagle_algorithm = True
-
-        def handle(self) -> None:
-            with suppress(ConnectionError):
-                for line in self.rfile:
-                    if line == b"\r\n":
-                        respond(self.connection)
-
-    class Server(socketserver.ThreadingTCPServer):
-        request_queue_size = 128
-
-    with Server(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=[0.01]).start()
-        try:
-            yield server.server_address[1]
-        finally:
-            server.shutdown()
-
-
-def respond_at_once(peer: socket.socket) -> None:
-    peer.sendall(OK)
-
-
-def failures(run: load.Run) -> list[str | None]:
-    return [outcome.failure for outcome in run.outcomes]
+# Its outcomes are in the order of completion.
+GENERATOR = """
+import json, sys, time
+start_s = time.monotonic()
+options = dict(word.split("=") for word in sys.argv[2:])
+with open(options["--outcomes"], "w") as file:
+    for due_s, failure in (0.01, None), (0, "503: <b>busy</b>"):
+        print(json.dumps({"kind": "order", "cl_ord_id": "", "due_s": due_s, "failure": failure}), file=file)
+print(json.dumps({"began_monotonic_s": start_s - 1, "generator_cpu_s": 0, "generator_cpu_share": 0}))
+"""
 
 
 class Loads(unittest.TestCase):
-    def test_requests_are_sent_on_schedule_without_waiting_for_responses(self) -> None:
-        arrivals_s = []
-        all_arrived = threading.Barrier(10, timeout=5)
+    def play(self, *faults: rest_load.Fault) -> rest_load.Run:
+        program = Path(self.enterContext(tempfile.TemporaryDirectory()), "generator")
+        program.write_text(f"#!{sys.executable}{GENERATOR}")
+        program.chmod(0o755)
+        # Python catches SIGINT before the script has read the clock.
+        with patch.object(rest_load.Generator, "is_sending_or_has_exited", lambda it: it.child.process.wait() == 0):
+            return rest_load.play_mix(program, 0, 100, 0.3, faults)
 
-        def respond(peer: socket.socket) -> None:
-            arrivals_s.append(time.monotonic())
-            all_arrived.wait()
-            peer.sendall(OK)
+    def test_outcomes_are_in_the_order_of_the_schedule(self) -> None:
+        self.assertEqual([outcome.failure for outcome in self.play().outcomes], ["503: busy", None])
 
-        with serve(respond) as port:
-            generator = Generator(port)
-            run = generator.play(100, 0.1, [])
-        self.assertEqual(failures(run), [None] * 10)
-        self.assertEqual([outcome.due_s for outcome in run.outcomes], [number / 100 for number in range(10)])
-        for outcome, arrival_s in zip(run.outcomes, sorted(arrivals_s), strict=True):
-            self.assertGreaterEqual(arrival_s - generator.start_s, outcome.due_s)
-
-    def test_latency_includes_the_wait_for_a_connection(self) -> None:
-        def respond(peer: socket.socket) -> None:
-            time.sleep(0.05)
-            peer.sendall(OK)
-
-        with serve(respond) as port, patch.object(load, "CONNECTIONS_MAX", 1):
-            last = Generator(port).play(100, 0.04, []).outcomes[-1]
-        self.assertGreaterEqual(last.latency_s, 4 * 0.05 - last.due_s)
-
-    def test_latency_includes_the_lag_of_the_generator(self) -> None:
-        with serve(respond_at_once) as port:
-            generator = Generator(port)
-            with patch.object(generator.mix, "on_success", lambda _: time.sleep(0.3)):
-                second = generator.play(5, 0.4, []).outcomes[1]
-        self.assertGreaterEqual(second.latency_s, 0.1)
-        self.assertGreaterEqual(second.latency_s, second.send_lag_s)
-
-    def test_a_response_may_be_split_anywhere(self) -> None:
-        def respond(peer: socket.socket) -> None:
-            for byte in OK:
-                peer.sendall(bytes([byte]))
-                time.sleep(0.001)
-
-        with serve(respond) as port, patch.object(load, "CONNECTIONS_MAX", 1):
-            run = Generator(port).play(100, 0.03, [])
-        self.assertEqual([outcome.web_order_id for outcome in run.outcomes], [7] * 3)
-
-    def test_failures_are_counted_and_never_retried(self) -> None:
-        busy = b"HTTP/1.1 503 \r\nConnection: close\r\nContent-Length: 11\r\n\r\n<b>busy</b>"
-        responses = [b"", OK[:-1], busy, b"HTTP/1.1 200 OK\r\n\r\n"]
-
-        def respond(peer: socket.socket) -> None:
-            peer.sendall(responses.pop())
-            peer.shutdown(socket.SHUT_WR)
-
-        with serve(respond) as port:
-            run = Generator(port).play(100, 0.04, [])
-        expected = ["connection closed", "connection closed", "503: busy", "HTTP/1.1 200 without Content-Length"]
-        self.assertCountEqual(failures(run), expected)
-
-    def test_a_connection_that_the_server_has_closed_is_not_reused(self) -> None:
-        def respond(peer: socket.socket) -> None:
-            # The end of the stream arrives with the response.
-            peer.send(OK, socket.MSG_MORE)
-            peer.shutdown(socket.SHUT_WR)
-
-        with serve(respond) as port:
-            self.assertEqual(failures(Generator(port).play(4, 0.5, [])), [None, None])
-
-    def test_a_refused_connection_is_a_failed_request(self) -> None:
-        with socket.socket() as not_listening:
-            not_listening.bind(("127.0.0.1", 0))
-            run = Generator(not_listening.getsockname()[1]).play(100, 0.03, [])
-        self.assertEqual(failures(run), ["[Errno 111] Connection refused"] * 3)
-
-    def test_a_slow_connect_times_out_and_does_not_delay_the_schedule(self) -> None:
-        # Linux drops handshakes beyond the backlog, and repeats them after a second.
-        with socket.create_server(("127.0.0.1", 0), backlog=0) as listener, patch.object(load, "TIMEOUT_S", 0.2):
-            run = Generator(listener.getsockname()[1]).play(100, 0.1, [])
-        self.assertEqual(failures(run), ["no response within 0.2 s"] * 10)
-        self.assertLess(max(outcome.send_lag_s for outcome in run.outcomes), 0.9)
-        self.assertGreaterEqual(min(outcome.latency_s for outcome in run.outcomes), 0.2)
-
-    def test_faults_divide_the_run_into_equal_parts(self) -> None:
-        with serve(respond_at_once) as port:
-            run = Generator(port).play(100, 0.3, [lambda: "first", lambda: "second"])
-        times_s = {kill.victim: kill.time_s for kill in run.kills}
-        self.assertGreater(times_s["first"], 0.099)
-        self.assertGreater(times_s["second"], 0.199)
+    def test_faults_divide_the_run_into_equal_parts_on_the_clock_of_the_generator(self) -> None:
+        first, second = self.play(lambda: "first", lambda: "second").kills
+        self.assertEqual((first.victim, second.victim), ("first", "second"))
+        self.assertTrue(1.099 < first.time_s < second.time_s and 1.199 < second.time_s < 60)
 
     def test_an_error_in_a_fault_ends_the_run(self) -> None:
-        def fault() -> str:
-            raise LookupError
-
-        with serve(respond_at_once) as port, self.assertRaises(LookupError):
-            Generator(port).play(100, 0.1, [fault])
-
-    def test_stop_ends_the_sending_but_not_the_open_requests(self) -> None:
-        stop = threading.Event()
-
-        def respond(peer: socket.socket) -> None:
-            stop.set()
-            time.sleep(0.05)
-            peer.sendall(OK)
-
-        with serve(respond) as port:
-            run = Generator(port).play(100, 60, [lambda: "never due"], stop)
-        self.assertLess(len(run.outcomes), 3000)
-        self.assertEqual({outcome.status for outcome in run.outcomes}, {200})
-        self.assertEqual(run.kills, [])
-
-    def test_the_floor_accepts_every_kind_of_request(self) -> None:
-        with http_floor.started() as port:
-            generator = Generator(port)
-            generator.play(2000, 0.3, [])  # Cancels begin once enough orders rest.
-            outcomes = generator.play(500, 0.2, []).outcomes
-        self.assertEqual(Counter(outcome.status for outcome in outcomes), {200: 100})
-        self.assertIn("cancel", {outcome.kind for outcome in outcomes})
-
-    def test_a_second_run_repeats_no_client_order_id(self) -> None:
-        with serve(respond_at_once) as port:
-            generator = Generator(port)
-            runs = [generator.play(100, 0.01, []) for _ in range(2)]
-        self.assertEqual([run.outcomes[0].cl_ord_id for run in runs], ["o0", "o1"])
+        with self.assertRaises(LookupError):
+            self.play(Mock(side_effect=LookupError))
 
 
 def with_capacity(capacity: int) -> Callable[[int], Step]:

@@ -6,10 +6,12 @@ Run by `scripts/test benchmark-rules`.
 import math
 import unittest
 from collections.abc import Callable
+from contextlib import ExitStack, nullcontext
+from pathlib import Path
+from unittest.mock import Mock, patch
 
+from . import rest_load
 from .availability.audit import Evidence, RecordedOrder, find_violations
-from .availability.load import Outcome
-from .availability.mix import Mix
 from .faults import report
 from .faults.fix_client import FixOrder
 from .faults.pauses import (
@@ -24,6 +26,7 @@ from .faults.pauses import (
 )
 from .faults.rest_client import RestClient
 from .faults.trial import Result
+from .rest_load import Outcome, Run
 
 # The fault is at 10 s. There is an order, or a command in the log, every 0.1 s.
 WINDOW = Window(10, 30)
@@ -123,9 +126,23 @@ class Slowdowns(unittest.TestCase):
 
 
 class Requests(unittest.TestCase):
+    def setUp(self) -> None:
+        self.generator = Mock()
+        self.started = self.enterContext(patch.object(rest_load, "started", return_value=nullcontext(self.generator)))
+        self.client = RestClient(ExitStack(), Path(), 0, 100)
+
     def test_only_the_benchmark_of_faults_uses_the_default_recv_window(self) -> None:
-        self.assertNotIn(b"recvWindow", RestClient(0, 100).generator.mix.create_next_request().message)
-        self.assertIn(b"recvWindow=60000", Mix().create_next_request().message)
+        self.assertIn("--recv-window=0", self.started.call_args.args)
+        self.assertNotIn("--recv-window=0", rest_load.mix_options(1))
+
+    def test_a_handover_keeps_the_load_going_and_every_order_with_its_key(self) -> None:
+        outcomes = [Outcome("public", "", 0)] * 9 + [Outcome("order", "", 1, latency_s=2, status=it) for it in (200, 0)]
+        self.generator.finish.side_effect = [Run(start_s, outcomes, 0, 0) for start_s in (10, 20)]
+        self.generator.interrupt.side_effect = lambda: self.assertEqual(self.started.call_count, 2)
+        self.client.hand_over()
+        self.client.stop()
+        expected = [("CLIENT1", 11, 13), ("CLIENT2", 11, NEVER), ("CLIENT1", 21, 23), ("CLIENT2", 21, NEVER)]
+        self.assertEqual(self.client.list_orders(), [Order(*fields) for fields in expected])
 
 
 class Reports(unittest.TestCase):

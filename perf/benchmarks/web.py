@@ -3,10 +3,12 @@
 import contextlib
 import hmac
 import itertools
+import json
 import operator
 import selectors
 import socket
 import statistics
+import tempfile
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -17,9 +19,8 @@ from scripts.rig.ports import free_port
 from scripts.rig.process import Process
 from scripts.rig.programs import Command
 
-from . import demo, history, http_floor, realistic_log, shadow, tables
+from . import demo, history, http_floor, realistic_log, rest_load, shadow, tables
 from .bench import ROOT, Bench
-from .http_loop import Request, run_open_loop
 from .postgres import Postgres
 from .processes import Servers, allow_all_files, cpu_ns, fail, wait_for
 
@@ -243,24 +244,14 @@ def generate(bench: Bench) -> str:
     return "\n\n".join([*parts, tables.paragraph(method, note, realistic_log.NOTE)])
 
 
-def signed(
-    method: str,
-    path: str,
-    query: str,
-    key: str = "CLIENT1",
-    secret: str | None = None,
-    recv_window_ms: int | None = RECV_WINDOW_MS_MAX,
-) -> bytes:
-    """By default with the key's secret in the demo. Without `recv_window_ms`, the web gateway's default applies."""
-    if recv_window_ms is not None:
-        query += f"&recvWindow={recv_window_ms}"
-    query += f"&timestamp={time.time_ns() // 1000}"
-    signature = hmac.new((secret or key.lower()).encode(), query.encode(), "sha256").hexdigest()
-    return f"{method} /api/v3/{path}?{query}&signature={signature} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
+def signed(method: str, path: str, query: str, key: str = "CLIENT1") -> bytes:
+    query += f"&recvWindow={RECV_WINDOW_MS_MAX}&timestamp={time.time_ns() // 1000}"
+    target = f"/api/v3/{path}?{query}&signature={sign(query, key)}"
+    return f"{method} {target} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
 
 
-def mixed_request(number: int) -> Request:
-    """Of twenty requests, eight are orders, two cancels, six queries of a member and four public ones."""
+def mixed_request(number: int) -> tuple[str, bytes]:
+    """With its kind. Of twenty requests, eight are orders, two cancels, six queries of a member and four public."""
     turn, step = divmod(number, 20)
     limit = "symbol=BTCUSD&type=LIMIT&timeInForce=GTC&quantity=0.001"
     if step in (0, 10):
@@ -281,10 +272,15 @@ def mixed_request(number: int) -> Request:
 
 def mixed(bench: Bench, durability: str) -> str:
     """With 400 days in PostgreSQL. Memory keeps 100 orders, so the history comes from the database."""
-    with started(bench, durability, has_records=True) as web:
-        times = run_open_loop(web.connect, mixed_request, MIXED_PER_S, MIXED_PER_S * MIXED_SECONDS)
-    rows = (
-        [kind, str(len(values)), *(tables.tenths(seconds * 1000) for seconds in p50_and_p99(values))]
-        for kind, values in [("all", [it for of_kind in times.values() for it in of_kind]), *sorted(times.items())]
-    )
+    with started(bench, durability, has_records=True) as web, tempfile.NamedTemporaryFile("w") as requests:
+        # They are signed in advance, so the run must end within their `recvWindow`.
+        for kind, message in map(mixed_request, range(MIXED_PER_S * MIXED_SECONDS)):
+            print(json.dumps({"kind": kind, "message": message.decode()}), file=requests, flush=True)
+        with rest_load.started(bench.perf, web.port, MIXED_PER_S, f"--requests={requests.name}") as generator:
+            run = generator.finish()
+        rest_load.require_success(run, "the web gateway")
+    rows = []
+    for kind in ["all", *sorted({outcome.kind for outcome in run.outcomes})]:
+        times_ms = [1000 * outcome.latency_s for outcome in run.outcomes if kind in ("all", outcome.kind)]
+        rows.append([kind, str(len(times_ms)), *map(tables.tenths, p50_and_p99(times_ms))])
     return tables.table(["requests", "count", "p50 ms", "p99 ms"], rows)

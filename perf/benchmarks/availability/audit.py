@@ -10,8 +10,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ..processes import fail, run
+from ..rest_load import Outcome
 from .deployment import Deployment
-from .load import Outcome
 
 REFUSED_BUT_EXECUTED = "refused but executed"
 # `orders` has only the latest client order id, which a cancel replaces.

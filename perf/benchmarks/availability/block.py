@@ -6,13 +6,12 @@ Its last row has only the search, on one host.
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import http_floor, tables
+from .. import http_floor, rest_load, tables
 from ..bench import Bench, is_in_memory
 from ..processes import Servers, allow_all_files, fail, timed_progress
 from . import audit, one_host, report, search
 from .cpu_time import CpuMeter
 from .deployment import Deployment
-from .load import Generator, Run
 
 BLOCK = "availability"
 RATE = 500
@@ -32,7 +31,7 @@ ONE_HOST = "Default, with `--one-host`"
 
 @dataclass(frozen=True)
 class KilledRun:
-    run: Run
+    run: rest_load.Run
     cpu_s_by_group: dict[str, float]
 
 
@@ -41,15 +40,15 @@ def require_disk(servers: Servers) -> None:
         fail(f"{servers.directory.parent} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
 
 
-def play_with_kills(deployment: Deployment, rate: int, seconds: float) -> KilledRun:
+def play_with_kills(generator: Path, deployment: Deployment, rate: int, seconds: float) -> KilledRun:
     meter = CpuMeter()
     faults = [meter.sample_before(deployment.kill_leader), meter.sample_before(deployment.kill_gateway)]
     with timed_progress("availability", seconds):
-        run = Generator(deployment.proxy.http).play(rate, seconds, faults)
+        run = rest_load.play_mix(generator, deployment.proxy.http, rate, seconds, faults)
     return KilledRun(run, meter.read_cpu_s_by_group())
 
 
-def search_rate(generator: Path, port: int, first_rate: int, step_s: int) -> list[search.Step]:
+def search_rate(generator: Path, port: int, first_rate: int, step_s: float) -> list[search.Step]:
     def measure(rate: int) -> search.Step:
         with timed_progress(f"{rate} requests/s", step_s):
             return search.measure_step(generator, port, rate, step_s)
@@ -57,21 +56,20 @@ def search_rate(generator: Path, port: int, first_rate: int, step_s: int) -> lis
     return search.search(measure, first_rate)
 
 
-def measure_floor_p99_ms(seconds: float) -> float:
+def measure_floor_p99_ms(generator: Path, seconds: float) -> float:
     with http_floor.started() as port, timed_progress("floor", seconds):
-        outcomes = Generator(port).play(RATE, seconds, []).outcomes
-    if failed := next((outcome for outcome in outcomes if outcome.failure), None):
-        fail(f"a request to the floor failed: {failed.failure}", "repeat the run on a quiet machine")
-    return report.percentile_ms((outcome.latency_s for outcome in outcomes), 99)
+        run = rest_load.play_mix(generator, port, RATE, seconds)
+    rest_load.require_success(run, "the floor")
+    return report.percentile_ms((outcome.latency_s for outcome in run.outcomes), 99)
 
 
 def measure_kills(bench: Bench, history_orders: int | None, seconds: int) -> list[str]:
     """The cells for the p99, its ratio to the floor and the CPU time. A run with a failed request is not published."""
-    floor_p99_ms = measure_floor_p99_ms(bench.scaled(FLOOR_S, 2))
+    floor_p99_ms = measure_floor_p99_ms(bench.perf, bench.scaled(FLOOR_S, 2))
     with Servers() as servers:
         require_disk(servers)
         deployment = Deployment(servers, bench.programs, history_orders)
-        killed = play_with_kills(deployment, RATE, seconds)
+        killed = play_with_kills(bench.perf, deployment, RATE, seconds)
         outcomes = killed.run.outcomes
         violations = audit.find_violations(outcomes, audit.collect_evidence(deployment))
     missed = [target for target, is_met in report.check_targets(outcomes, violations).items() if not is_met]

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from .load import Fault
+from ..rest_load import Fault
 
 # By process name, of which Linux keeps 15 bytes.
 GROUPS = {

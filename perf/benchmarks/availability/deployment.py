@@ -22,9 +22,8 @@ from scripts.rig.programs import Command
 from .. import demo
 from ..postgres import Postgres
 from ..processes import Servers, require_daemon, run, wait_for
-from .load import CONNECTIONS_MAX
+from ..rest_load import CONNECTIONS_MAX, KEYS, SECRET
 from .machines import SERVICES, Loopback, Machines
-from .mix import KEYS, SECRET
 
 POLL_INTERVAL_S = 0.1
 # In the order in which every consumer and client lists them.

@@ -7,8 +7,8 @@ from scripts.rig.ports import free_ports
 
 from .. import demo
 from ..processes import Servers
+from ..rest_load import SECRET
 from .deployment import GATEWAY_NAMES, Server, gateway_command, wait_until_ready
-from .mix import SECRET
 
 
 def start(servers: Servers, programs: Path) -> Server:

@@ -5,8 +5,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 
 from .. import tables
+from ..rest_load import Outcome, Run
 from .audit import Evidence
-from .load import Outcome, Run
 
 P99_MS_MAX = 100
 FAILED_PERCENT_MAX = 0.1

@@ -1,11 +1,9 @@
 """Finds the highest rate with a p99 below the target and no failed request, in a bounded number of short steps.
 
 The rate doubles until a step misses, and then the interval is halved. All steps use one deployment, without faults.
-Their generator is `portcullis-perf rest`, because that of load.py would saturate a core first.
 """
 
 import json
-import re
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -13,8 +11,8 @@ from pathlib import Path
 
 from .. import tables
 from ..processes import run
+from ..rest_load import in_one_line, mix_options
 from .cpu_time import CpuMeter
-from .mix import SECRET
 from .report import P99_MS_MAX, render_cpu_time
 
 RATE_MIN = 10
@@ -96,10 +94,10 @@ def lowest_miss(steps: Sequence[Step]) -> Step | None:
     return min(misses, key=lambda step: step.rate, default=None)
 
 
-def measure_step(generator: Path, port: int, rate: int, seconds: int) -> Step:
+def measure_step(generator: Path, port: int, rate: int, seconds: float) -> Step:
     """`generator` is the program `portcullis-perf`."""
     wait_until_idle()
-    options = [f"--connect=127.0.0.1:{port}", f"--secret={SECRET}", f"--rate={rate}", f"--seconds={seconds}"]
+    options = [f"--connect=127.0.0.1:{port}", f"--rate={rate}", *mix_options(seconds)]
     meter = CpuMeter()
     result = json.loads(run([generator, "rest", *options]))
     return Step(
@@ -131,11 +129,6 @@ def render_steps(steps: Sequence[Step]) -> str:
         failed = f"{step.failed}, such as {in_one_line(step.first_failure)}" if step.first_failure else "0"
         rows.append([tables.whole(step.rate), *latencies_ms, f"{100 * step.generator_cpu_share:.0f}", failed])
     return tables.table(header, rows)
-
-
-def in_one_line(failure: str) -> str:
-    """haproxy's errors are pages of HTML."""
-    return " ".join(re.sub(r"<.*?>", " ", failure).split())
 
 
 def render_step_cpu_time(step: Step) -> str:

@@ -5,14 +5,12 @@ Kills the leader after a third of the run, and a web gateway after two thirds. T
 pgbouncer and postgresql, and writes to $TMPDIR. docs/performance-services.md has the method.
 
 --highest-rate kills nothing. It searches for the highest rate with a p99 below 100 ms and no failed request, in about
-two minutes, and prints the CPU time for a request at that rate. The exit status is 1 if it finds none. Its generator
-is `portcullis-perf rest`.
+two minutes, and prints the CPU time for a request at that rate. The exit status is 1 if it finds none.
 
 --one-host makes the same search on one host with `process` and one web gateway. It needs no other package.
 """
 
 import argparse
-import math
 import os
 import sys
 from pathlib import Path
@@ -22,10 +20,10 @@ from scripts.rig.haproxy import EXAMPLE
 from ..availability import audit, block, one_host, report, search
 from ..availability.cpu_time import read_cpu_name
 from ..availability.deployment import Deployment
-from ..availability.load import TIMEOUT_S
 from ..availability.steal import SHARE_MAX, steal_cores
 from ..bench import Bench, add_bin, open_bench, plain_parser, within
 from ..processes import Servers, allow_all_files
+from ..rest_load import TIMEOUT_S
 
 ONE_HOST_PROGRAMS = ("portcullis", "portcullis-web")
 PROGRAMS = (*ONE_HOST_PROGRAMS, "portcullis-records")
@@ -47,7 +45,7 @@ def main() -> None:
 
 def list_needed_programs(args: argparse.Namespace) -> list[str]:
     programs = list(ONE_HOST_PROGRAMS if args.one_host else PROGRAMS)
-    if args.highest_rate and not args.generator:
+    if not args.generator:
         programs.append(GENERATOR)
     return programs
 
@@ -66,7 +64,7 @@ def measure(args: argparse.Namespace, bench: Bench, servers: Servers) -> bool:
 def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deployment) -> bool:
     """Returns whether all targets are met."""
     with steal_cores(bench.allowed_cores, args.steal, args.seconds + OVERRUN_S_MAX):
-        killed = block.play_with_kills(deployment, args.rate, args.seconds)
+        killed = block.play_with_kills(args.generator or bench.perf, deployment, args.rate, args.seconds)
     run = killed.run
     print(f"{args.rate} requests/s for {args.seconds:g} s {describe_setup(args, bench)}:\n\n{report.render_load(run)}")
     print(f"PgBouncer passed on {deployment.count_pooled_queries()} queries.\n")
@@ -83,10 +81,9 @@ def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deploymen
 
 def find_highest_rate(args: argparse.Namespace, bench: Bench, port: int) -> bool:
     """Returns whether any rate holds."""
-    step_s = math.ceil(args.seconds)  # The generator takes whole seconds.
-    with steal_cores(bench.allowed_cores, args.steal, search.STEPS_MAX * (step_s + OVERRUN_S_MAX)):
-        steps = block.search_rate(args.generator or bench.perf, port, args.rate, step_s)
-    print(f"Steps of {step_s} s {describe_setup(args, bench)}:\n\n{search.render_steps(steps)}\n")
+    with steal_cores(bench.allowed_cores, args.steal, search.STEPS_MAX * (args.seconds + OVERRUN_S_MAX)):
+        steps = block.search_rate(args.generator or bench.perf, port, args.rate, args.seconds)
+    print(f"Steps of {args.seconds:g} s {describe_setup(args, bench)}:\n\n{search.render_steps(steps)}\n")
     if highest := search.highest_held_step(steps):
         print(search.render_step_cpu_time(highest), end="\n\n")
     print(search.render_result(steps, args.steal))
@@ -128,7 +125,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--steal", metavar="SHARE", type=within(float, 0, SHARE_MAX), default=0, help=text)
     add("--log", metavar="FILE", type=argparse.FileType("w"), help="save the output of all servers")
     add_bin(parser)
-    text = f"take the search's {GENERATOR} from DIR, to measure a release whose own has no `rest`"
+    text = f"take {GENERATOR} from DIR, to measure an earlier release"
     add("--generator", metavar="DIR", type=generator_in, help=text)
     text = "use this copy of docs/examples/haproxy.cfg, such as that of another release"
     add("--haproxy", metavar="FILE", type=existing_file, help=text)
@@ -136,8 +133,6 @@ def parse_arguments() -> argparse.Namespace:
     args.highest_rate |= args.one_host
     if args.one_host and (args.haproxy or args.history_orders):
         parser.error("--one-host starts neither haproxy nor a database: leave out --haproxy and --history-orders")
-    if args.generator and not args.highest_rate:
-        parser.error("--generator needs --highest-rate or --one-host")
     if args.rate is None:
         args.rate = block.ONE_HOST_RATE if args.one_host else block.RATE
     if args.seconds is None:

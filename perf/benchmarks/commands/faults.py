@@ -16,7 +16,7 @@ import tempfile
 from pathlib import Path
 
 from ..availability.cpu_time import read_cpu_name
-from ..bench import add_bin, is_in_memory, open_bench, plain_parser, subset_of, within
+from ..bench import PACKAGES, add_bin, is_in_memory, open_bench, plain_parser, subset_of, within
 from ..faults import report
 from ..faults.disk import isolate_mounts
 from ..faults.requirements import find_obstacle
@@ -24,7 +24,6 @@ from ..faults.rows import ROWS
 from ..faults.trial import Result, Settings, run_row
 from ..processes import allow_all_files, fail, timed_progress, warn
 
-PROGRAMS = ("portcullis", "portcullis-web", "portcullis-records")
 ROW_ESTIMATE_S = 20
 
 
@@ -38,7 +37,7 @@ def main() -> None:
     allow_all_files()
 
     results: dict[str, Result] = {}
-    with open_bench(args, needed=PROGRAMS) as bench:
+    with open_bench(args, needed=PACKAGES) as bench:
         if not bench.has_feed_routes:
             fail("the script has no network namespace of its own", "run it where root may create one")
         isolate_mounts()

@@ -13,8 +13,8 @@ PARTS = {
     "following": web.following,
     "mixed": web.mixed,
 }
-# The programs that only one part needs.
-PROGRAMS = {"following": "portcullis-perf", "mixed": "portcullis-records"}
+# The programs that only some parts need.
+USERS = {"portcullis-perf": {"following", "mixed"}, "portcullis-records": {"mixed"}}
 
 
 def main() -> None:
@@ -26,7 +26,7 @@ def main() -> None:
     add_bin(parser, "--programs")
     args = parser.parse_args()
     names = [args.only] if args.only else list(PARTS)
-    unused = {program for part, program in PROGRAMS.items() if part not in names}
+    unused = {program for program, parts in USERS.items() if parts.isdisjoint(names)}
     with open_bench(args, needed=[name for name in PACKAGES if name not in unused]) as bench:
         for name in names:
             print(PARTS[name](bench, args.durability), end="\n\n", flush=True)

@@ -13,9 +13,8 @@ from dataclasses import dataclass
 from scripts.rig import fix
 
 from ..availability.deployment import Host
-from ..availability.load import Outcome
-from ..availability.mix import SECRET
 from ..fan_out.wire import FIX_COMP_ID
+from ..rest_load import SECRET, Outcome
 from .pauses import Order
 
 # For a connection, a logon or an order's report. A host that stays silent for this long is given up.

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 
 from ..availability.audit import REFUSED_BUT_EXECUTED
-from ..availability.load import Outcome
+from ..rest_load import Outcome
 from ..tables import hundredths, table, tenths
 from .pauses import Pause
 from .trial import RECOVERY_S_MAX, Result

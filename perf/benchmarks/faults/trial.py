@@ -7,10 +7,9 @@ from pathlib import Path
 from typing import TextIO
 
 from ..availability import audit
-from ..availability.load import Outcome
-from ..availability.mix import HISTORY_SHARE
 from ..processes import Servers, fail, warn
-from .clients import Clients
+from ..rest_load import HISTORY_SHARE, Outcome
+from .clients import REST, Clients
 from .pauses import DISTURBED_WAIT_S, SETTLE_S, Pause, Window
 from .rows import FIRST_HOST, SECOND_HOST, Row
 from .testbed import Testbed
@@ -27,6 +26,8 @@ OBSERVATION_S_MIN = 7
 RECOVERY_S_MAX = 40
 # A check reads all orders so far, and delays the clients meanwhile.
 CHECK_INTERVAL_S = 1
+# After so many requests, a new REST generator has enough resting orders to send cancels.
+FULL_MIX_REQUESTS = 500
 
 
 @dataclass(frozen=True)
@@ -72,6 +73,7 @@ def run_trial(row: Row, testbed: Testbed) -> Result:
         if row.history_orders is not None:
             wait_for_database_queries(testbed)
         wait_until_steady(clients, WARM_UP_S_MIN)
+        time.sleep(FULL_MIX_REQUESTS / testbed.rate)
         check_roles(row, testbed)
         if row.prelude:
             row.prelude(testbed)
@@ -88,6 +90,7 @@ def run_trial(row: Row, testbed: Testbed) -> Result:
             new_leaders = testbed.count_leaders() - leaders_before
             testbed.end_faults()
             window = wait_for_recovery(row, clients, fault_s)
+        clients.rest.stop()
     pauses = clients.measure_pauses(window)
     slowdowns = clients.measure_slowdowns(window) if row.throttles_disk else {}
 
@@ -118,6 +121,7 @@ def wait_until_steady(clients: Clients, wait_s_min: float) -> None:
     time.sleep(wait_s_min)
     while True:
         now_s = time.monotonic()
+        clients.rest.hand_over()
         pauses = clients.measure_pauses(Window(now_s - CHECK_INTERVAL_S, now_s))
         waiting = [client for client, pause in pauses.items() if pause.longest_s >= DISTURBED_WAIT_S / 2]
         if not waiting:
@@ -149,12 +153,21 @@ def wait_for_recovery(row: Row, clients: Clients, fault_s: float) -> Window:
     time.sleep(OBSERVATION_S_MIN)
     while True:
         window = Window(fault_s, min(time.monotonic(), deadline_s))
-        pauses = list(clients.measure_pauses(window).values())
-        if row.throttles_disk:
-            pauses += clients.measure_slowdowns(window).values()
-        if window.end_s == deadline_s or all(pause.has_recovered for pause in pauses):
+        if window.end_s == deadline_s:
             return window
+        # A handover closes the REST connections, so none happens while another client still shows the fault.
+        if find_unrecovered(row, clients, window) <= {REST}:
+            clients.rest.hand_over()
+            if not find_unrecovered(row, clients, window):
+                return window
         time.sleep(CHECK_INTERVAL_S)
+
+
+def find_unrecovered(row: Row, clients: Clients, window: Window) -> set[str]:
+    pauses = list(clients.measure_pauses(window).items())
+    if row.throttles_disk:
+        pauses += clients.measure_slowdowns(window).items()
+    return {client for client, pause in pauses if not pause.has_recovered}
 
 
 def save_log(row: Row, servers: Servers, log: TextIO | None) -> None:
