@@ -5,6 +5,7 @@ bench.py          options, scratch directory and load generator of one run
 open_loop.py      options and table columns of the open-loop benchmarks
 rounds.py         compares running servers in short shuffled rounds
 estimate.py       the median of such rounds or of their ratios, with its confidence interval
+bisection.py      the search for the highest rate that holds, with any kind of trial
 running_venue.py  a venue that runs through all such rounds
 floor.py          repeats and rejects rounds whose floor is disturbed
 shadow.py         whether the shadow engine kept up with a load

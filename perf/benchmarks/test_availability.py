@@ -3,6 +3,7 @@
 Run by `scripts/test benchmark-rules`.
 """
 
+import itertools
 import json
 import os
 import subprocess
@@ -18,6 +19,7 @@ from . import rest_load
 from .availability import cpu_time, report, search, steal
 from .availability.audit import Evidence, RecordedOrder, find_violations
 from .availability.search import Step
+from .bisection import Bracket
 from .processes import spawn
 from .rest_load import Outcome
 
@@ -103,25 +105,24 @@ def with_capacity(capacity: int) -> Callable[[int], Step]:
 class Searches(unittest.TestCase):
     def test_the_result_is_just_below_the_capacity(self) -> None:
         for capacity in (200, 500, 1300, 3500, 19_000, 45_000):
-            steps = search.search(with_capacity(capacity), 500)
-            self.assertLessEqual(search.highest_held_rate(steps), capacity)
-            self.assertGreater(search.highest_held_rate(steps), 0.93 * capacity)
-            self.assertIn("The deployment was the limit", search.render_result(steps, 0))
+            bracket, _ = search.search(with_capacity(capacity), 500)
+            self.assertLessEqual(bracket.rate, capacity)
+            self.assertGreater(bracket.rate, 0.93 * capacity)
+            self.assertIn("The deployment was the limit", search.render_result(bracket, 0))
 
     def test_the_search_ends_if_every_rate_holds_or_none(self) -> None:
-        self.assertIn("No higher rate", search.render_result(search.search(with_capacity(10**9), 500), 0))
-        self.assertIn("No step", search.render_result(search.search(with_capacity(0), 500), 0))
-        self.assertEqual(len(search.search(lambda rate: Step(rate, 1, 200), 20_000)), search.STEPS_MAX)
+        self.assertIn("No higher rate", search.render_result(search.search(with_capacity(10**9), 500)[0], 0))
+        self.assertIn("No step", search.render_result(search.search(with_capacity(0), 500)[0], 0))
+        self.assertEqual(len(search.search(lambda rate: Step(rate, 1, 200), 20_000)[1]), search.STEPS_MAX)
 
     def test_a_step_that_may_have_stalled_is_repeated_once(self) -> None:
-        good = Step(500, 1, 5)
-        stalled = Step(1000, 1, 200)
-        self.assertEqual(search.choose_next_rate([good, stalled]), 1000)
-        self.assertEqual(search.choose_next_rate([good, stalled, stalled]), 750)
-        self.assertEqual(search.choose_next_rate([good, stalled, Step(1000, 1, 5)]), 2000)
+        for second_p99_ms, next_rate in (200, 707), (5, 2000):
+            p99_ms = itertools.chain([5, 200, second_p99_ms], itertools.repeat(5))
+            _, steps = search.search(lambda rate, p99_ms=p99_ms: Step(rate, 1, next(p99_ms)), 500)
+            self.assertEqual([step.rate for step in steps[:4]], [500, 1000, 1000, next_rate])
 
     def test_one_failed_request_is_a_miss(self) -> None:
-        self.assertFalse(Step(500, 1, 5, failed=1).holds())
+        self.assertFalse(Step(500, 1, 5, failed=1).holds)
 
     def test_a_step_has_the_result_of_the_generator(self) -> None:
         latencies = {"p50_ms": 1, "p99_ms": 5, "p99_without_lag_ms": 4}
@@ -137,16 +138,17 @@ class Searches(unittest.TestCase):
 
     def test_the_cpu_time_is_that_of_the_highest_step_that_holds(self) -> None:
         held = Step(1000, 1, 5, generator_cpu_share=0.02, requests=8000, cpu_s_by_group={"hosts": 0.4, "haproxy": 0.8})
-        self.assertIs(search.highest_held_step([Step(500, 1, 5), held, Step(2000, 500, 900)]), held)
+        bracket, _ = search.search(lambda rate: held if rate == 1000 else with_capacity(1000)(rate), 500)
+        self.assertIs(bracket.held, held)
         rows = ["| hosts | 50 |", "| haproxy | 100 |", "| whole deployment | 150 |", "| generator, not included | 20 |"]
         self.assertEqual(search.render_step_cpu_time(held).splitlines()[-4:], rows)
 
     def test_a_late_or_saturated_generator_is_named_as_the_limit(self) -> None:
         late = Step(500, 50, 200, p99_without_lag_ms=20)
         half_busy = Step(500, 50, 200, p99_without_lag_ms=200, generator_cpu_share=0.48)
-        self.assertIn("GENERATOR", search.render_result([late], 0))
-        self.assertIn("GENERATOR", search.render_result([half_busy], 0.5))
-        self.assertNotIn("GENERATOR", search.render_result([half_busy], 0))
+        self.assertIn("GENERATOR", search.render_result(Bracket(failed=late), 0))
+        self.assertIn("GENERATOR", search.render_result(Bracket(failed=half_busy), 0.5))
+        self.assertNotIn("GENERATOR", search.render_result(Bracket(failed=half_busy), 0))
 
 
 # For each line, it spends 0.1 s of CPU time itself, and as much in a child that ends and in a child that stays.

@@ -6,12 +6,14 @@ Run by `scripts/test benchmark-rules`.
 import math
 import struct
 import unittest
+from unittest.mock import Mock
 
 from scripts.rig import fix
 
+from .bisection import Bounds
 from .fan_out import report, wire
 from .fan_out.delivery import Delivery, Published, compare
-from .fan_out.search import RESOLUTION, Search
+from .fan_out.search import PRECISION_PERCENT, search
 from .fan_out.trial import Outcome
 from .hosts.capture import PACKET
 
@@ -71,18 +73,14 @@ class Deliveries(unittest.TestCase):
 
 class Searches(unittest.TestCase):
     def test_the_search_ends_just_below_the_first_loss(self) -> None:
-        search = Search(250, 128_000)
-        while not search.is_done:
-            search.record(outcome(search.rate, 1, lost=int(search.rate > 3000)))
-        self.assertTrue(3000 / RESOLUTION <= search.best <= 3000)
+        *_, bracket = search(lambda rate: outcome(rate, 1, lost=int(rate > 3000)), Bounds(250, 128_000))
+        self.assertTrue(3000 / (1 + PRECISION_PERCENT / 100) <= bracket.rate <= 3000)
 
     def test_a_rate_that_was_not_achieved_does_not_hold(self) -> None:
-        search = Search(1000, 4000)
-        search.record(outcome(1500, 1))
-        self.assertEqual((search.best, search.high), (0, 2000))
+        bracket = next(search(lambda _: outcome(1500, 1), Bounds(1000, 4000)))
+        self.assertEqual((bracket.rate, bracket.failed.rate), (0, 2000))
 
     def test_a_rate_that_misses_only_the_p99_is_tried_twice(self) -> None:
-        search = Search(1000, 4000)
-        for high in (4000, 2000):
-            search.record(outcome(2000, 1, 11))
-            self.assertEqual(search.high, high)
+        run_trial = Mock(return_value=outcome(2000, 1, 11))
+        bracket = next(search(run_trial, Bounds(1000, 4000)))
+        self.assertEqual((bracket.failed.rate, run_trial.call_count), (2000, 2))

@@ -19,10 +19,11 @@ from scripts.rig.programs import Command
 
 from . import cpu, curves, page
 from .bench import ROOT, Result, shows_only_saturation
+from .bisection import attempt
 from .commands import docs, sustained
 from .rate_search import lag
 from .rate_search.lag import Sample
-from .rate_search.search import Plan, attempt, search
+from .rate_search.search import Plan, search
 from .rate_search.verdict import Trial
 from .test_rules import BENCH, Planted, times, trial
 
@@ -46,18 +47,18 @@ def typical_p99_us(rate: int) -> int:
 class SecondAttempt(Planted):
     def test_a_p99_of_435_ms_is_tried_twice_and_fails(self) -> None:
         run = Mock(return_value=with_p99(435_000))
-        failed = attempt(87_200, 30, run)
+        failed = attempt(run, 87_200)
         self.assertEqual((failed.failure, run.call_count), ("the p99 is above 10 ms", 2))
         self.assertEqual(failed.bottleneck(cores=2), "tail latency")
 
     def test_a_second_run_within_the_limit_holds(self) -> None:
-        self.assertEqual(attempt(87_200, 30, Mock(side_effect=[with_p99(435_000), with_p99(9000)])).failure, "")
+        self.assertEqual(attempt(Mock(side_effect=[with_p99(435_000), with_p99(9000)]), 87_200).failure, "")
 
     def test_no_other_run_is_repeated(self) -> None:
         lossy = with_p99(435_000)
         lossy.result["lost"] = 1
         for only in (lossy, with_p99(9000)):
-            self.assertIs(attempt(87_200, 30, Mock(side_effect=[only])), only)
+            self.assertIs(attempt(Mock(side_effect=[only]), 87_200), only)
 
     def test_the_search_runs_each_slow_rate_twice_and_ends_below_it(self) -> None:
         run = Mock(side_effect=lambda rate, seconds: with_p99(typical_p99_us(rate), rate, seconds))

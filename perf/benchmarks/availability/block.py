@@ -8,10 +8,12 @@ from pathlib import Path
 
 from .. import http_floor, rest_load, tables
 from ..bench import Bench, is_in_memory
+from ..bisection import Bracket
 from ..processes import Servers, allow_all_files, fail, timed_progress
 from . import audit, one_host, report, search
 from .cpu_time import CpuMeter
 from .deployment import Deployment
+from .search import Step
 
 BLOCK = "availability"
 RATE = 500
@@ -48,8 +50,8 @@ def play_with_kills(generator: Path, deployment: Deployment, rate: int, seconds:
     return KilledRun(run, meter.read_cpu_s_by_group())
 
 
-def search_rate(generator: Path, port: int, first_rate: int, step_s: float) -> list[search.Step]:
-    def measure(rate: int) -> search.Step:
+def search_rate(generator: Path, port: int, first_rate: int, step_s: float) -> tuple[Bracket[Step], list[Step]]:
+    def measure(rate: int) -> Step:
         with timed_progress(f"{rate} requests/s", step_s):
             return search.measure_step(generator, port, rate, step_s)
 
@@ -85,18 +87,18 @@ def measure_kills(bench: Bench, history_orders: int | None, seconds: int) -> lis
 def measure_highest_rate(bench: Bench, history_orders: int | None) -> str:
     with Servers() as servers:
         deployment = Deployment(servers, bench.programs, history_orders)
-        steps = search_rate(bench.perf, deployment.proxy.http, RATE, bench.scaled(STEP_S, 3))
-    return tables.whole(search.highest_held_rate(steps))
+        bracket, _ = search_rate(bench.perf, deployment.proxy.http, RATE, bench.scaled(STEP_S, 3))
+    return tables.whole(bracket.rate)
 
 
-def measure_one_host(bench: Bench) -> search.Step:
+def measure_one_host(bench: Bench) -> Step:
     """Returns the highest step that holds."""
     with Servers() as servers:
         gateway = one_host.start(servers, bench.programs)
-        steps = search_rate(bench.perf, gateway.http, ONE_HOST_RATE, bench.scaled(STEP_S, 3))
-    if not (highest := search.highest_held_step(steps)):
+        bracket, _ = search_rate(bench.perf, gateway.http, ONE_HOST_RATE, bench.scaled(STEP_S, 3))
+    if not bracket.held:
         fail("no rate holds on one host", "see `benchmark availability --one-host`")
-    return highest
+    return bracket.held
 
 
 def generate(bench: Bench) -> str:

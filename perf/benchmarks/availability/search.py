@@ -1,26 +1,27 @@
 """Finds the highest rate with a p99 below the target and no failed request, in a bounded number of short steps.
 
-The rate doubles until a step misses, and then the interval is halved. All steps use one deployment, without faults.
+The rate doubles until a step misses, and is then bisected. All steps use one deployment, without faults.
 """
 
 import json
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
-from .. import tables
+from .. import bisection, tables
+from ..bisection import Bounds, Bracket, attempt
 from ..processes import run
 from ..rest_load import in_one_line, mix_options
 from .cpu_time import CpuMeter
 from .report import P99_MS_MAX, render_cpu_time
 
-RATE_MIN = 10
 # Half of the requests go to the venue, whose `rate_soft` is 50 000.
-RATE_MAX = 100_000
+BOUNDS = Bounds(10, 100_000)
+# No further rate is begun after so many steps.
 STEPS_MAX = 14
-# The search ends once the lowest missed rate is within this share of the highest rate that held.
-RESOLUTION = 0.07
+PRECISION_PERCENT = 7
 # The generator is saturated if it uses this share of what a core can give it.
 SATURATED_SHARE = 0.9
 # Before a step, the servers must use less than this share of a core: the recorder may still be catching up.
@@ -42,12 +43,14 @@ class Step:
     requests: int = 0
     cpu_s_by_group: Mapping[str, float] = field(default_factory=dict)
 
+    @property
     def holds(self) -> bool:
         return self.p99_ms < P99_MS_MAX and not self.failed
 
+    @property
     def may_have_stalled(self) -> bool:
         """One pause of the machine can set the p99 of a short step. Overload also raises the median."""
-        return not self.holds() and self.p50_ms < P99_MS_MAX
+        return not self.holds and self.p50_ms < P99_MS_MAX
 
     def is_limited_by_generator(self, stolen_share: float) -> bool:
         if self.generator_cpu_share >= SATURATED_SHARE * (1 - stolen_share):
@@ -55,43 +58,18 @@ class Step:
         return not self.failed and self.p99_without_lag_ms < P99_MS_MAX <= self.p99_ms
 
 
-def search(measure: Callable[[int], Step], first_rate: int) -> list[Step]:
+def search(measure: Callable[[int], Step], first_rate: int) -> tuple[Bracket[Step], list[Step]]:
+    """Also returns all steps, with those that were repeated."""
     steps: list[Step] = []
-    rate: int | None = first_rate
-    while rate is not None and len(steps) < STEPS_MAX:
+
+    def run_step(rate: int) -> Step:
         steps.append(measure(rate))
-        rate = choose_next_rate(steps)
-    return steps
+        return steps[-1]
 
-
-def choose_next_rate(steps: Sequence[Step]) -> int | None:
-    """None ends the search."""
-    last = steps[-1]
-    attempts = sum(step.rate == last.rate for step in steps)
-    if last.may_have_stalled() and attempts == 1:
-        return last.rate
-    held = highest_held_rate(steps)
-    missed = lowest_miss(steps)
-    if missed is None:
-        return min(2 * held, RATE_MAX) if held < RATE_MAX else None
-    if missed.rate - held <= max(RESOLUTION * held, RATE_MIN):
-        return None
-    return max((held + missed.rate) // 2, RATE_MIN)
-
-
-def highest_held_rate(steps: Sequence[Step]) -> int:
-    return max((step.rate for step in steps if step.holds()), default=0)
-
-
-def highest_held_step(steps: Sequence[Step]) -> Step | None:
-    return max(filter(Step.holds, steps), key=lambda step: step.rate, default=None)
-
-
-def lowest_miss(steps: Sequence[Step]) -> Step | None:
-    """The last attempt at the lowest rate that has never held."""
-    held = highest_held_rate(steps)
-    misses = (step for step in reversed(steps) if step.rate > held)
-    return min(misses, key=lambda step: step.rate, default=None)
+    for bracket in bisection.search(partial(attempt, run_step), first_rate, BOUNDS, PRECISION_PERCENT, factors=[2]):
+        if len(steps) >= STEPS_MAX:
+            return bracket, steps
+    return bracket, steps
 
 
 def measure_step(generator: Path, port: int, rate: int, seconds: float) -> Step:
@@ -136,9 +114,9 @@ def render_step_cpu_time(step: Step) -> str:
     return f"At {step.rate} requests/s:\n\n{render_cpu_time(step.requests, step.cpu_s_by_group, generator_cpu_s)}"
 
 
-def render_result(steps: Sequence[Step], stolen_share: float) -> str:
-    held = highest_held_rate(steps)
-    missed = lowest_miss(steps)
+def render_result(bracket: Bracket[Step], stolen_share: float) -> str:
+    held = bracket.rate
+    missed = bracket.failed
     target = f"a p99 below {P99_MS_MAX} ms and no failed request"
     result = f"The highest rate with {target} is {held} requests/s." if held else f"No step had {target}."
     if missed is None:

@@ -81,13 +81,13 @@ def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deploymen
 
 def find_highest_rate(args: argparse.Namespace, bench: Bench, port: int) -> bool:
     """Returns whether any rate holds."""
-    with steal_cores(bench.allowed_cores, args.steal, search.STEPS_MAX * (args.seconds + OVERRUN_S_MAX)):
-        steps = block.search_rate(args.generator or bench.perf, port, args.rate, args.seconds)
+    with steal_cores(bench.allowed_cores, args.steal, (search.STEPS_MAX + 1) * (args.seconds + OVERRUN_S_MAX)):
+        bracket, steps = block.search_rate(args.generator or bench.perf, port, args.rate, args.seconds)
     print(f"Steps of {args.seconds:g} s {describe_setup(args, bench)}:\n\n{search.render_steps(steps)}\n")
-    if highest := search.highest_held_step(steps):
-        print(search.render_step_cpu_time(highest), end="\n\n")
-    print(search.render_result(steps, args.steal))
-    return highest is not None
+    if bracket.held:
+        print(search.render_step_cpu_time(bracket.held), end="\n\n")
+    print(search.render_result(bracket, args.steal))
+    return bracket.held is not None
 
 
 def describe_setup(args: argparse.Namespace, bench: Bench) -> str:
@@ -114,7 +114,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = plain_parser(__doc__)
     add = parser.add_argument
     text = f"requests/s, or those of the first step (default: {block.RATE}; with --one-host, {block.ONE_HOST_RATE})"
-    add("--rate", metavar="R", type=within(int, search.RATE_MIN, search.RATE_MAX), help=text)
+    add("--rate", metavar="R", type=within(int, search.BOUNDS.low, search.BOUNDS.high), help=text)
     text = f"duration of the run (default: {RUN_S}), or of each step of the search (default: {block.STEP_S})"
     add("--seconds", metavar="S", type=within(float, 3, 1800), default=None, help=text)
     add("--highest-rate", action="store_true", help="search for the highest rate, without kills")

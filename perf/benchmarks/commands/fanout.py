@@ -18,9 +18,10 @@ import string
 from pathlib import Path
 
 from ..bench import add_bin, add_rounds, open_bench, plain_parser, rates, subset_of, within
+from ..bisection import Bounds
 from ..fan_out.block import reserved_core
 from ..fan_out.report import Comparison
-from ..fan_out.search import Search
+from ..fan_out.search import PRECISION_PERCENT
 from ..fan_out.trial import KINDS, Case
 from ..fan_out.venue import SUBSCRIBERS_MAX, Options
 from ..processes import require
@@ -47,7 +48,7 @@ def main() -> None:
                 for kind, subscribers in itertools.product(args.kinds, args.subscribers):
                     comparison.compare_case(Case(kind, subscribers, args.rate))
             if "search" in args.only:
-                comparison.compare_highest_rate(max(args.subscribers), *args.between)
+                comparison.compare_highest_rate(max(args.subscribers), Bounds(*args.between))
             if "unfollowed" in args.only:
                 comparison.compare_unfollowed()
         print(f"\n{comparison.summary()}")
@@ -77,7 +78,7 @@ def parse_arguments() -> argparse.Namespace:
     args = parser.parse_args()
     if max(args.subscribers) > SUBSCRIBERS_MAX:
         parser.error(f"--subscribers is at most {SUBSCRIBERS_MAX}")
-    if len(args.between) != 2 or args.between[0] < RATE_MIN or Search(*args.between).is_done:
+    if len(args.between) != 2 or args.between[0] < RATE_MIN or Bounds(*args.between).is_within(PRECISION_PERCENT):
         parser.error(f"--between takes two rising rates from {RATE_MIN} on, such as 1000,8000")
     for programs in args.against:
         if not os.access(programs / "portcullis", os.X_OK):

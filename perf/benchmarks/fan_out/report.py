@@ -8,12 +8,14 @@ import math
 import statistics
 from collections import defaultdict
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
 from .. import rounds
+from ..bisection import Bounds
 from ..tables import aligned, figure, table, whole
 from . import trial
-from .search import AGE_MS_P99_MAX, Search
+from .search import AGE_MS_P99_MAX, search
 from .trial import Case, Outcome
 from .venue import Options
 
@@ -55,13 +57,20 @@ class Comparison:
             for name, value in measures.items():
                 self.values[f"{case.subscribers} {case.kind}: {name}"][build].append(value)
 
-    def compare_highest_rate(self, subscribers: int, low: int, high: int) -> None:
-        searches = {build: Search(low, high) for build in self.builds}
-        while unfinished := [build for build in next(self.orders) if not searches[build].is_done]:
+    def compare_highest_rate(self, subscribers: int, bounds: Bounds) -> None:
+        def run_trial(build: str, rate: int) -> Outcome:
+            return self.run_trial(build, Case("unicast", subscribers, rate))
+
+        searches = {build: search(partial(run_trial, build), bounds) for build in self.builds}
+        highest = {}
+        while unfinished := [build for build in next(self.orders) if build in searches]:
             for build in unfinished:
-                searches[build].record(self.run_trial(build, Case("unicast", subscribers, searches[build].rate)))
-        for build, search in searches.items():
-            self.values[f"{subscribers} unicast: requests/s within {AGE_MS_P99_MAX} ms"][build].append(search.best)
+                if bracket := next(searches[build], None):
+                    highest[build] = bracket.rate
+                else:
+                    del searches[build]
+        for build, rate in highest.items():
+            self.values[f"{subscribers} unicast: requests/s within {AGE_MS_P99_MAX} ms"][build].append(rate)
 
     def compare_unfollowed(self) -> None:
         for build in next(self.orders):

@@ -4,12 +4,13 @@ At low rates a default snapshot would take minutes to become due. So these runs 
 they only tell search.py where to begin.
 """
 
-import math
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from ..bench import LATENCY_ROUND_S, Bench
-from .search import ATTEMPTS, Bracket, Case, Plan, announce, attempt, round_rate
+from ..bisection import ATTEMPTS, attempt, search
+from .search import BOUNDS, Bracket, Case, Plan, announce
 from .verdict import ShortTrial
 
 RATES = [1000 * k for k in (5, 10, 20, 30, 40, 50, 60, 80, 100, 130, 160, 200, 250, 320, 400, 500, 640, 800, 1000)]
@@ -51,25 +52,19 @@ class Curve:
             bracket.add(self._judge(rate))
             if bracket.failed:
                 break
-        while bracket.held and bracket.failed and not bracket.is_within(PRECISION_PERCENT):
-            bracket.add(self._judge(round_rate(math.sqrt(bracket.held.rate * bracket.failed.rate))))
+        while bracket.held and bracket.failed and not bracket.narrow(BOUNDS).is_within(PRECISION_PERCENT):
+            bracket.add(self._judge(bracket.narrow(BOUNDS).middle))
         return bracket
 
     def search_from(self, rate: int, precision_percent: float) -> int:
         """The highest rate within 10 ms, without a sweep; 0: none has held."""
-        bracket = Bracket()
-        while rate not in self.runs and not bracket.is_within(precision_percent):
-            bracket.add(attempt(rate, 0, lambda rate, _: self._run(rate)))
-            if bracket.held and bracket.failed:
-                rate = round_rate(math.sqrt(bracket.held.rate * bracket.failed.rate))
-            else:
-                rate = round_rate(rate * STEP if bracket.held else rate / STEP)
+        *_, bracket = search(partial(attempt, self._run), rate, BOUNDS, precision_percent, [STEP])
         return bracket.rate
 
     def _judge(self, rate: int) -> ShortTrial:
         """By the low limit. A run of the sweep counts as the first attempt."""
         trial = with_low_limit(self.runs[rate][-1] if rate in self.runs else self._run(rate))
-        while trial.misses_only_p99 and len(self.runs[rate]) < ATTEMPTS:
+        while trial.may_have_stalled and len(self.runs[rate]) < ATTEMPTS:
             trial = with_low_limit(self._run(rate))
         return trial
 

@@ -3,13 +3,12 @@
 The search is repeated, starting from the first one's result, and the median counts.
 """
 
-import math
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from scripts.rig.programs import Command
 
-from .. import tables, throughput, xdp
+from .. import bisection, tables, throughput, xdp
 from ..bench import Bench, Cores
 from ..open_loop import REALISTIC_SESSIONS, SESSIONS
 from ..processes import fail, warn
@@ -18,6 +17,7 @@ from .verdict import Trial
 
 # Protocol and durability.
 Case = tuple[str, str]
+Bracket = bisection.Bracket[Trial]
 
 
 @dataclass(frozen=True)
@@ -40,8 +40,7 @@ STEPS = (1.2, 1.2, 1.44, 2)
 NEAR_STEP_SHARE = 0.8
 RATE_MIN = 1000
 RATE_MAX = 10_000_000
-# Of a rate that misses only the p99: one stall of the machine can cause that.
-ATTEMPTS = 2
+BOUNDS = bisection.Bounds(RATE_MIN, RATE_MAX)
 # A run without a snapshot is doubled, up to this multiple of its duration.
 LENGTHENING_MAX = 4
 DEFAULT_ORDERS_MAX = 262_144
@@ -90,31 +89,6 @@ class Plan:
         return [*options, *(self.cores.options if self.cores else ())]
 
 
-@dataclass
-class Bracket:
-    """The trials of the highest rate that held and of the lowest that failed."""
-
-    held: Trial | None = None
-    failed: Trial | None = None
-    # The deciding trial of each rate that was tried.
-    trials: list[Trial] = field(default_factory=list)
-
-    @property
-    def rate(self) -> int:
-        return self.held.rate if self.held else 0
-
-    def add(self, trial: Trial) -> None:
-        """The trial's rate must lie between those that have held and failed so far."""
-        self.trials.append(trial)
-        if trial.failure:
-            self.failed = trial
-        else:
-            self.held = trial
-
-    def is_within(self, precision_percent: float) -> bool:
-        return self.failed is not None and self.failed.rate <= self.rate * (1 + precision_percent / 100)
-
-
 def median(brackets: Sequence[Bracket]) -> Bracket:
     return sorted(brackets, key=lambda bracket: bracket.rate)[len(brackets) // 2]
 
@@ -138,7 +112,8 @@ def measure_case(bench: Bench, plan: Plan, title: str, venue: Command) -> list[B
     if plan.first_rate:
         return repeat_search(plan, plan.first_rate, run_trial)
     estimate = bench.load([*venue, *throughput.WORKLOAD.split()], seconds=ESTIMATE_S, prefix=plan.network.prefix)
-    return repeat_search(plan, round_rate(FLOWS[plan.flow].estimate_share * estimate["answered_per_s"]), run_trial)
+    first_rate = BOUNDS.round_rate(FLOWS[plan.flow].estimate_share * estimate["answered_per_s"])
+    return repeat_search(plan, first_rate, run_trial)
 
 
 def announce(title: str, trial: Trial) -> None:
@@ -156,40 +131,23 @@ def repeat_search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial
 
 def search(plan: Plan, rate: int, run_trial: Callable[[int, float], Trial], earlier: Trial | None = None) -> Bracket:
     """`earlier`: the result of another search. This one keeps its duration, and begins with small steps."""
-    bracket = Bracket()
     seconds = earlier.seconds if earlier else plan.seconds
-    near_step = 1 + NEAR_STEP_SHARE * plan.precision_percent / 100
-    steps = iter((near_step, near_step, *STEPS) if earlier else STEPS)
-    tried = set()
-    while rate not in tried:
-        tried.add(rate)
-        trial = attempt(rate, seconds, run_trial)
-        # Later trials keep the longer duration, because their rates are similar.
-        while not trial.failure and not trial.snapshots and seconds < LENGTHENING_MAX * plan.seconds:
+
+    def run_once(rate: int) -> Trial:
+        return run_trial(rate, seconds)
+
+    def run_long_enough(rate: int) -> Trial:
+        """Later trials keep the longer duration, because their rates are similar."""
+        nonlocal seconds
+        while True:
+            trial = bisection.attempt(run_once, rate)
+            if trial.failure or trial.snapshots or seconds >= LENGTHENING_MAX * plan.seconds:
+                return trial
             seconds *= 2
-            trial = attempt(rate, seconds, run_trial)
-        bracket.add(trial)
 
-        if bracket.held and bracket.failed:
-            if bracket.is_within(plan.precision_percent):
-                break
-            rate = round_rate(math.sqrt(bracket.held.rate * bracket.failed.rate))
-        elif bracket.held:
-            rate = round_rate(rate * next(steps, STEPS[-1]))
-        else:
-            rate = round_rate(min(rate / next(steps, STEPS[-1]), trial.result["answered_per_s"]))
+    near_step = 1 + NEAR_STEP_SHARE * plan.precision_percent / 100
+    steps = (near_step, near_step, *STEPS) if earlier else STEPS
+    *_, bracket = bisection.search(
+        run_long_enough, rate, BOUNDS, plan.precision_percent, steps, lambda trial: trial.result["answered_per_s"]
+    )
     return bracket
-
-
-def attempt(rate: int, seconds: float, run_trial: Callable[[int, float], Trial]) -> Trial:
-    """Repeats a run that misses only the p99. The last run counts."""
-    for _ in range(ATTEMPTS):
-        trial = run_trial(rate, seconds)
-        if not trial.misses_only_p99:
-            break
-    return trial
-
-
-def round_rate(rate: float) -> int:
-    """To three significant digits, within the range of the search."""
-    return min(max(int(float(f"{rate:.3g}")), RATE_MIN), RATE_MAX)

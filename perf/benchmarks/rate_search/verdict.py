@@ -58,10 +58,15 @@ class Trial:
     @property
     def failure(self) -> str:
         """Why the rate did not hold. Empty if it held."""
-        return f"the p99 is above {limit_text(self.p99_ns_max)}" if self.misses_only_p99 else self.overload
+        return f"the p99 is above {limit_text(self.p99_ns_max)}" if self.may_have_stalled else self.overload
 
     @property
-    def misses_only_p99(self) -> bool:
+    def holds(self) -> bool:
+        return not self.failure
+
+    @property
+    def may_have_stalled(self) -> bool:
+        """It misses only the p99."""
         return not self.overload and self.result["latency"]["p99_ns"] > self.p99_ns_max
 
     @property
@@ -118,7 +123,7 @@ class Trial:
             return f"{least_idle.role} waiting for a core"
         if self._share(sum(cpu_ns.values()) + self.generator_cpu_ns) >= cores * UTILISATION_LIMIT:
             return "shared cores"
-        return "tail latency" if self.misses_only_p99 else "I/O or stalls"
+        return "tail latency" if self.may_have_stalled else "I/O or stalls"
 
     def _usage(self, role: str, cpu_ns: int, wait_ns: int) -> Usage:
         return Usage(role, self._share(cpu_ns), self._share(wait_ns))
