@@ -9,3 +9,4 @@ from pathlib import Path
 DOCS = Path(__file__).resolve().parents[3] / "docs"
 # These pages are shell sessions, which scripts/tools/test-tutorial runs instead.
 SHELL_PAGES = [DOCS / "tutorial.md", DOCS / "guide/launch.md", DOCS / "guide/run.md", DOCS / "guide/cluster.md"]
+SHELL_PAGES += [DOCS / "benchmarks.md"]
