@@ -18,7 +18,8 @@ from . import estimate, open_loop, rounds, running_venue, tables
 from .bench import Bench, Cores, Result, shows_only_saturation
 from .open_loop import Point, checked
 from .processes import cpu_ns_by_thread, fail, spawn, warn
-from .running_venue import Setup, Venue
+from .running_venue import Setup
+from .venue import Venue
 
 # Gets a venue, the generator's options, and the seconds before the measured time.
 Measure = Callable[[Venue, Command, float], Result]

@@ -13,7 +13,8 @@ from scripts.rig.programs import Command
 from . import cluster, rivals, rounds, running_venue, tables, waiting
 from .bench import Bench, Result
 from .open_loop import Point
-from .running_venue import Setup, Venue
+from .running_venue import Setup
+from .venue import Venue
 
 RATES = (1000, 10_000)
 OWN = "portcullis, SBE"

@@ -4,7 +4,6 @@ import json
 import re
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
 from pathlib import Path
 
 from scripts.rig.configuration import demo_configuration, with_settings
@@ -12,25 +11,11 @@ from scripts.rig.http import http_get
 from scripts.rig.ports import free_port, free_ports
 from scripts.rig.process import Process
 
-from .processes import Servers, run, wait_for
+from .processes import Servers, wait_for
+from .venue import Venue
 
 KEY = "text:only for this measurement, on loopback"
 STATUS_INTERVAL_S = 0.01
-
-
-@dataclass(frozen=True)
-class Venue:
-    """A running venue, with the ports of FIX, of its log stream and of its metrics."""
-
-    process: Process
-    fix: int
-    stream: int
-    metrics: int
-
-    def last_command(self) -> int:
-        program = self.process.command[0]
-        replayed = run([program, "journal", "replay", self.process.directory / "venue", "--json"])
-        return int(json.loads(replayed)["seq"])
 
 
 def configuration(programs: Path, fix: int, stream: int, settings: dict[str, str]) -> str:
@@ -50,13 +35,14 @@ def start_venue(
     servers: Servers,
     settings: dict[str, str],
     edit: Callable[[str], str] | None = None,
+    *,
+    own_session: bool = False,
 ) -> Venue:
     """Continues the log in the directory `venue`, if there is one. `edit` changes the configuration's text."""
     fix, stream, metrics = free_ports(3)
     text = configuration(programs, fix, stream, settings)
     text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{metrics}"')
-    process = servers.start_venue(programs / "portcullis", edit(text) if edit else text)
-    return Venue(process, fix, stream, metrics)
+    return Venue.start(servers, programs / "portcullis", edit(text) if edit else text, own_session=own_session)
 
 
 def start_recorder(programs: Path, servers: Servers, stream: int, store: str) -> tuple[Process, int]:

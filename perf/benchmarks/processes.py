@@ -22,7 +22,6 @@ from scripts.rig import waiting
 from scripts.rig.failure import Failure
 from scripts.rig.process import Process
 from scripts.rig.programs import Command, find_daemon
-from scripts.rig.venue import Venue
 
 Value = TypeVar("Value")
 
@@ -162,9 +161,9 @@ class Servers(ExitStack):
     A `Failure` of the rig then ends the script as `fail` does.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, parent: Path | None = None) -> None:
         super().__init__()
-        self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="portcullis-bench-")))
+        self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="portcullis-bench-", dir=parent)))
         self.directory.chmod(0o755)  # PostgreSQL runs as another user.
         self.push(self.print_output)
 
@@ -191,14 +190,6 @@ class Servers(ExitStack):
         process.command = list(command)
         process.start()
         return process
-
-    def start_venue(self, program: Path, configuration: str) -> Venue:
-        """Continues the log in the directory `venue`, if there is one. Returns when the venue is ready."""
-        venue = Venue(program, self.directory, log_name=LOG_NAME, timeout_s=WAIT_TIMEOUT_S)
-        self.callback(venue.stop)
-        venue.serve(configuration)
-        wait_for(lambda: "ready\n" in venue.output(), venue)
-        return venue
 
 
 def require_daemon(name: str) -> str:

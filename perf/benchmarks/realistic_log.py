@@ -13,6 +13,7 @@ from . import demo, history, tables
 from .bench import Bench
 from .open_loop import REALISTIC_SESSIONS
 from .processes import Servers
+from .venue import Venue
 
 INSTRUMENTS = 1000
 BOOK = 10_000
@@ -26,7 +27,7 @@ LIMITS = {
 NOTE = f"The realistic flow uses SBE, and includes placing and cancelling a book of {tables.whole(BOOK)} orders."
 
 
-def start_venue(bench: Bench, servers: Servers, durability: str = "process") -> tuple[demo.Venue, Command]:
+def start_venue(bench: Bench, servers: Servers, durability: str = "process") -> tuple[Venue, Command]:
     """Also returns the generator's options for this venue, without a rate and a duration."""
     address = f"127.0.0.1:{free_port()}"
     settings = history.SETTINGS | {key: str(value) for key, value in LIMITS.items()}

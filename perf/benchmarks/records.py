@@ -12,6 +12,7 @@ from . import demo, history, realistic_log, tables
 from .bench import Bench
 from .postgres import Postgres
 from .processes import Servers, progress, run
+from .venue import Venue
 
 # The title of each mix of the generator.
 MIXES = {"order-cancel": "Orders and cancels", "trade": "Funded trades", "realistic": "Realistic flow"}
@@ -44,7 +45,7 @@ class Store:
         place = f'postgres = "{self.postgres.url("records")}"' if self.postgres else f'sqlite = "{SQLITE_FILE}"'
         return f'{place}, layout = "{self.layout}"' if self.layout else place
 
-    def save_history(self, venue: demo.Venue) -> None:
+    def save_history(self, venue: Venue) -> None:
         progress(f"recording the history: {', '.join(self.labels())}")
         data = self.servers.directory / "records"
         data.mkdir()
@@ -122,7 +123,7 @@ def save_history(bench: Bench, servers: Servers, stores: Sequence[Store]) -> Non
     copy_directory(servers, "venue", "saved_venue")
 
 
-def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> demo.Venue:
+def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> Venue:
     """Starts a venue at the end of the history, and adds the load to its log."""
     copy_directory(servers, "saved_venue", "venue")
     # A copy would skip ids, and SQLite needs more bytes for large ones. Not every release has the file.
@@ -137,7 +138,7 @@ def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> demo.V
     return venue
 
 
-def record(store: Store, venue: demo.Venue, last: int) -> list[float | None]:
+def record(store: Store, venue: Venue, last: int) -> list[float | None]:
     """Runs until the database has command `last`. Returns the values of HEADER; None: it does not apply."""
     store.restore()
     commands = last - store.number("SELECT position FROM progress")

@@ -12,6 +12,7 @@ from .bench import ROOT, Bench
 from .postgres import Postgres
 from .processes import Servers, fail, progress, spawn
 from .records import LAYOUTS
+from .venue import Venue
 
 READERS = 50
 # The default page, and a small one in which the cost of planning the query dominates.
@@ -26,7 +27,7 @@ class Site:
     """A venue of some age, and the name of its database."""
 
     servers: Servers
-    venue: demo.Venue
+    venue: Venue
     postgres: Postgres
     database: str
 

@@ -4,17 +4,15 @@
 tolerates being suspended between its turns. Its data is in the scratch directory.
 """
 
-import json
 import shutil
 import time
 import tomllib
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from tempfile import TemporaryDirectory, mkdtemp
+from tempfile import mkdtemp
 
-from scripts.rig.cluster import count_voters
 from scripts.rig.configuration import as_toml
 from scripts.rig.ports import free_ports
 from scripts.rig.programs import Command
@@ -22,19 +20,14 @@ from scripts.rig.programs import Command
 from . import xdp
 from .bench import Bench, Cores, shows_only_saturation
 from .hosts import config
-from .processes import cpu_ns_by_thread, fail, run, spawn, wait_for, warn
+from .processes import Servers, fail, spawn
+from .venue import Venue
 
 # Otherwise a venue would take its suspension for an outage, or for a stalled device.
 SUSPENSION_SETTINGS = ["venue.outage_ms=86400000", "host.stall_ms=60000"]
 # The shortest load after which the generator has written its configuration.
 TRIAL_LOAD = "--rate 1000 --warmup 0.05 --seconds 0.05 --json".split()
 POLL_INTERVAL_S = 0.01
-SHADOW_THREAD = "shadow engine"
-# The threads that can lag behind the log. They have caught up once they want less than IDLE_SHARE_MAX of a core.
-BACKGROUND_THREADS = (SHADOW_THREAD, "feed", "market-data", "snapshots")
-IDLE_SHARE_MAX = 0.2
-IDLE_INTERVAL_S = 0.02
-IDLE_TIMEOUT_S = 10
 
 
 @dataclass(frozen=True)
@@ -53,40 +46,9 @@ class Setup:
     network: xdp.Network = xdp.LOOPBACK
 
     @property
-    def serve_options(self) -> Command:
+    def serve_options(self) -> list[str]:
         placement = "fused" if self.cores else self.placement
         return ["--placement", placement, "--transport", self.transport, "--durability", self.durability]
-
-
-@dataclass(frozen=True)
-class Venue:
-    # The first is the leader's.
-    pids: Sequence[int]
-    # What the leader has printed at its start.
-    banner: Sequence[str]
-    # The generator's options for order entry, and for a subscriber of FIX market data.
-    target: Command
-    subscriber: Command
-
-    def wait_until_idle(self) -> None:
-        """Lets the background threads catch up, so that no work of one round falls into the next."""
-        deadline = time.monotonic() + IDLE_TIMEOUT_S
-        while time.monotonic() < deadline:
-            before_ns = self.background_demand_ns()
-            time.sleep(IDLE_INTERVAL_S)
-            if self.background_demand_ns() - before_ns < IDLE_SHARE_MAX * IDLE_INTERVAL_S * 1e9:
-                return
-        warn(f"a venue is still busy {IDLE_TIMEOUT_S} s after its load; lower the rate")
-
-    def catch_up_s(self) -> float:
-        """Waits as `wait_until_idle`. Returns the CPU time that the leader's shadow engine has needed meanwhile."""
-        before_ns = cpu_ns_by_thread(self.pids[0])[SHADOW_THREAD]
-        self.wait_until_idle()
-        return (cpu_ns_by_thread(self.pids[0])[SHADOW_THREAD] - before_ns) / 1e9
-
-    def background_demand_ns(self) -> int:
-        hosts = [cpu_ns_by_thread(pid, with_waiting=True) for pid in self.pids]
-        return sum(threads.get(name, 0) for threads in hosts for name in BACKGROUND_THREADS)
 
 
 def with_server(bench: Bench, server: Path) -> Bench:
@@ -106,24 +68,13 @@ def running(bench: Bench, setup: Setup) -> Iterator[Venue]:
     leader["fix"]["listen"] = f"{setup.network.address}:{fix_port}"
     leader["sbe"]["listen"] = f"{setup.network.address}:{sbe_port}"
     leader["fix_market_data"]["listen"] = f"{xdp.LOOPBACK.address}:{market_data_port}"
-    with ExitStack() as stack:
-        directory = Path(stack.enter_context(TemporaryDirectory(dir=bench.scratch)))
-        hosts = []
-        for number, configuration in enumerate(configurations, 1):
-            file = directory / f"host{number}.toml"
-            file.write_text(as_toml(configuration))
-            serve: Command = [bench.portcullis, "serve", file, "--data", file.with_suffix(""), *setup.serve_options]
-            founding = ["--first-host"] if number == 1 else []
-            command = [*setup.network.server_prefix, *taskset(bench, setup.cores), *serve, *founding]
-            hosts.append(stack.enter_context(spawn("portcullis", command)))
-        banner = hosts[0].wait_until_ready()
-        if setup.hosts > 1:
-            view: Command = [bench.portcullis, "operate", "--json", "cluster", "--data", directory / "host1"]
-            wait_for(lambda: count_voters(json.loads(run(view))) == setup.hosts)
+    prefix = [*setup.network.server_prefix, *taskset(bench, setup.cores)]
+    with Servers(bench.scratch) as servers:
+        texts = map(as_toml, configurations)
+        venue = Venue.start(servers, bench.portcullis, *texts, options=setup.serve_options, prefix=prefix)
         target = ["--connect", leader[setup.protocol]["listen"], "--protocol", setup.protocol]
-        target += ["--prefix", config.SESSION, "--pid", str(hosts[0].pid)]
-        subscriber = ["--market-data", leader["fix_market_data"]["listen"]]
-        yield Venue([host.pid for host in hosts], banner, target, subscriber)
+        target += ["--prefix", config.SESSION, "--pid", str(venue.process.pid)]
+        yield replace(venue, target=target, subscriber=["--market-data", leader["fix_market_data"]["listen"]])
 
 
 def generated_configurations(bench: Bench, setup: Setup) -> list[config.Table]:

@@ -12,6 +12,7 @@ from scripts.rig.process import Process
 from . import demo, realistic_log, records, rivals, tables
 from .bench import Bench, install
 from .processes import Servers, require, retry_once
+from .venue import Venue
 
 BLOCK = "stores"
 SECONDS = 6
@@ -37,7 +38,7 @@ def generate(bench: Bench) -> str:
 
 
 def measure(
-    bench: Bench, venue: demo.Venue, last: int, start: Callable[[Servers], Destination]
+    bench: Bench, venue: Venue, last: int, start: Callable[[Servers], Destination]
 ) -> list[list[float | None]]:
     """The figures of HEADER for each round, in which a new recorder writes the log up to command `last`."""
     rounds = []

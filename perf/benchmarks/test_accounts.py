@@ -7,7 +7,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from .accounts import SIZES, Venue
+from .accounts import SIZES, consumers_mib, load_exchange, order_cpu_us, start_venue, time_restart_s
 from .processes import Servers
 
 # An unoptimised build needs about 55 MiB. It needs 90 if its allocator copies the unused part of the engine's tables.
@@ -17,12 +17,12 @@ WEB_MIB_MAX = 70
 class Accounts(unittest.TestCase):
     def test_every_account_can_trade_and_the_web_gateway_stays_small(self) -> None:
         with Servers() as servers:
-            venue = Venue(PROGRAMS / "portcullis", servers)
-            venue.load_exchange(SIZES[0])
-            venue.restart_s()
-            web_mib, _ = venue.consumers_mib()
+            venue = start_venue(PROGRAMS / "portcullis", servers)
+            load_exchange(venue, SIZES[0])
+            time_restart_s(venue)
+            web_mib, _ = consumers_mib(venue, servers)
             self.assertLess(web_mib, WEB_MIB_MAX)
-            venue.order_cpu_us(SIZES[0], count=200)  # Fails unless every order is filled.
+            order_cpu_us(venue, SIZES[0], count=200)  # Fails unless every order is filled.
 
 
 if __name__ == "__main__":

@@ -23,6 +23,7 @@ from . import demo, history, http_floor, realistic_log, rest_load, shadow, table
 from .bench import ROOT, Bench
 from .postgres import Postgres
 from .processes import Servers, allow_all_files, cpu_ns, fail, wait_for
+from .venue import Venue
 
 RECV_WINDOW_MS_MAX = 60_000
 ORDER = f"symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow={RECV_WINDOW_MS_MAX}"
@@ -44,7 +45,7 @@ class Web:
 
     process: Process
     port: int
-    venue: demo.Venue
+    venue: Venue
 
     def connect(self) -> socket.socket:
         return connect(self.port)
@@ -106,7 +107,7 @@ def started(bench: Bench, durability: str, has_records: bool = False) -> Iterato
         yield start_gateway(bench, servers, venue, url)
 
 
-def start_gateway(bench: Bench, servers: Servers, venue: demo.Venue, records_url: str | None, *further: str) -> Web:
+def start_gateway(bench: Bench, servers: Servers, venue: Venue, records_url: str | None, *further: str) -> Web:
     keys = (ROOT / "docs/examples/web-accounts.toml").read_text().replace('"portcullis-data"', '"venue"')
     (servers.directory / "keys.toml").write_text(keys.replace("127.0.0.1:9001", f"127.0.0.1:{venue.fix}"))
     options = [f"--from=127.0.0.1:{venue.stream}", f"--key={demo.KEY}", "--accounts=keys.toml", *further]

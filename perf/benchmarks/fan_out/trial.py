@@ -8,10 +8,19 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..processes import Servers, fail
+from ..venue import Venue
 from . import wire
 from .delivery import Delivery, Published, compare
 from .subscribers import FixClients, Subscribers, TcpFeed, Unicast, UnicastLines
-from .venue import SESSIONS, SYMBOLS, Options, Venue, read_next_sequence
+from .venue import (
+    SESSIONS,
+    SYMBOLS,
+    Options,
+    ServingThread,
+    read_next_sequence,
+    read_shadow_commands,
+    stop_and_read_rate,
+)
 
 FEEDS: dict[str, type[Unicast | TcpFeed]] = {"unicast": Unicast, "unicast-lines": UnicastLines, "tcp": TcpFeed}
 # MarketDepth (264).
@@ -48,34 +57,34 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
     is_fix = case.kind in FIX_DEPTHS
     symbols = SYMBOLS[:FIX_INSTRUMENTS] if is_fix else SYMBOLS
     with Servers() as servers, new_subscribers(case, symbols) as subscribers:
-        venue = Venue(servers, programs, options, "market-data" if is_fix else "feed")
+        thread = ServingThread(servers, programs, options, "market-data" if is_fix else "feed")
 
         # The book is filled in a burst. FIX conflates it, but on the feed it would leave a backlog.
         if is_fix:
             subscribers.subscribe()
-        filled = venue.read_shadow_commands() + options.book
-        load = venue.start_load(f"--mix realistic --sessions {SESSIONS} --book {options.book} --rate {case.rate}")
-        while venue.read_shadow_commands() < filled:
+        filled = read_shadow_commands() + options.book
+        load = thread.start_load(f"--mix realistic --sessions {SESSIONS} --book {options.book} --rate {case.rate}")
+        while read_shadow_commands() < filled:
             load.require_no_exit()
             subscribers.read_for(POLL_INTERVAL_S)
         if not is_fix:
             subscribers.subscribe()
         subscribers.read_for(options.warm_up_s)
 
-        with profile(venue):
-            start = venue.read_counters()
+        with profile(thread):
+            start = thread.read_counters()
             first_sequence = read_next_sequence()
             subscribers.read_for(options.seconds)
             sequences = range(first_sequence, read_next_sequence())
-            end = venue.read_counters()
-            resident_mib = venue.process.resident_mib()
+            end = thread.read_counters()
+            resident_mib = thread.venue.process.resident_mib()
             load.require_no_exit()
             # A disconnect would cancel the whole book in a burst, while the subscribers still read their backlog.
             load.send_signal(signal.SIGSTOP)
-        drain(venue, subscribers)
+        drain(thread, subscribers)
         subscribers.check_buffers()
-        published = Published(range(0) if is_fix else sequences, read_trades(venue, sequences, symbols))
-        rate = venue.stop_and_read_rate(start.time_s, end.time_s)
+        published = Published(range(0) if is_fix else sequences, read_trades(thread.venue, sequences, symbols))
+        rate = stop_and_read_rate(thread.venue, start.time_s, end.time_s)
 
     seconds = end.time_s - start.time_s
     return Outcome(
@@ -91,24 +100,24 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
 def measure_unfollowed_us(programs: Path, options: Options) -> float:
     """CPU time of `market-data` for an order or cancel that no client follows, less its time when idle."""
     with Servers() as servers, FixClients(IDLE_CLIENTS, SYMBOLS[:IDLE_INSTRUMENTS], depth=1) as clients:
-        venue = Venue(servers, programs, options, "market-data")
+        thread = ServingThread(servers, programs, options, "market-data")
         clients.subscribe()
         clients.read_for(options.warm_up_s)
-        start = venue.read_counters()
+        start = thread.read_counters()
         clients.read_for(options.seconds)
-        end = venue.read_counters()
+        end = thread.read_counters()
         idle_share = (end.serving_cpu_s - start.serving_cpu_s) / (end.time_s - start.time_s)
 
-        load = venue.start_load(f"--mix order-cancel --symbols ACME --rate {UNFOLLOWED_RATE}")
+        load = thread.start_load(f"--mix order-cancel --symbols ACME --rate {UNFOLLOWED_RATE}")
         clients.read_for(options.warm_up_s)
-        with profile(venue):
-            start = venue.read_counters()
+        with profile(thread):
+            start = thread.read_counters()
             clients.read_for(options.seconds)
-            end = venue.read_counters()
+            end = thread.read_counters()
         load.require_no_exit()
         if clients.disconnects:
             fail(f"the venue disconnected {clients.disconnects} clients", "see its messages below")
-        rate = venue.stop_and_read_rate(start.time_s, end.time_s)
+        rate = stop_and_read_rate(thread.venue, start.time_s, end.time_s)
     seconds = end.time_s - start.time_s
     cpu_s = end.serving_cpu_s - start.serving_cpu_s - idle_share * seconds
     return 1e6 * cpu_s / (rate * seconds)
@@ -120,11 +129,11 @@ def new_subscribers(case: Case, symbols: Sequence[str]) -> Subscribers:
     return FixClients(case.subscribers, symbols, FIX_DEPTHS[case.kind])
 
 
-def drain(venue: Venue, subscribers: Subscribers) -> None:
+def drain(thread: ServingThread, subscribers: Subscribers) -> None:
     deadline = time.monotonic() + DRAIN_TIMEOUT_S
     while time.monotonic() < deadline:
         subscribers.read_for(POLL_INTERVAL_S)
-        if time.monotonic() - subscribers.last_read_s > QUIET_S and not venue.is_lagging():
+        if time.monotonic() - subscribers.last_read_s > QUIET_S and not thread.is_lagging():
             break
     subscribers.read()
 
@@ -132,7 +141,8 @@ def drain(venue: Venue, subscribers: Subscribers) -> None:
 def read_trades(venue: Venue, sequences: range, symbols: Sequence[str]) -> dict[int, int]:
     """Waits for the shadow engine, which writes the history."""
     deadline = time.monotonic() + DRAIN_TIMEOUT_S
-    while (trades := wire.logged_trades(wire.read_history(venue.history), sequences, symbols)) is None:
+    history = venue.process.data / "feed"
+    while (trades := wire.logged_trades(wire.read_history(history), sequences, symbols)) is None:
         if time.monotonic() > deadline:
             fail("the feed's history lacks published messages", "lower --rate")
         time.sleep(QUIET_S)
@@ -142,12 +152,12 @@ def read_trades(venue: Venue, sequences: range, symbols: Sequence[str]) -> dict[
 
 
 @contextmanager
-def profile(venue: Venue) -> Iterator[None]:
-    if venue.options.profile is None:
+def profile(thread: ServingThread) -> Iterator[None]:
+    if thread.options.profile is None:
         yield
         return
-    words = f"perf record -e cpu-clock -g --no-buildid-cache --tid {venue.thread_id} --output"
-    recorder = venue.servers.start(*words.split(), venue.options.profile)
+    words = f"perf record -e cpu-clock -g --no-buildid-cache --tid {thread.thread_id} --output"
+    recorder = thread.servers.start(*words.split(), thread.options.profile)
     yield
     recorder.require_no_exit()
     recorder.stop(gracefully=True)

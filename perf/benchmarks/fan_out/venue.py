@@ -4,7 +4,6 @@ The ports are fixed, since the script has its own network namespace.
 """
 
 import bisect
-import json
 import os
 import socket
 import time
@@ -17,7 +16,8 @@ from scripts.rig.http import http_get
 from scripts.rig.process import Process
 
 from ..hosts.capture import PACKET
-from ..processes import Servers, cpu_ns_by_thread_id, fail, run, wait_for
+from ..processes import Servers, cpu_ns_by_thread_id, fail, wait_for
+from ..venue import Venue
 
 LOOPBACK = "127.0.0.1"
 FIX_MARKET_DATA = (LOOPBACK, 9003)
@@ -56,53 +56,54 @@ class Counters:
     script_cpu_s: float
 
 
-class Venue:
-    def __init__(self, servers: Servers, programs: Path, options: Options, thread: str) -> None:
+class ServingThread:
+    """Starts the venue, and pins its thread with this name."""
+
+    def __init__(self, servers: Servers, programs: Path, options: Options, name: str) -> None:
         self.servers = servers
         self.options = options
-        self.thread = thread
-        self.history = servers.directory / "venue/feed"
-        self.process = servers.start_venue(programs / "portcullis", configuration(programs, options))
-        wait_for(self.find_thread, self.process)
+        self.name = name
+        self.venue = Venue.start(servers, programs / "portcullis", configuration(programs, options))
+        wait_for(self.find_thread, self.venue.process)
         [self.thread_id] = self.find_thread()
         os.sched_setaffinity(self.thread_id, {options.serving_core})
 
     def find_thread(self) -> list[int]:
-        tasks = Path(f"/proc/{self.process.pid}/task").iterdir()
-        return [int(task.name) for task in tasks if (task / "comm").read_text().strip() == self.thread]
+        tasks = Path(f"/proc/{self.venue.process.pid}/task").iterdir()
+        return [int(task.name) for task in tasks if (task / "comm").read_text().strip() == self.name]
 
     def start_load(self, words: str) -> Process:
         common = f"--connect {LOOPBACK}:{SBE_PORT} --protocol sbe --prefix SESSION --seconds {LOAD_S} --json"
         return self.servers.start(self.options.generator, "load", *common.split(), *words.split())
 
     def read_counters(self) -> Counters:
-        cpu_ns = cpu_ns_by_thread_id(self.process.pid)[self.thread_id]
+        cpu_ns = cpu_ns_by_thread_id(self.venue.process.pid)[self.thread_id]
         return Counters(time.time(), cpu_ns / 1e9, time.process_time())
 
-    def read_shadow_commands(self) -> int:
-        """Trails the log under overload."""
-        return read_metrics("commands_total")[0]
+    def is_lagging(self) -> bool:
+        return read_metrics(f'feed_lag_messages{{thread="{self.name}"}}') != [0]
 
-    def stop_and_read_rate(self, start_s: float, end_s: float) -> float:
-        """Commands a second by their log times, in the part of this interval that the journal still has."""
-        self.process.stop()  # It could delete a segment during the search.
-        stats = json.loads(self.read_journal("stats"))
-        retained = range(stats["firstSeq"], stats["firstSeq"] + stats["commands"])
-        start_s = max(start_s, self.read_log_time_s(retained[0]))
-        first, end = (bisect.bisect_left(retained, time_s, key=self.read_log_time_s) for time_s in (start_s, end_s))
-        if end <= first:
-            fail("the journal has no command of the measured time", "lower --rate")
-        return (end - first) / (end_s - start_s)
 
-    def read_log_time_s(self, seq: int) -> float:
-        command = json.loads(self.read_journal("dump", f"--from={seq}", f"--to={seq}"))
+def read_shadow_commands() -> int:
+    """Trails the log under overload."""
+    return read_metrics("commands_total")[0]
+
+
+def stop_and_read_rate(venue: Venue, start_s: float, end_s: float) -> float:
+    """Commands a second by their log times, in the part of this interval that the journal still has."""
+
+    def read_log_time_s(seq: int) -> float:
+        command = venue.read_journal("dump", f"--from={seq}", f"--to={seq}")
         return datetime.fromisoformat(f"{command['time']}Z").timestamp()
 
-    def read_journal(self, *words: str) -> str:
-        return run([self.process.command[0], "journal", *words, self.servers.directory / "venue", "--json"])
-
-    def is_lagging(self) -> bool:
-        return read_metrics(f'feed_lag_messages{{thread="{self.thread}"}}') != [0]
+    venue.process.stop()  # It could delete a segment during the search.
+    stats = venue.read_journal("stats")
+    retained = range(stats["firstSeq"], stats["firstSeq"] + stats["commands"])
+    start_s = max(start_s, read_log_time_s(retained[0]))
+    first, end = (bisect.bisect_left(retained, time_s, key=read_log_time_s) for time_s in (start_s, end_s))
+    if end <= first:
+        fail("the journal has no command of the measured time", "lower --rate")
+    return (end - first) / (end_s - start_s)
 
 
 def read_next_sequence() -> int:
