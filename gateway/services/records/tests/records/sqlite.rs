@@ -151,6 +151,7 @@ fn a_recent_backup_is_restored_beside_a_reader_and_a_later_write_is_kept() {
         recorder.stop();
         run(format!("{open}; db.execute('CREATE TABLE own{trades} (a)')"));
         recorder.start();
+        recorder.await_current(&venue);
         wait_for(&recorder, &format!("SELECT COUNT(*) FROM own{trades}"), 0);
         recorder.stop();
     }
