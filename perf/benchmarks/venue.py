@@ -63,7 +63,8 @@ class Venue:
             host.own_session = own_session
             host.file.write_text(text)
             host.command = [*prefix, program, "serve", host.file.name, "--data", name, *options]
-            host.start(*(["--first-host"] if len(texts) > 1 and not hosts else []))
+            is_new = not (servers.directory / name).exists()
+            host.start(*(["--first-host"] if is_new and not hosts else []))
             hosts.append(host)
         wait_for(lambda: "ready\n" in hosts[0].output(), *hosts)
         if len(hosts) > 1:
