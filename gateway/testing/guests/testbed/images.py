@@ -1,6 +1,7 @@
 """Builds the disks of a guest: a cached Debian 12 root with its kernels, and /opt with our programs.
 
-Packages come from this host's apt sources. Nothing is installed on the host.
+Packages come from this host's apt sources, and the newest kernel from Debian 13's backports on the
+same mirror. Nothing is installed on the host.
 """
 
 import fcntl
@@ -16,7 +17,11 @@ from pathlib import Path
 
 PROJECT = Path(__file__).resolve().parents[4]
 CACHE = PROJECT / os.environ.get("CARGO_TARGET_DIR", "target") / "tools/guests"
-KERNELS = {"6.1": "linux-image-cloud-amd64", "6.12": "linux-image-6.12-cloud-amd64"}
+STABLE_KERNELS = {"6.1": "linux-image-cloud-amd64", "6.12": "linux-image-6.12-cloud-amd64"}
+# Without a minor version, which rises in the backports.
+NEWEST_KERNEL = "7"
+KERNELS = [*STABLE_KERNELS, NEWEST_KERNEL]
+BACKPORTS = "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] {mirror} trixie-backports main\n"
 PACKAGES = """
     base-files base-passwd bash dash coreutils diffutils findutils grep sed mawk tar gzip hostname util-linux libc-bin
     sysvinit-utils usr-is-merged systemd-sysv udev kmod iproute2 ethtool procps e2fsprogs python3 strace
@@ -61,8 +66,9 @@ def build_root() -> None:
         (root / "etc/systemd/system/guest-agent.service").write_text(AGENT_UNIT)
         call("chroot", root, "bash", "-ec", CONFIGURE)
         for version in KERNELS:
-            (kernel,) = root.glob(f"boot/vmlinuz-{version}.*")
-            call("chroot", root, "depmod", kernel.name.removeprefix("vmlinuz-"))
+            (modules,) = root.glob(f"usr/lib/modules/{version}.*")
+            call("chroot", root, "depmod", modules.name)
+            kernel = modules / "vmlinuz" if version == NEWEST_KERNEL else root / f"boot/vmlinuz-{modules.name}"
             kernel.rename(CACHE / f"vmlinuz-{version}")
         image = Path(work, "root.img")
         write_partitioned_disk(root, image)
@@ -86,18 +92,36 @@ def download(work: Path) -> list[Path]:
     """The packages with all their dependencies, and the kernels without theirs."""
     (work / "partial").mkdir()
     (work / "status").touch()
-    settings = {
-        "Dir::State::status": work / "status",
-        "Dir::Cache::archives": work,
-        "Dir::Cache::pkgcache": work / "cache",
-        "Debug::NoLocking": 1,
-        "APT::Sandbox::User": "root",
-    }
-    options = [f"--option={key}={value}" for key, value in settings.items()]
+    options = [
+        f"--option=Dir::State::status={work}/status",
+        f"--option=Dir::Cache::archives={work}",
+        f"--option=Dir::Cache::pkgcache={work}/cache",
+        "--option=Debug::NoLocking=1",
+        "--option=APT::Sandbox::User=root",
+    ]
     call("apt-get", *options, "install", "-qq", "--download-only", "--no-install-recommends", *PACKAGES)
-    kernels = re.findall(r"Depends: (linux-image-\S+)", call("apt-cache", *options, "depends", *KERNELS.values()))
-    call("apt-get", *options, "download", "-qq", *kernels, cwd=work)
+    dependencies = call("apt-cache", *options, "depends", *STABLE_KERNELS.values())
+    call("apt-get", *options, "download", "-qq", *re.findall(r"Depends: (linux-image-\S+)", dependencies), cwd=work)
+    download_newest_kernel(work, options)
     return sorted(work.glob("*.deb"))
+
+
+def download_newest_kernel(work: Path, options: list[str]) -> None:
+    """With package lists of its own, so that the host's apt never sees the backports."""
+    mirror = call("apt-get", "indextargets", "--format=$(REPO_URI)", "Label: Debian").split()[0]
+    (work / "backports.list").write_text(BACKPORTS.format(mirror=mirror))
+    (work / "lists/partial").mkdir(parents=True)
+    options = [
+        *options,
+        f"--option=Dir::Etc::sourcelist={work}/backports.list",
+        "--option=Dir::Etc::sourceparts=-",
+        f"--option=Dir::State::lists={work}/lists",
+        f"--option=Dir::Cache::srcpkgcache={work}/source-cache",
+    ]
+    call("apt-get", *options, "update", "-qq", "--error-on=any")
+    dependencies = call("apt-cache", *options, "depends", "--recurse", "--important", "linux-image-cloud-amd64")
+    parts = set(re.findall(r"Depends: (linux-(?:base|binary|modules)-\d\S+)", dependencies))
+    call("apt-get", *options, "download", "-qq", *parts, cwd=work)
 
 
 def unpack(packages: list[Path], root: Path) -> None:
