@@ -7,9 +7,9 @@ lifecycle=gateway/testing/lifecycle
 
 # The job installs QEMU, so that a run without these checks never does. Two such jobs start together,
 # and apt fails if it is already running, so they install in turn.
-guests_job() { # NAME KERNEL
+guests_job() { # NAME KERNEL OPTIONS...
     local install='flock --close scripts/tools scripts/tools/system-packages --guests'
-    job "$1" bash -c "$install"' && exec gateway/testing/guests/run "$@"' "$1" --bin "$programs" --kernel "$2"
+    job "$1" bash -c "$install"' && exec gateway/testing/guests/run "$@"' "$1" --bin "$programs" --kernel "${@:2}"
 }
 
 # The lifecycle test, after a rolling upgrade from the last release.
@@ -104,6 +104,7 @@ check perf-accounts        slow     5a        job python3 -B -m perf.benchmarks.
 check aws                  slow     5b        aws_job
 check guests-oldest-kernel slow     6a        guests_job 6.1
 check guests               slow     6b        guests_job 6.12
+check guests-zero-copy     slow     6b        guests_job 7 --only zero-copy
 check perf-faults          slow     7a        job scripts/benchmark faults --bin "$programs" --rate 100 \
     --only leader-freeze
 check rolling-upgrade      slow     8a        upgrade_job 1

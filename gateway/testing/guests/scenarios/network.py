@@ -23,15 +23,12 @@ def transports(guest: Guest, orders: str, feed: str) -> str:
     with closing(Line("A")) as line_a, closing(Line("B")) as line_b:
         server = Server(guest)
         trade(TRADES)
-        for line in (line_a, line_b):
-            published = set(range(1, line.read_to_end().next_sequence))
-            require(len(published) >= 2 * TRADES, f"line {line.name} ends after {len(published)} messages")
-            missing = published - line.sequences
-            require(not missing, f"line {line.name} lacks {len(missing)} of {len(published)} messages")
+        published = line_a.require_complete(2 * TRADES)
+        line_b.require_complete(published)
     log = server.log()
     require(re.search(rf"(?im)^  transport +\w*{orders}", log), f"the banner does not name {orders}")
     require(not re.search("use sockets|sent one by one", log), f"the feed fell back from {feed}")
-    return f"{2 * TRADES} of {2 * TRADES} fills; all {len(published)} messages on both lines"
+    return f"{2 * TRADES} of {2 * TRADES} fills; all {published} messages on both lines"
 
 
 def busy_polling(guest: Guest, orders: str) -> str:

@@ -48,6 +48,14 @@ class Line:
                 heartbeats.append(position)
         return heartbeats[-1]
 
+    def require_complete(self, messages_min: int) -> int:
+        """Reads to the end. Returns the number of messages, of which none may be missing."""
+        published = set(range(1, self.read_to_end().next_sequence))
+        require(len(published) >= messages_min, f"line {self.name} ends after {len(published)} messages")
+        missing = published - self.sequences
+        require(not missing, f"line {self.name} lacks {len(missing)} of {len(published)} messages")
+        return len(published)
+
     def _has_packet(self, timeout_s: int) -> bool:
         return bool(select.select([self.socket], [], [], timeout_s)[0])
 

@@ -20,10 +20,10 @@ ORDER_NUMBERS = itertools.count(1)
 
 
 class Member(FixClient):
-    def __init__(self, number: int) -> None:
+    def __init__(self, number: int, address: tuple[str, int] = ADDRESS) -> None:
         super().__init__(f"CLIENT{number}")
         self.cl_ord_ids: set[str] = set()
-        self.connect(*ADDRESS, STEP_TIMEOUT_S)
+        self.connect(*address, STEP_TIMEOUT_S)
         self.send("A", {98: 0, 108: 3600, 141: "Y", 554: PASSWORD})
         logon = self.receive()
         require(logon[35] == "A", f"{self.comp_id} got {logon} instead of a Logon")
@@ -102,10 +102,10 @@ class Member(FixClient):
         return self.encode(kind, fields)
 
 
-def trade(count: int, rounds: int = 1) -> list[Message]:
+def trade(count: int, rounds: int = 1, address: tuple[str, int] = ADDRESS) -> list[Message]:
     """CLIENT1 and CLIENT2 make `count` trades in each round. Returns the reports of both."""
     reports = []
-    with closing(Member(1)) as seller, closing(Member(2)) as buyer:
+    with closing(Member(1, address)) as seller, closing(Member(2, address)) as buyer:
         buyer.await_open_market()
         for _ in range(rounds):
             seller.enter(count, SELL, price=10)

@@ -1,6 +1,6 @@
 """A guest under QEMU's software emulation: its hardware, its power, and commands in it.
 
-Its only network is a tap in a new namespace, into which this process moves too. Commands go through
+Its only network is a bridge in a new namespace, into which this process moves too. Commands go through
 a serial port to `agent`. The disks come from `images.py`.
 """
 
@@ -42,7 +42,7 @@ AFTER_BOOT = f"""
 
 @dataclass(frozen=True)
 class Machine:
-    """What differs between guests. All have NVMe disks and one virtio-net card."""
+    """What differs between guests. All have NVMe disks and virtio-net cards."""
 
     nodes: int = 1
     cores_per_node: int = 2
@@ -50,6 +50,10 @@ class Machine:
     boot: str = ""
     systemd: bool = False
     queues_max: int = QUEUES
+    cards: int = 1
+    has_zero_copy: bool = False
+    # A busy guest's clock then advances by 1 ns for each instruction, however slow the emulation is.
+    has_slow_clock: bool = False
 
 
 class Guest:
@@ -116,14 +120,21 @@ class Guest:
         words += f" -cpu Westmere,-cx16 -m {MEMORY_MIB // machine.nodes * machine.nodes}"
         words += f" -smp sockets={machine.nodes},cores={machine.cores_per_node},threads={machine.threads_per_core}"
         words += f" -serial file:console -chardev socket,id=agent,fd={agent_descriptor} -serial chardev:agent"
+        if machine.has_slow_clock:
+            words += " -icount shift=0"
         for node in range(machine.nodes):
             words += f" -object memory-backend-ram,id=memory{node},size={MEMORY_MIB // machine.nodes}M"
             words += f" -numa node,nodeid={node},memdev=memory{node} -numa cpu,node-id={node},socket-id={node}"
         for disk in ("root", "opt", "data"):
             words += f" -drive file={disk}.img,format=raw,if=none,id={disk},cache=unsafe"
             words += f" -device nvme,drive={disk},serial={disk}"
-        words += f" -netdev tap,id=net,ifname=tap0,script=no,downscript=no,queues={machine.queues_max}"
-        words += f" -device virtio-net-pci,netdev=net,mq=on,vectors={2 * machine.queues_max + 2},romfile="
+        queues = machine.queues_max
+        for card in range(machine.cards):
+            words += f" -netdev tap,id=net{card},ifname=tap{card},script=no,downscript=no,queues={queues}"
+            words += f" -device virtio-net-pci,netdev=net{card},mq=on,vectors={2 * queues + 2},romfile="
+            if machine.has_zero_copy:
+                # virtio-net refuses zero-copy unless the card makes it use the kernel's DMA API.
+                words += ",iommu_platform=on,disable-legacy=on"
         boot = [*BOOT, machine.boot]
         if not machine.systemd:
             boot.append("init=/sbin/guest-agent")
@@ -138,7 +149,7 @@ def new_guest(programs: Path, kernel: str, machine: Machine) -> Iterator[Guest]:
         call("cp", "--sparse=always", CACHE / "root.img", folder)
         build_opt(programs, folder / "opt.img")
         call("mkfs.ext4", "-q", folder / "data.img", "16G")
-        enter_network_namespace()
+        enter_network_namespace(machine.cards)
         guest = Guest(programs, kernel, machine, folder)
         try:
             yield guest
@@ -146,12 +157,14 @@ def new_guest(programs: Path, kernel: str, machine: Machine) -> Iterator[Guest]:
             guest.cut_power()
 
 
-def enter_network_namespace() -> None:
+def enter_network_namespace(cards: int) -> None:
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET):
         raise OSError(ctypes.get_errno(), "cannot create a network namespace")
-    call("ip", "tuntap", "add", "tap0", "mode", "tap", "multi_queue")
-    call("ip", "address", "add", f"{TAP_ADDRESS}/24", "dev", "tap0")
-    call("ip", "link", "set", "tap0", "up")
+    call("ip", "link", "add", "switch", "up", "type", "bridge", "mcast_snooping", "0")
+    call("ip", "address", "add", f"{TAP_ADDRESS}/24", "dev", "switch")
+    for card in range(cards):
+        call("ip", "tuntap", "add", f"tap{card}", "mode", "tap", "multi_queue")
+        call("ip", "link", "set", f"tap{card}", "master", "switch", "up")
 
 
 def parse_cpus(text: str) -> set[int]:

@@ -4,6 +4,7 @@ import time
 import tomllib
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import Any
 
 from scripts.rig.configuration import as_toml, demo_configuration, hash_password, with_settings
 from testbed.fix import PASSWORD
@@ -17,38 +18,61 @@ START_TIMEOUT_S = 300
 DEFINE_PAUSE = "exec 4<> <(:); pause() { read -t 0.5 -u 4 || true; }"
 
 
-def configure(guest: Guest, *, partitions: int = 1, sessions: int = 4, feed: str = "socket", **host: object) -> None:
-    """Writes the demo's file with small tables, long timeouts and these keys of `[host]`. Permits a new log."""
-    options = ["--partitions", str(partitions)] if partitions > 1 else []
-    program = guest.programs / "portcullis"
-    password_hash = hash_password(program, PASSWORD).strip()
-    demo = with_settings(demo_configuration(program, *options), {"password_hash": f'"{password_hash}"'})
-    config = tomllib.loads(demo.replace("127.0.0.1", GUEST_ADDRESS))
-    config["venue"]["day_end"] = time.strftime("%H:%M", time.gmtime(time.time() + 12 * 3600))
-    config["host"] |= {"data": "/data/venue", "stall_ms": 20000, "segment_kib": 4096, **host}
-    config["fix"] |= {"connections_max": 40, "logon_ms": 60000, "sending_time_tolerance_s": 600}
-    config["feed"] |= {"ttl": 1, "transport": feed}
-    config["limits"] |= {"orders_max": 32768}
-    config["session"] = config["session"][:sessions]
+def configure(guest: Guest, **settings: Any) -> None:
+    """Writes the file that `configuration` returns for these settings. Permits a new log."""
+    config = configuration(guest, **settings)
     guest.write(CONFIG, as_toml(config))
     data = config["host"]["data"]
     guest.check(f"install -d --mode=700 {data}; : >{data}/create-log")
 
 
-class Server:
-    """A `portcullis serve` that has printed `ready`."""
+def configuration(
+    guest: Guest,
+    *,
+    address: str = GUEST_ADDRESS,
+    partitions: int = 1,
+    sessions: int = 4,
+    feed: str = "socket",
+    feed_has_thread: bool | None = None,
+    **host: object,
+) -> dict[str, Any]:
+    """The demo's, with small tables, long timeouts and these keys of `[host]`."""
+    options = ["--partitions", str(partitions)] if partitions > 1 else []
+    program = guest.programs / "portcullis"
+    password_hash = hash_password(program, PASSWORD).strip()
+    demo = with_settings(demo_configuration(program, *options), {"password_hash": f'"{password_hash}"'})
+    config = tomllib.loads(demo.replace("127.0.0.1", address))
+    config["venue"]["day_end"] = time.strftime("%H:%M", time.gmtime(time.time() + 12 * 3600))
+    config["host"] |= {"data": "/data/venue", "stall_ms": 20000, "segment_kib": 4096, **host}
+    config["fix"] |= {"connections_max": 40, "logon_ms": 60000, "sending_time_tolerance_s": 600}
+    config["feed"] |= {"ttl": 1, "transport": feed}
+    if feed_has_thread is not None:
+        config["feed"]["own_thread"] = feed_has_thread
+    config["limits"] |= {"orders_max": 32768}
+    config["session"] = config["session"][:sessions]
+    return config
 
-    def __init__(self, guest: Guest, only: int | None = None) -> None:
+
+class Server:
+    """A `portcullis serve` that has started. A `host` of a cluster has its own file and network namespace."""
+
+    def __init__(self, guest: Guest, only: int | None = None, host: str = "", is_first_host: bool = False) -> None:
         self.guest = guest
-        self.log_file = f"/run/venue{only or ''}.log"
-        options = f"--only {only}" if only else ""
+        self.log_file = f"/run/venue{only or host}.log"
+        command = f"portcullis serve {CONFIG}"
+        if host:
+            command = f"ip netns exec {host} portcullis serve {host_config(host)}"
+        if is_first_host:
+            command += " --first-host"
+        if only:
+            command += f" --only {only}"
         script = f"""
             : >{self.log_file}
-            {SLACK} setsid portcullis serve {CONFIG} {options} >>{self.log_file} 2>&1 &
+            {SLACK} setsid {command} >>{self.log_file} 2>&1 &
             pid=$!
             echo $pid >>/run/servers
             {DEFINE_PAUSE}
-            until [[ $(<{self.log_file}) = *$'\\n'ready* ]]; do
+            until [[ $'\\n'$(<{self.log_file}) =~ $'\\n'(ready|'waiting for a host') ]]; do
                 [ -e /proc/$pid ] && ((SECONDS < {START_TIMEOUT_S})) || {{ echo the venue does not start; exit 1; }}
                 pause
             done
@@ -73,6 +97,10 @@ class Server:
 
     def warnings(self, about: str) -> list[str]:
         return [line for line in self.log().splitlines() if "WARN" in line and about in line]
+
+
+def host_config(host: str) -> str:
+    return f"/etc/portcullis/{host}.toml"
 
 
 def kill_servers(guest: Guest) -> None:
