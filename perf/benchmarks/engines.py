@@ -1,7 +1,6 @@
 """The engine beside exchange-core, on the same flows of orders and with balances on both sides."""
 
 import os
-from collections.abc import Iterable
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
@@ -23,7 +22,6 @@ OPERATIONS = 1_000_000
 # Keys in the results, and the modes of perf/rival/exchange-core/Rival.java.
 PIPELINES = {"rival pipe": "yielding", "rival pipe, blocking": "blocking"}
 OLD = "old engine"
-BOOK = {"rival book": "book"}
 # Grouping, risk checks, matching and results. The thread that submits commands is its client.
 PIPELINE_THREADS = 4
 # Like the engine's tables, its heap is in huge pages and resident before the timer starts.
@@ -35,19 +33,18 @@ Replay = tuple[float, tuple[str, str]]
 
 def generate_block(bench: Bench, old: Bench | None) -> str:
     short = rounds.shortened(bench, per_round=5, seconds=bench.seconds)
-    return report(short, measure(short, parts=False, old=old))
+    return report(short, measure(short, old))
 
 
-def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool, old: Bench | None = None) -> Results:
-    """With `parts`, also both order books, which have no balances. With `old`, also the engine of its generator."""
-    layers = ["engine", *(["book"] if parts else [])]
-    modes = PIPELINES | (BOOK if parts else {}) if rivals.has_java() else {}
+def measure(bench: Bench, old: Bench | None = None) -> Results:
+    """With `old`, also the engine of its generator."""
+    modes = PIPELINES if rivals.has_java() else {}
     results: Results = {}
-    for name in flows:
-        flow = bench.flow(FLOWS[name], bench.scaled(OPERATIONS))
-        turns = {layer: rounds.Turn([], partial(replay_own, bench, flow, layer)) for layer in layers}
+    for name, options in FLOWS.items():
+        flow = bench.flow(options, bench.scaled(OPERATIONS))
+        turns = {"engine": rounds.Turn([], partial(replay_own, bench, flow))}
         if old:
-            turns[OLD] = rounds.Turn([], partial(replay_own, old, flow, "engine"))
+            turns[OLD] = rounds.Turn([], partial(replay_own, old, flow))
         with ExitStack() as stack:
             if modes:
                 command = [*rivals.java("exchange-core", "6g"), *RESIDENT_HEAP, "Rival", str(flow)]
@@ -67,9 +64,8 @@ def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool, old: Ben
     return results
 
 
-def replay_own(bench: Bench, flow: Path, layer: str, _seed: int) -> Replay:
-    funded = ["--funded"] if layer == "engine" else []
-    result = bench.measure("match", flow, "--layer", layer, *funded, "--reps", "1")
+def replay_own(bench: Bench, flow: Path, _seed: int) -> Replay:
+    result = bench.measure("match", flow, "--layer", "engine", "--funded", "--reps", "1")
     return result["ns_per_op_median"], (result["tape"], result["book"])
 
 
@@ -105,14 +101,3 @@ def report(bench: Bench, results: Results) -> str:
         tables.oversubscription_note(table, cores),
     )
     return f"{table}\n\n{notes}"
-
-
-def report_parts(results: Results) -> str:
-    # Our layer `book` is left out: it resolves order IDs outside the timer, exchange-core's book inside it.
-    keys = list(BOOK)
-    rows = (
-        [name, *(tables.with_interval(times[key]) if key in times else "" for key in keys)]
-        for name, times in results.items()
-    )
-    table = tables.table(["flow", "exchange-core's book"], rows)
-    return f"{table}\n\nNanoseconds per operation, on one thread and without balances."

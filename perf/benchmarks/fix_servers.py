@@ -1,13 +1,11 @@
 """portcullis beside other FIX servers, with the same client and the same orders and cancels, in a closed loop.
 
-The servers take turns in the shuffled rounds of `rounds.py`.
+The servers take turns in the shuffled rounds of `rounds.py`. This measures throughput; fix_open_loop.py has latency.
 """
 
-import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
-from functools import partial
 from tempfile import TemporaryDirectory
 
 from scripts.rig.ports import free_port
@@ -15,21 +13,15 @@ from scripts.rig.programs import Command
 
 from . import floor, rivals, rounds, running_venue, tables, waiting, xdp
 from .bench import Bench, Cores, Result
-from .processes import fail, progress, run, spawn, warn
+from .processes import fail, progress, spawn, warn
 
-# The result at each depth.
-Round = dict[int, Result]
-# By server name.
-Results = dict[str, list[Round]]
+# The result of each round, by server name.
+Results = dict[str, list[Result]]
 
 DEPTH = 256
 ROUND_S = 0.3
 FLOW = ["--sessions", "1", "--mix", "order-cancel"]
 QUICKFIX_PACKAGES = "g++ libquickfix-dev"
-BLOCKING_NOTE = (
-    "A server that can only block is not pinned. Its latency with 1 in flight is left out, because it includes waking "
-    "a CPU, which the others avoid."
-)
 
 
 @dataclass(frozen=True)
@@ -82,7 +74,7 @@ def quickfixj(launch: Launch, *options: str) -> Command:
 
 
 def quickfix(launch: Launch, *options: str) -> Command:
-    return [rivals.build_quickfix("acceptor"), launch.port, "threaded", *options]
+    return [rivals.build_quickfix(), launch.port, *options]
 
 
 def responder(launch: Launch, *options: str) -> Command:
@@ -100,9 +92,7 @@ SERVERS = {
         "QuickFIX/J, files", "`kill -9`", command=lambda at: quickfixj(at, at.data), java="quickfixj", polls=False
     ),
     "quickfix": Server("QuickFIX C++, memory", "nothing", command=quickfix, polls=False),
-    "quickfix-files": Server(
-        "QuickFIX C++, files", "`kill -9`", command=lambda at: quickfix(at, "store", at.data), polls=False
-    ),
+    "quickfix-files": Server("QuickFIX C++, files", "`kill -9`", command=lambda at: quickfix(at, at.data), polls=False),
     "floor": Server("floor", "nothing", command=responder),
 }
 FLOOR = SERVERS["floor"]
@@ -139,86 +129,59 @@ def select(keys: Sequence[str] | None) -> list[Server]:
 
 
 def generate(bench: Bench, cores: Cores, old: Bench | None = None) -> str:
-    """Throughput only: the page has latency in fix_open_loop.py and latency.py. `old` adds a row for its venue."""
+    """`old` adds a row for its venue."""
     short = rounds.shortened(bench, per_round=10, seconds=ROUND_S)
     servers = installed(SERVERS[key] for key in PAGE_SERVERS) + ([OLD] if old else [])
-    return report(short, servers, measure(short, cores, servers, with_latency=False, old=old))
+    return report(short, servers, measure(short, cores, servers, old=old))
 
 
 def measure(
-    bench: Bench,
-    cores: Cores,
-    servers: Sequence[Server],
-    depth: int = DEPTH,
-    *,
-    with_latency: bool = True,
-    old: Bench | None = None,
+    bench: Bench, cores: Cores, servers: Sequence[Server], depth: int = DEPTH, *, old: Bench | None = None
 ) -> Results:
-    """Runs each server with `depth` requests in flight; for latency, also with 1 and 64."""
+    """Runs each server with `depth` requests in flight."""
     waiting.require_separate(cores)
-    seconds = dict.fromkeys((1, 64) if with_latency else (), bench.seconds / 2) | {depth: bench.seconds}
     turns = {}
     with ExitStack() as stack:
         for server in servers:
             progress(f"FIX servers: starting {server.name}")
             build = old if old and server == OLD else bench
-            turns[server.name] = stack.enter_context(prepared_turn(build, cores, server, seconds))
+            turns[server.name] = stack.enter_context(prepared_turn(build, cores, server, depth))
             rounds.suspend(turns[server.name].pids)
         results = rounds.play(bench, "FIX servers", turns)
     if FLOOR in servers:
-        venues = [results[server.name] for server in servers if server.durability]
-        if evidence := disturbance(results[FLOOR.name], venues, depth):
+        typical = floor.typical_round(results[FLOOR.name], "latency")
+        venues = [floor.typical_round(results[server.name], "latency") for server in servers if server.durability]
+        if evidence := floor.evidence(typical, floor.throughput_flaws(typical, venues)):
             floor.omit("FIX servers", bench, f"because the floor is disturbed: {evidence}")
             del results[FLOOR.name]
     return results
 
 
-def disturbance(its_rounds: Sequence[Round], venues: Sequence[Sequence[Round]], depth: int) -> str:
-    """Judges the floor by its medians: its latency with 1 in flight, and its throughput."""
-
-    def typical(played: Sequence[Round], in_flight: int) -> Result:
-        return floor.typical_round([each[in_flight] for each in played], "latency")
-
-    def judge(in_flight: int, find_flaws: Callable[[Result, list[Result], list[Result]], Iterator[str]]) -> str:
-        own = typical(its_rounds, in_flight)
-        text = floor.evidence(own, find_flaws(own, [typical(venue, in_flight) for venue in venues], []))
-        return text and f"with {in_flight} in flight, {text}"
-
-    latency = judge(1, partial(floor.latency_flaws, measure="latency")) if 1 in its_rounds[0] else ""
-    return "; ".join(filter(None, [latency, judge(depth, floor.throughput_flaws)]))
-
-
 @contextmanager
-def prepared_turn(
-    bench: Bench, cores: Cores, server: Server, seconds: dict[int, float]
-) -> Iterator[rounds.Turn[Round]]:
-    """Starts a server and warms it up. `seconds`: the duration of each depth."""
+def prepared_turn(bench: Bench, cores: Cores, server: Server, depth: int) -> Iterator[rounds.Turn[Result]]:
+    """Starts a server and warms it up."""
     pinning = cores.options if server.polls else []
 
-    def load(target: Command, in_flight: int) -> Result:
-        options = [*target, *FLOW, *pinning, "--depth", str(in_flight)]
-        return bench.load(options, seconds=seconds[in_flight], warm_up_s=rounds.RESUME_S)
-
-    def play(target: Command) -> Round:
-        return {in_flight: load(target, in_flight) for in_flight in seconds}
+    def load(target: Command) -> Result:
+        return bench.load([*target, *FLOW, *pinning, "--depth", str(depth)], warm_up_s=rounds.RESUME_S)
 
     if server.command:
-        with running(bench, cores, server, play) as rival:
-            yield rounds.Turn([rival.pid], lambda _: play(rival.target))
+        with running(bench, cores, server, load) as rival:
+            yield rounds.Turn([rival.pid], lambda _: load(rival.target))
         return
 
     setup = running_venue.Setup(FLOW, [waiting.POLL_SETTING], cores, server.durability)
     with running_venue.running(bench, setup) as venue:
 
-        def load_venue(in_flight: int) -> Result:
+        def load_venue() -> Result:
             """Orders do not wait for the shadow engine, so the time that it needs afterwards lowers the rate."""
-            result = load(venue.target, in_flight)
-            load_s = rounds.RESUME_S + seconds[in_flight]
+            result = load(venue.target)
+            load_s = rounds.RESUME_S + bench.seconds
             return result | {"answered_per_s": result["answered_per_s"] * load_s / (load_s + venue.catch_up_s())}
 
         waiting.require_polling(venue.banner)
-        load_venue(max(seconds))
-        yield rounds.Turn(venue.pids, lambda _: {in_flight: load_venue(in_flight) for in_flight in seconds})
+        load_venue()
+        yield rounds.Turn(venue.pids, lambda _: load_venue())
 
 
 @contextmanager
@@ -246,50 +209,31 @@ def running(
 
 def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int = DEPTH) -> str:
     servers = [server for server in servers if server.name in results]
-    has_latency = all(1 in runs for played in results.values() for runs in played)
-
-    def at(server: Server, in_flight: int) -> list[Result]:
-        return [runs[in_flight] for runs in results[server.name]]
-
-    def latencies(server: Server) -> list[str]:
-        single = (tables.with_interval(tables.latencies_us(at(server, 1), each)) for each in ("p50", "p99"))
-        pipelined = tables.with_interval(tables.latencies_us(at(server, 64), "p99"))
-        return [*(single if server.polls else ("", "")), pipelined]
 
     def rate_ratio(server: Server, reference: Server) -> str:
-        return tables.ratio_interval(*(tables.rates(at(side, depth)) for side in (server, reference)))
+        return tables.ratio_interval(*(tables.rates(results[side.name]) for side in (server, reference)))
 
     def row(server: Server) -> list[str]:
-        full = at(server, depth)
+        full = results[server.name]
         threads = tables.busy_threads(full)
         return [
             server.name,
             server.survives,
             waiting.POLLING if server.polls else waiting.BLOCKING,
             f"{threads}{tables.oversubscription_mark(threads, bench.cores)}",
-            *(latencies(server) if has_latency else ()),
             tables.with_interval(tables.rates(full)),
             rate_ratio(server, REFERENCE) if REFERENCE in servers and server != REFERENCE else "",
             tables.with_interval((result["venue_cpu_ns_per_request"] / 1000 for result in full), tables.tenths),
         ]
 
-    def against_floor(venue: Server) -> str:
-        rate = rate_ratio(venue, FLOOR)
-        p50 = tables.ratio_interval(*(tables.latencies_us(at(side, 1), "p50") for side in (venue, FLOOR)))
-        return f"With `{venue.durability}`, the ratio to the floor is {rate} for throughput and {p50} for p50."
-
     header = ["server", "survives", "idle strategy", "busy threads"]
-    header += ["p50 µs, 1 in flight", "p99 µs, 1 in flight", "p99 µs, 64 in flight"] if has_latency else []
     header += [f"requests/s, {depth} in flight", f"rate / {REFERENCE.name}", "CPU µs per request"]
     table = tables.table(header, map(row, servers))
     notes = tables.paragraph(
         rounds.method(bench),
-        "The turns for latency are half as long." if has_latency else "",
-        *(against_floor(server) for server in servers if server.durability and FLOOR in servers and has_latency),
         f"The rate with `process` is {rate_ratio(VENUE, OLD)} of the old build's." if OLD in servers else "",
         versions(servers),
         "The CPU time of a server that polls includes the polling.",
-        BLOCKING_NOTE if has_latency and not all(server.polls for server in servers) else "",
         tables.oversubscription_note(table, bench.cores),
     )
     return f"{table}\n\n{notes}"
@@ -300,19 +244,3 @@ def versions(servers: Sequence[Server]) -> str:
     measured = {server.java for server in servers}
     listed = ", ".join(f"{title} {rivals.version(name)}" for name, title in titles.items() if name in measured)
     return listed and f"Versions: {listed}."
-
-
-def compare_codecs(bench: Bench) -> str:
-    """Decoding an order and encoding a report, in portcullis and in QuickFIX C++."""
-    codec = rivals.build_quickfix("codec")
-    turns = {
-        "ours": rounds.Turn([], lambda _: bench.measure("codec")),
-        "theirs": rounds.Turn([], lambda _: json.loads(run([codec, rivals.DICTIONARY]))),
-    }
-    ours, theirs = rounds.play(bench, "codecs", turns).values()
-    times = {
-        "portcullis": [[result[part]["median_ns"] for result in ours] for part in ("decode", "encode")],
-        "QuickFIX C++": [[result[part] for result in theirs] for part in ("read_ns", "write_ns")],
-    }
-    rows = ([name, *map(tables.with_interval, parts)] for name, parts in times.items())
-    return tables.table(["codec", "decode and validate an order, ns", "encode a report, ns"], rows)

@@ -16,7 +16,6 @@ from .tables import figure
 # On an idle machine, the floor's p99 is about 5 times its p50.
 TAIL_FACTOR_MAX = 10
 BEST_P99_FACTOR_MAX = 2
-BEST_RATE_SHARE_MIN = 0.8
 # The responder polls, so it would use all of its core.
 CORE_SHARE_MIN = 0.85
 FIX = "stop other work on these cores, use a host without steal time, or raise --attempts"
@@ -66,11 +65,9 @@ def latency_flaws(floor: Result, venues: Sequence[Result], others: Sequence[Resu
             yield f"its {at} of {us(times[f'{at}_ns'])} is above the venue's {us(fastest)}"
 
 
-def throughput_flaws(floor: Result, venues: Sequence[Result], others: Sequence[Result]) -> Iterator[str]:
+def throughput_flaws(floor: Result, venues: Sequence[Result]) -> Iterator[str]:
     """The same for a closed loop that measures capacity."""
     rate = floor["answered_per_s"]
-    if rate < BEST_RATE_SHARE_MIN * (best := max(each["answered_per_s"] for each in [floor, *others])):
-        yield f"its {figure(rate)} requests/s are below {BEST_RATE_SHARE_MIN * 100:.0f} % of its best, {figure(best)}"
     if rate < (fastest := max((venue["answered_per_s"] for venue in venues), default=0)):
         yield f"its {figure(rate)} requests/s are below the venue's {figure(fastest)}"
 

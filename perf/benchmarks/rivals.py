@@ -127,12 +127,12 @@ def build_java(name: str) -> str:
 
 
 @cache
-def build_quickfix(program: str) -> Path:
-    """Compiles a program against QuickFIX C++."""
+def build_quickfix() -> Path:
+    """Compiles the acceptor of QuickFIX C++."""
     require("g++", "g++")
-    built = BUILT / "quickfix" / program
+    built = BUILT / "quickfix/acceptor"
     built.parent.mkdir(parents=True, exist_ok=True)
     # Its headers have exception specifications, which C++17 does not allow.
     flags = ["-O2", "-DNDEBUG", "-std=c++14", "-Wno-deprecated", "-Wno-deprecated-declarations"]
-    run(["g++", *flags, SOURCES / "quickfix" / f"{program}.cpp", "-o", built, "-lquickfix", "-lpthread"])
+    run(["g++", *flags, SOURCES / "quickfix/acceptor.cpp", "-o", built, "-lquickfix", "-lpthread"])
     return built

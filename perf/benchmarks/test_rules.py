@@ -166,22 +166,13 @@ class DisturbedFloor(Planted):
         self.plant(beside(responder(14, 685)))
         self.assert_rejected(lambda: sustained.generate(replace(BENCH, repeat_until=0), LOOP, 60), "attempt 1 of 2")
 
-    def test_a_venue_that_beats_the_floors_latency_is_rejected_in_the_closed_loop(self) -> None:
-        self.plant_closed_loop(responder(70, 126), responder(39, 140))
-        self.assert_rejected(closed_loop, "with 1 in flight, its p50 of 70 µs is above the venue's 39 µs")
-
     def test_a_venue_that_beats_the_floors_throughput_is_rejected(self) -> None:
         self.plant_closed_loop(responder(rate=500_000), responder(39, 104, rate=652_000))
         self.assert_rejected(closed_loop, "500 000 requests/s are below the venue's 652 000")
 
-    def test_a_floor_far_below_its_best_throughput_is_disturbed(self) -> None:
-        slow, best = responder(rate=600_000), responder(rate=776_000)
-        self.assertIn("below 80 % of its best, 776 000", "".join(floor.throughput_flaws(slow, [], [best])))
-        self.assertFalse(any(floor.throughput_flaws(best, [], [slow])))
-
-    def test_a_quiet_closed_loop_gives_its_ratios(self) -> None:
+    def test_a_quiet_closed_loop_gives_its_floor(self) -> None:
         self.plant_closed_loop(responder(rate=800_000), responder(36, 104, rate=600_000))
-        self.assertIn("0.75 (0.75 to 0.75) for throughput and 3.00 (3.00 to 3.00)", " ".join(closed_loop().split()))
+        self.assertIn("| floor | nothing | busy polling | 1 | 800 000 (800 000 to 800 000) |", closed_loop())
 
     def test_an_old_build_takes_part_in_the_closed_loop(self) -> None:
         old = replace(BENCH, programs=Path("old"))
@@ -189,8 +180,8 @@ class DisturbedFloor(Planted):
         servers = [fix_servers.VENUE, fix_servers.OLD]
         results = fix_servers.measure(BENCH, CORES, servers, old=old)
         self.assertEqual([call.args[0] for call in self.start_venue.call_args_list], [BENCH, old])
-        for played in results[fix_servers.OLD.name]:
-            played[fix_servers.DEPTH]["answered_per_s"] /= 2
+        for result in results[fix_servers.OLD.name]:
+            result["answered_per_s"] /= 2
         text = " ".join(fix_servers.report(BENCH, servers, results).split())
         self.assertIn("The rate with `process` is 2.00 (too few rounds) of the old build's.", text)
 
@@ -223,11 +214,6 @@ class IdleStrategy(Planted):
         self.assertIn("host.waiting=poll", self.start_venue.call_args.args[1].settings)
         assert fix_servers.FLOOR.command
         self.assertIn("--spin", fix_servers.FLOOR.command(fix_servers.Launch(BENCH, "1", "", "")))
-
-    def test_a_server_that_blocks_has_no_latency_with_one_in_flight(self) -> None:
-        server = fix_servers.SERVERS["quickfixj"]
-        text = fix_servers.report(BENCH, [server], {server.name: [dict.fromkeys((1, 64, 256), responder())]})
-        self.assertIn("| blocking | 1 |  |  | 57 (too few rounds) |", text)
 
 
 def two_speeds(seed: int) -> Iterator[float]:
@@ -613,9 +599,7 @@ class Ranges(Planted):
 
     def test_a_bad_round_shows_in_every_table_of_servers(self) -> None:
         rounds = [venue(responder(p50_us, 900)) for p50_us in (40, 95, 38) * 2]
-        runs = [dict.fromkeys((1, 64, 256), result) for result in rounds]
         for text in (
-            fix_servers.report(BENCH, PAIR[:1], {PAIR[0].name: runs}),
             cluster.report(BENCH, {"portcullis": rounds}),
             " ".join(Point(50_000, rounds).cells()),
             " ".join(Point(50_000, rounds).brief_cells()),

@@ -39,22 +39,20 @@ def main() -> None:
     servers = fix_servers.select(args.servers) if "fix" in args.only else []
     measurements: dict[str, object] = {}
 
-    def publish(key: str, results: object, *tables: str) -> None:
+    def publish(key: str, results: object, table: str) -> None:
         """Saves after every section, so that a later failure does not lose it."""
         measurements[key] = results
         if args.json:
             args.json.write_text(json.dumps(measurements), encoding="utf-8")
-        print(*tables, sep="\n\n", end="\n\n", flush=True)
+        print(table, end="\n\n", flush=True)
 
     with open_bench(args, args.cores, downloads=True) as bench:
         if "engine" in args.only:
-            times = engines.measure(bench, parts=True)
-            publish("engines", times, engines.report(bench, times), engines.report_parts(times))
+            times = engines.measure(bench)
+            publish("engines", times, engines.report(bench, times))
         if "fix" in args.only:
             runs = fix_servers.measure(bench, bench.default_cores, servers, args.depth)
             publish("servers", runs, fix_servers.report(bench, servers, runs, args.depth))
-            if fix_servers.SERVERS["quickfix"] in servers:
-                print(fix_servers.compare_codecs(bench), end="\n\n")
         if "cluster" in args.only:
             rounds = cluster.measure(bench, args.depth)
             publish("cluster", rounds, cluster.report(bench, rounds, args.depth))

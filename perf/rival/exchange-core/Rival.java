@@ -2,11 +2,9 @@
 //
 //   Rival FLOW
 //
-// Each line on standard input starts a repetition with empty books, and names what to measure:
-//
-//   book                 the matching engine and order book alone, on one thread, without balances
-//   yielding, blocking   the whole pipeline with that wait strategy: grouping, risk checks with
-//                        balances, matching and results, each on its own thread
+// Each line on standard input starts a repetition with empty books, and names a wait strategy:
+// `yielding` or `blocking`. The whole pipeline is measured: grouping, risk checks with balances,
+// matching and results, each on its own thread.
 //
 // The answer is one line: nanoseconds an operation, then the checksums of the trades after the
 // measured segment and after the sweep, which equal those of `portcullis-perf match`.
@@ -31,14 +29,9 @@ import exchange.core2.core.common.cmd.OrderCommand;
 import exchange.core2.core.common.cmd.OrderCommandType;
 import exchange.core2.core.common.config.ExchangeConfiguration;
 import exchange.core2.core.common.config.PerformanceConfiguration;
-import exchange.core2.core.orderbook.OrderBookDirectImpl;
-import exchange.core2.core.processors.MatchingEngineRouter;
-import exchange.core2.core.processors.SharedPool;
-import exchange.core2.core.processors.journaling.DummySerializationProcessor;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -54,8 +47,6 @@ public final class Rival {
     /** Above every price of a flow: the limit of a market order to buy. */
     private static final long CEILING = 1L << 21;
     private static final int USERS = 1000;
-    /** Operations that are prepared together and then timed as one. */
-    private static final int CHUNK = 256;
 
     private final int prefill;
     private final int measured;
@@ -150,49 +141,6 @@ public final class Rival {
                 .build();
     }
 
-    // --- the matching engine alone
-
-    private long match(MatchingEngineRouter engine, OrderCommand[] commands, int from, int to) {
-        long ns = 0;
-        for (int at = from; at < to; at += CHUNK) {
-            int length = 0;
-            for (int i = at; i < Math.min(at + CHUNK, to); i++) {
-                if (cancels(i)) {
-                    OrderCommand cancel = commands[length++];
-                    cancel.command = OrderCommandType.CANCEL_ORDER;
-                    address(cancel, id[i], i);
-                }
-                if (kind[i] != CANCEL) {
-                    OrderCommand order = commands[length++];
-                    order.command = OrderCommandType.PLACE_ORDER;
-                    address(order, newId[i], i);
-                    order.price = limit(i);
-                    order.reserveBidPrice = side[i] == 0 ? CEILING : 0;
-                    order.size = quantity[i];
-                    order.action = action(i);
-                    order.orderType = type(i);
-                }
-            }
-            long begun = System.nanoTime();
-            for (int n = 0; n < length; n++) {
-                engine.processOrder(n, commands[n]);
-            }
-            ns += System.nanoTime() - begun;
-            for (int n = 0; n < length; n++) {
-                check(commands[n]);
-            }
-        }
-        return ns;
-    }
-
-    private void address(OrderCommand command, int orderId, int i) {
-        command.orderId = orderId;
-        command.symbol = symbol[i] + 1;
-        command.uid = user[orderId];
-        command.resultCode = CommandResultCode.VALID_FOR_MATCHING_ENGINE;
-        command.matcherEvent = null;
-    }
-
     private void check(OrderCommand command) {
         if (command.resultCode != CommandResultCode.SUCCESS) {
             failed++;
@@ -201,27 +149,6 @@ public final class Rival {
             record(command);
         }
     }
-
-    private String book() throws ReflectiveOperationException {
-        MatchingEngineRouter engine = new MatchingEngineRouter(0, 1, DummySerializationProcessor.INSTANCE,
-                OrderBookDirectImpl::new, new SharedPool(64, 16, 1), ExchangeConfiguration.defaultBuilder().build());
-        Method add = MatchingEngineRouter.class.getDeclaredMethod("addSymbol", CoreSymbolSpecification.class);
-        add.setAccessible(true);
-        for (int number = 1; number <= symbols; number++) {
-            add.invoke(engine, specification(number));
-        }
-        OrderCommand[] commands = new OrderCommand[2 * CHUNK];
-        for (int n = 0; n < commands.length; n++) {
-            commands[n] = new OrderCommand();
-        }
-        match(engine, commands, 0, prefill);
-        long ns = match(engine, commands, prefill, prefill + measured);
-        long trades = checksum;
-        match(engine, commands, prefill + measured, count);
-        return result(ns, trades);
-    }
-
-    // --- the whole pipeline
 
     private List<ApiCommand> commands(int from, int to) {
         List<ApiCommand> commands = new ArrayList<>();
@@ -313,7 +240,6 @@ public final class Rival {
             rival.checksum = 0;
             System.gc();
             System.out.println(switch (mode) {
-                case "book" -> rival.book();
                 case "yielding" -> rival.pipe(CoreWaitStrategy.YIELDING);
                 case "blocking" -> rival.pipe(CoreWaitStrategy.BLOCKING);
                 default -> throw new IllegalArgumentException("unknown mode: " + mode);

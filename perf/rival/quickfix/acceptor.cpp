@@ -2,22 +2,19 @@
 // Canceled. No book, no checks, no dictionary: whatever it takes is QuickFIX's own.
 // scripts/benchmark rival builds it (Debian: libquickfix-dev) and measures it beside the venue.
 //
-//   acceptor PORT [threaded] [store DIR] [log DIR]     without store and log nothing is written anywhere
+//   acceptor PORT [DIR]     with DIR it keeps its messages in files there, otherwise in memory
 //
 // Sessions CLIENT1 to CLIENT8, of PORTCULLIS, as the demo venue's; any password is right.
 #include <quickfix/Application.h>
-#include <quickfix/FileLog.h>
 #include <quickfix/FileStore.h>
 #include <quickfix/Session.h>
 #include <quickfix/SessionSettings.h>
-#include <quickfix/SocketAcceptor.h>
 #include <quickfix/ThreadedSocketAcceptor.h>
 #include <quickfix/fix44/ExecutionReport.h>
 
 #include <atomic>
 #include <csignal>
 #include <cstdio>
-#include <cstring>
 #include <memory>
 #include <sstream>
 
@@ -81,16 +78,9 @@ class Venue : public FIX::Application {
 
 int main(int argc, char** argv) {
     const char* port = argc > 1 ? argv[1] : nullptr;
-    bool threaded = false;
-    const char* store_in = nullptr;
-    const char* log_in = nullptr;
-    for (int n = 2; n < argc; ++n) {
-        if (std::strcmp(argv[n], "threaded") == 0) threaded = true;
-        if (std::strcmp(argv[n], "store") == 0 && n + 1 < argc) store_in = argv[++n];
-        if (std::strcmp(argv[n], "log") == 0 && n + 1 < argc) log_in = argv[++n];
-    }
+    const char* store_in = argc > 2 ? argv[2] : nullptr;
     if (port == nullptr) {
-        std::fprintf(stderr, "usage: acceptor PORT [threaded] [store DIR] [log DIR]\n");
+        std::fprintf(stderr, "usage: acceptor PORT [DIR]\n");
         return 2;
     }
     std::ostringstream text;
@@ -98,7 +88,6 @@ int main(int argc, char** argv) {
          << "StartTime=00:00:00\nEndTime=00:00:00\nUseDataDictionary=N\nSocketNodelay=Y\nSocketReuseAddress=Y\n"
          << "SocketAcceptPort=" << port << "\n";
     if (store_in != nullptr) text << "FileStorePath=" << store_in << "\n";
-    if (log_in != nullptr) text << "FileLogPath=" << log_in << "\n";
     for (int n = 1; n <= 8; ++n) text << "[SESSION]\nTargetCompID=CLIENT" << n << "\n";
     sigset_t ends;
     sigemptyset(&ends);
@@ -112,19 +101,13 @@ int main(int argc, char** argv) {
         std::unique_ptr<FIX::MessageStoreFactory> store;
         if (store_in != nullptr) store = std::make_unique<FIX::FileStoreFactory>(settings);
         else store = std::make_unique<FIX::MemoryStoreFactory>();
-        std::unique_ptr<FIX::LogFactory> log;
-        if (log_in != nullptr) log = std::make_unique<FIX::FileLogFactory>(settings);
-        std::unique_ptr<FIX::Acceptor> acceptor;
-        if (threaded && log) acceptor = std::make_unique<FIX::ThreadedSocketAcceptor>(venue, *store, settings, *log);
-        else if (threaded) acceptor = std::make_unique<FIX::ThreadedSocketAcceptor>(venue, *store, settings);
-        else if (log) acceptor = std::make_unique<FIX::SocketAcceptor>(venue, *store, settings, *log);
-        else acceptor = std::make_unique<FIX::SocketAcceptor>(venue, *store, settings);
-        acceptor->start();
+        FIX::ThreadedSocketAcceptor acceptor(venue, *store, settings);
+        acceptor.start();
         std::printf("ready\n");
         std::fflush(stdout);
         int signal = 0;
         sigwait(&ends, &signal);
-        acceptor->stop(true);
+        acceptor.stop(true);
     } catch (const std::exception& error) {
         std::fprintf(stderr, "acceptor: %s\n", error.what());
         return 1;
