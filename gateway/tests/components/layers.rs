@@ -226,7 +226,7 @@ fn linked_by(package: &str) -> BTreeSet<String> {
 
 #[test]
 fn no_crate_links_a_layer_that_it_does_not_need() {
-    let of_the_venue = ["gateway", "raft", "protobuf", "io-uring", "xdp", "argon2"];
+    let of_the_venue = ["gateway", "raft", "protobuf", "io-uring", "smoltcp", "argon2"];
     let rules: [(&str, &[&str]); 10] = [
         ("c-client", &["engine"]),
         ("net", &["codecs", "marketdata"]),

@@ -2,11 +2,13 @@
 //!
 //! Connections: `stream/transport.rs` is the trait; io_uring, mio, AF_XDP and a simulator implement
 //! it, and `stream/tls/` adds TLS to any of them. Datagrams: `multicast/datagram.rs` is the trait
-//! of the feed's transports, which use sockets (`burst.rs`) or AF_XDP (`af_xdp.rs`).
+//! of the feed's transports, which use sockets (`burst.rs`) or AF_XDP (`xdp_sender.rs`). Both
+//! kinds share the AF_XDP sockets of `af_xdp/`.
 #![doc(hidden)]
 #![cfg_attr(counted, allow(dead_code, reason = "helpers of TLS and AF_XDP"))]
 
 #[cfg(not(counted))]
+pub mod af_xdp;
 #[cfg(not(counted))]
 mod links;
 pub mod multicast;
@@ -17,6 +19,7 @@ pub mod stream;
 
 #[cfg(not(counted))]
 pub use links::card_with;
+use std::net::{IpAddr, Ipv4Addr};
 pub use stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
     WhenFull,
@@ -36,6 +39,12 @@ pub enum TransportKind {
     Mio,
     /// A user-space TCP stack over AF_XDP; an error without the privileges.
     Xdp,
+}
+
+/// `ip`, if it is of the kind at which a listener can bypass the kernel.
+pub fn bypass_address(ip: IpAddr) -> Option<Ipv4Addr> {
+    let IpAddr::V4(ip) = ip else { return None };
+    (!ip.is_loopback() && !ip.is_unspecified()).then_some(ip)
 }
 
 /// A transport on the heap, ready to be moved to its thread.
@@ -68,7 +77,7 @@ pub fn open(
             Err(error) => Some(error.to_string()),
         },
     };
-    Ok((Box::new(mio::MioTransport::new(limits)?), fallback))
+    Ok((Box::new(<mio::MioTransport>::new(limits)?), fallback))
 }
 
 fn open_uring(limits: TransportLimits) -> std::io::Result<BoxedTransport> {

@@ -31,6 +31,7 @@ pub(crate) struct Link {
     pub(crate) index: u32,
     pub(crate) name: String,
     pub(crate) is_up: bool,
+    pub(crate) has_carrier: bool,
     pub(crate) is_bond: bool,
     /// `None`: it is not an Ethernet device.
     pub(crate) mac: Option<Mac>,
@@ -50,6 +51,7 @@ impl Link {
             index: header.index,
             name: text(&name),
             is_up: header.flags.contains(LinkFlags::Up),
+            has_carrier: header.flags.contains(LinkFlags::Running | LinkFlags::LowerUp),
             is_bond: text(&attribute(&information, libc::IFLA_INFO_KIND)?) == "bond",
             mac,
         })
@@ -154,7 +156,14 @@ mod tests {
     #[test]
     fn loopback_has_its_address_and_is_no_ethernet() {
         let links = with_address(Ipv4Addr::LOCALHOST).unwrap();
-        let loopback = Link { index: 1, name: "lo".into(), is_up: true, is_bond: false, mac: None };
+        let loopback = Link {
+            index: 1,
+            name: "lo".into(),
+            is_up: true,
+            has_carrier: true,
+            is_bond: false,
+            mac: None,
+        };
         assert_eq!(links, [loopback]);
         assert_eq!(with_address(Ipv4Addr::BROADCAST).unwrap(), []);
     }

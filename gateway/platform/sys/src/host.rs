@@ -115,7 +115,10 @@ pub fn start_again() -> ! {
             // A package upgrade has replaced the file. Only the operator decides when the new version runs.
             let program = if path.exists() { path } else { "/proc/self/exe".into() };
             let mut arguments = std::env::args_os();
-            Command::new(program).arg0(arguments.next().unwrap_or_default()).args(arguments).exec()
+            let mut command = Command::new(program);
+            command.arg0(arguments.next().unwrap_or_default()).args(arguments);
+            crate::heirloom::bequeath(&mut command);
+            command.exec()
         }
         Err(error) => error,
     };

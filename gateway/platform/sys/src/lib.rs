@@ -21,6 +21,7 @@ pub mod bounded_read;
 mod cgroups;
 pub mod checksum;
 pub mod fs;
+pub mod heirloom;
 pub mod host;
 pub mod huge;
 pub mod interrupts;

@@ -78,6 +78,10 @@ impl Lines for OutLines {
             self.transport.send_to_first(lines);
         }
     }
+
+    fn has_waiting(&self) -> bool {
+        self.transport.has_waiting()
+    }
 }
 
 /// Transport of the feed's lines.

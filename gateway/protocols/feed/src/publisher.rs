@@ -24,6 +24,11 @@ pub trait Lines {
 
     /// Sends what was accepted. Not needed by lines that send at once.
     fn flush(&mut self) {}
+
+    /// Whether the card had no room for all packets, so that another flush is due soon.
+    fn has_waiting(&self) -> bool {
+        false
+    }
 }
 
 /// The publisher; see the top of this file.

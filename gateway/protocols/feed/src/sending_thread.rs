@@ -4,7 +4,7 @@
 //! that it could have sent itself.
 
 use marketdata::packet::PACKET_BYTES_MAX;
-use net::multicast::datagram::{BoxedDatagrams, DatagramTransport};
+use net::multicast::datagram::{BoxedDatagrams, DatagramTransport, RETRY_DELAY};
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -16,6 +16,7 @@ use sys::{Doorbell, Sleeper};
 
 /// Some milliseconds of sending.
 const RING_PACKETS: usize = 1024;
+const SLEEP_MAX: Duration = Duration::from_secs(1);
 
 struct Packet {
     bytes: [u8; PACKET_BYTES_MAX],
@@ -113,9 +114,11 @@ fn run(
             transport.send(&packet.bytes[..packet.length]);
             packets.read_chunk(1).expect("it was counted").commit_all();
         }
-        if waiting > 0 {
+        if waiting > 0 || transport.has_waiting() {
             transport.flush();
             shared.dropped.store(transport.dropped(), Ordering::Relaxed);
+        }
+        if waiting > 0 {
             if shared.unsent.fetch_sub(waiting, Ordering::Relaxed) == waiting
                 && let Some(watcher) = shared.watcher.get()
             {
@@ -126,7 +129,7 @@ fn run(
             return;
         } else if idle.should_sleep(0, false) && sleeper.announce() {
             if packets.is_empty() && !shared.is_ending.load(Ordering::Acquire) {
-                sleeper.wait(Duration::from_secs(1));
+                sleeper.wait(if transport.has_waiting() { RETRY_DELAY } else { SLEEP_MAX });
             } else {
                 sleeper.cancel();
             }
@@ -197,6 +200,39 @@ mod tests {
         fn name(&self) -> String {
             String::new()
         }
+    }
+
+    /// A card that takes one packet with each flush.
+    struct Narrow(SyncSender<()>, usize);
+
+    impl DatagramTransport for Narrow {
+        fn send(&mut self, _: &[u8]) {
+            self.1 += 1;
+        }
+        fn flush(&mut self) {
+            self.1 -= 1;
+            self.0.send(()).unwrap();
+        }
+        fn has_waiting(&self) -> bool {
+            self.1 > 0
+        }
+        fn send_to_first(&mut self, _: usize) {}
+        fn dropped(&self) -> u64 {
+            0
+        }
+        fn name(&self) -> String {
+            String::new()
+        }
+    }
+
+    #[test]
+    fn the_end_of_a_burst_leaves_without_a_further_packet() {
+        let (sender, sent) = sync_channel(0);
+        let card = Box::new(Narrow(sender, 0));
+        let mut thread = SendingThread::start(card, Waiting::for_cores(1), || {}).unwrap();
+        (0..100).for_each(|_| thread.send(b"packet"));
+        thread.flush();
+        (0..100).for_each(|_| sent.recv_timeout(Duration::from_secs(30)).unwrap());
     }
 
     #[test]

@@ -2,9 +2,9 @@
 
 use crate::unicast::Datagrams;
 use marketdata::packet::PACKET_BYTES_MAX;
-use net::multicast::af_xdp::XdpUnavailable;
 use net::multicast::udp::{SEND_BUFFER_BYTES, UnicastSocket};
 use net::multicast::unicast_batch::UnicastBatch;
+use net::multicast::xdp_sender::XdpUnavailable;
 use net::multicast::xdp_unicast::XdpUnicast;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, SocketAddrV4};
@@ -72,6 +72,11 @@ impl UnicastPort {
     /// Whether a datagram was received since the last call.
     pub fn take_has_received(&mut self) -> bool {
         std::mem::take(&mut self.has_received)
+    }
+
+    /// Whether the card had no room for all packets, so that another flush is due soon.
+    pub fn has_waiting(&self) -> bool {
+        self.xdp.as_ref().is_some_and(XdpUnicast::has_waiting)
     }
 
     /// Number of packets that were not sent.

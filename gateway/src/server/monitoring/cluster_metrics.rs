@@ -8,7 +8,8 @@ use std::sync::atomic::Ordering;
 use storage::membership::status::Unfit;
 use storage::membership::{Part, Shared};
 
-const UNFIT_REASONS: [Unfit; 3] = [Unfit::DiskStalled, Unfit::EngineStalled, Unfit::ClockSkewed];
+const UNFIT_REASONS: [Unfit; 4] =
+    [Unfit::DiskStalled, Unfit::EngineStalled, Unfit::ClockSkewed, Unfit::OrderInterfaceDown];
 
 /// `cluster` is `None` while the host waits to found or join its cluster, or recovers.
 pub(super) fn write(scrape: &mut Scrape, cluster: Option<&Shared>) {
@@ -76,7 +77,8 @@ fn write_member(scrape: &mut Scrape, member: &MemberView) {
 pub(super) fn failure_tolerance(members: &[MemberView]) -> usize {
     let quorum = members.iter().filter(|member| member.part == Part::Voter).count() / 2 + 1;
     let working = members.iter().filter(|member| {
-        participates(member) && matches!(member.unfit, None | Some(Unfit::ClockSkewed))
+        participates(member)
+            && matches!(member.unfit, None | Some(Unfit::ClockSkewed | Unfit::OrderInterfaceDown))
     });
     working.count().saturating_sub(quorum)
 }

@@ -146,6 +146,8 @@ fn write_addresses(out: &mut impl Write, config: &Config, s: &Started<'_>) -> st
     for ((key, ..), address) in config.listeners().iter().zip(s.addresses) {
         let wide = config.sbe.as_ref().is_some_and(|sbe| sbe.wide_frames);
         let width = if wide { "four" } else { "two" };
+        let is_beside = config.bypass_address().is_some() && !config.bypasses_kernel(*address);
+        let address = format!("{address}{}", if is_beside { " · through the kernel" } else { "" });
         match *key {
             "fix.listen" => {
                 writeln!(out, "  FIX 4.4     {address} · TargetCompID {}", config.venue.comp_id)?

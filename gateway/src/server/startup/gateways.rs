@@ -17,13 +17,15 @@ use acceptors::order_entry::{Gateway, Settings};
 use anyhow::{Context, anyhow};
 use config::{Config, ReceiveTimestamps, Transport, WaitingMode};
 use engine::Event;
-use net::BoxedTransport;
 use net::stream::proxied::behind_proxies;
 use net::stream::timestamps::{TimestampSource, try_timestamps};
 use net::stream::tls::TlsTransport;
+use net::stream::xdp::XdpTransport;
+use net::{BoxedTransport, TransportLimits};
 use problems::ProblemKind;
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::thread::JoinHandle;
 use storage::derived::shadow_engine::MessageStoreClient;
 use sys::populate::allocations_of;
@@ -42,20 +44,18 @@ pub(super) struct Ends {
 }
 
 /// A transport for one gateway, and why it is not io_uring.
-pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport, Option<String>)> {
+pub(super) fn open_transport(
+    config: &Config,
+    flags: &Flags,
+) -> anyhow::Result<(BoxedTransport, Option<String>)> {
     config.check_xdp()?;
-    // A follower does not listen, and would otherwise find this only in a failover.
-    if config.host.transport == Transport::Xdp
-        && let std::net::IpAddr::V4(address) = config.fix.listen.ip()
-    {
-        net::stream::xdp::bond::check(address).context("transport xdp")?;
-    }
     let limits = config.transport_limits();
-    let (transport, fallback) =
-        net::open(config.host.transport.into(), limits).context(match config.host.transport {
-            Transport::Xdp => "transport xdp", // Its errors name the remedy.
-            _ => "cannot open a transport; try --transport mio",
-        })?;
+    let (transport, fallback) = match config.bypass_address() {
+        // Its errors name the remedy.
+        Some(address) => (open_bypass(address, limits, flags).context("transport xdp")?, None),
+        None => net::open(config.host.transport.into(), limits)
+            .context("cannot open a transport; try --transport mio")?,
+    };
     let mut transport = behind_proxies(transport, limits, config.trusted_proxies()?);
     let listeners = config.listeners();
     if let Some(first) = listeners.iter().position(|(key, ..)| key.starts_with("tls"))
@@ -65,6 +65,17 @@ pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport,
     }
     configure_receiving(config, &mut transport)?;
     Ok((transport, fallback))
+}
+
+/// A follower attaches as well, so that a failover resets no link and finds no wrong setup.
+fn open_bypass(
+    address: Ipv4Addr,
+    limits: TransportLimits,
+    flags: &Flags,
+) -> std::io::Result<BoxedTransport> {
+    let mut transport = XdpTransport::new(limits)?;
+    transport.attach(address, || flags.stop.load(Ordering::Relaxed))?;
+    Ok(Box::new(transport))
 }
 
 /// Applies `host.waiting` and `host.receive_timestamps`.
@@ -144,9 +155,9 @@ pub(super) fn listen(
     };
     let listen = |(key, wanted, _): (&str, SocketAddr, _)| {
         listen_at(wanted).map_err(|error| {
-            let fix = match config.host.transport {
-                Transport::Xdp => "", // Its errors name their own.
-                _ => "\n  fix: stop the program that uses it, or choose another address",
+            let fix = match config.bypasses_kernel(wanted) {
+                true => "", // Its errors name their own.
+                false => "\n  fix: stop the program that uses it, or choose another address",
             };
             anyhow!("{}: {key}: cannot listen on {wanted}: {error}{fix}", config.file)
         })

@@ -5,7 +5,7 @@ use super::fix_market_data::{Opened, open_following as open_market_data};
 use super::gateways::{Ends, listen, open_gateways, spawn_gateways, time_stages};
 use super::link_dialer::Dialer;
 use super::lock_memory;
-use super::open_feed::{OpenFeed, open_channels};
+use super::open_feed::{OpenFeed, Sending, open_channels};
 use super::placement::{self, pin};
 use super::process::Process;
 use super::replay_service::{OpenReplay, open_replay, spawn_service};
@@ -342,9 +342,10 @@ impl Feed {
         evicted: Vec<Arc<AtomicU64>>,
     ) -> anyhow::Result<Self> {
         let reference = &admin.reference;
+        let Sending { publisher, queue } = Sending::of(config, host.publisher);
         let OpenFeed { mut lines, mut snapshots, fallback } =
-            allocations_of(|| open_channels(config))?;
-        if let placement::Publisher::OwnThread { core } = host.publisher {
+            allocations_of(|| open_channels(config, queue))?;
+        if let placement::Publisher::OwnThread { core } = publisher {
             let begin = move || pin(core).unwrap_or_else(|error| panic!("{error:#}"));
             let own = lines.on_own_thread(placement::waiting(config, host.cores), begin);
             lines = own.context("cannot create a doorbell (eventfd)")?;
@@ -372,7 +373,8 @@ impl Feed {
                 opened
             });
         let fix_snapshot_taps = std::mem::take(&mut snapshots.taps);
-        let mut replay = open_replay(config, channel, reference, &mut lines, &mut snapshots)?;
+        let mut replay =
+            open_replay(config, channel, queue, reference, &mut lines, &mut snapshots)?;
         if let Some(OpenReplay { service, .. }) = &mut replay {
             unsent.add(service.udp.datagrams().unsent());
             taps.extend(lines.taps.last().map(|tap| ("feed", tap.gauge())));

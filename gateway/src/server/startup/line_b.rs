@@ -8,6 +8,7 @@ use engine::{Log, Partition};
 use feed::channels::OutLines;
 use feed::publisher::Lines;
 use marketdata::packer::Packer;
+use net::stream::xdp::status::xdp_outage;
 use problems::ProblemKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -19,9 +20,14 @@ const HELD_NS_MAX: u64 = 1_000_000_000;
 /// For so long after it has heard the leader, a follower may say that nothing is missing.
 const LEADER_CONTACT_NS_MAX: u64 = 250_000_000;
 
+const OPEN_RETRY_NS: u64 = 1_000_000_000;
+
 /// The line; see the top of this file.
-pub(super) struct LineB {
-    line: OutLines,
+pub(super) struct LineB<'a> {
+    config: &'a Config,
+    /// `None` while the order interface, which the feed may share, has no address.
+    line: Option<OutLines>,
+    next_attempt: u64,
     elsewhere: Arc<AtomicBool>,
     channel: u16,
     epoch: u32,
@@ -35,14 +41,18 @@ pub(super) struct LineB {
     packer: Option<Packer>,
 }
 
-impl LineB {
+impl<'a> LineB<'a> {
     /// Opens the line. Nothing is sent yet.
     ///
     /// # Errors
     /// The group cannot be sent to.
-    pub(super) fn open(config: &Config, channel: u16, shared: &Shared) -> anyhow::Result<Self> {
+    pub(super) fn open(config: &'a Config, channel: u16, shared: &Shared) -> anyhow::Result<Self> {
+        // The others may need this host for their quorum.
+        let is_down = xdp_outage().is_some();
         Ok(Self {
-            line: open_follower_line(config)?,
+            config,
+            line: (!is_down).then(|| open_follower_line(config)).transpose()?,
+            next_attempt: 0,
             elsewhere: shared.line_b_elsewhere(),
             channel,
             epoch: config.feed.epoch,
@@ -70,8 +80,11 @@ impl LineB {
             }
             return;
         }
+        if self.line.is_none() {
+            self.open_late(now);
+        }
         let Self {
-            line,
+            line: Some(line),
             packer,
             next_heartbeat,
             heartbeat_ns,
@@ -80,7 +93,10 @@ impl LineB {
             is_paced,
             has_warned,
             ..
-        } = self;
+        } = self
+        else {
+            return;
+        };
         let packer = packer.get_or_insert_with(|| {
             // Others have sent these. The packer learns the next sequence from them.
             let mut packer = Packer::new(*channel, *epoch).paced(*is_paced);
@@ -113,6 +129,17 @@ impl LineB {
             *next_heartbeat = now + *heartbeat_ns;
         }
         line.flush();
+    }
+
+    fn open_late(&mut self, now: u64) {
+        if now < self.next_attempt || xdp_outage().is_some() {
+            return;
+        }
+        self.next_attempt = now + OPEN_RETRY_NS;
+        match open_follower_line(self.config) {
+            Ok(line) => self.line = Some(line),
+            Err(error) => ProblemKind::SetupIsLimited.raise("feed.b", format!("{error:#}")),
+        }
     }
 }
 

@@ -268,7 +268,7 @@ fn serve_peer(
 
 impl Process {
     fn open_host(&self, config: &Config, start: &super::Start) -> anyhow::Result<Host> {
-        let mut host = allocations_of(|| Host::open(config, &self.layout))?;
+        let mut host = allocations_of(|| Host::open(config, &self.layout, &self.flags))?;
         if start.simulated.is_some() {
             // A sandbox's packets must not depend on timing, and have left when a control returns.
             host.packet_rule = PacketRule::EachBatch;
@@ -491,11 +491,11 @@ pub(super) struct Host {
 }
 
 impl Host {
-    fn open(config: &Config, layout: &Layout) -> anyhow::Result<Self> {
+    fn open(config: &Config, layout: &Layout, flags: &Flags) -> anyhow::Result<Self> {
         let cores = layout.cores;
         let placement = layout.placement;
         // Each has a budget of its own, because clients are spread over all.
-        let open = || allocations_of(|| open_transport(config));
+        let open = || allocations_of(|| open_transport(config, flags));
         let (transport, fallback) = open()?;
         let mut transports = vec![transport];
         for _ in 1..config.host.gateway_count() {

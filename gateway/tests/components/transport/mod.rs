@@ -46,6 +46,12 @@ macro_rules! conformance {
                 super::$case(crate::transport::xdp::plain(&veth));
             })*
         }
+        mod beside_af_xdp {
+            $(#[test] #[ignore = "full tier: root, network namespaces"] fn $case() {
+                let Some(veth) = testkit::Veth::new() else { return };
+                veth.on_server(|| super::$case(crate::transport::xdp::on_loopback));
+            })*
+        }
         mod sim {
             $(#[test] fn $case() {
                 (1..=8).for_each(|seed| super::$case(crate::transport::rigs::sim(seed)));

@@ -25,6 +25,14 @@ pub(crate) fn plain(veth: &Veth) -> impl FnOnce(TransportLimits) -> SocketRig {
     }
 }
 
+/// A listener of the kernel, in a transport that also has one for AF_XDP.
+pub(crate) fn on_loopback(limits: TransportLimits) -> SocketRig {
+    let (transport, _) = net::open(TransportKind::Xdp, limits).unwrap();
+    let mut rig = SocketRig::at(transport, ([127, 0, 0, 1], 0).into());
+    rig.transport().listen(any_port()).unwrap();
+    rig
+}
+
 pub(crate) fn with_tls(veth: &Veth) -> impl FnOnce(TransportLimits) -> TlsRig {
     |limits| veth.on_server(|| tls::over_at(TransportKind::Xdp, any_port())(limits))
 }

@@ -2,6 +2,7 @@
 
 use crate::kill::venue::small;
 use marketdata::packet::Packet;
+use sbe_schemas::types::PacketFlags;
 use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::net::{TcpStream, UdpSocket};
@@ -85,6 +86,11 @@ fn a_leader_that_steps_down_resets_idle_clients_and_can_lead_again() {
     cluster["a"].configure(|config| config.set("host.transport", XDP.name));
     veth.on_server(|| cluster.start_all());
     cluster.await_redundancy();
+    let card = veth.on_server(Host::current);
+    let pid = cluster["a"].pid();
+    let link_id = || card.run(&format!("grep -hs link_id /proc/{pid}/fdinfo/* || true"));
+    let attached = link_id();
+    assert!(attached.starts_with("link_id"), "{attached}");
     let mut buyer = cluster.log_on("CLIENT1");
     buyer.order("bid", "1", "1", "10");
     buyer.expect("35=8 150=0");
@@ -94,10 +100,12 @@ fn a_leader_that_steps_down_resets_idle_clients_and_can_lead_again() {
     buyer.read_until_end();
     wait_until("a refuses clients", || TcpStream::connect(cluster["a"].address()).is_err());
     cluster.await_redundancy();
+    assert_eq!(link_id(), attached, "a follower keeps the attachment");
     cluster.hand_over("a");
     let mut seller = cluster.log_on("CLIENT2");
     seller.order("ask", "2", "1", "10");
     seller.expect_skipping("35=8 150=F");
+    assert_eq!(link_id(), attached);
 }
 
 #[test]
@@ -113,8 +121,13 @@ fn a_lost_link_and_stray_segments_are_reported() {
     let mut trader = venue.log_on("CLIENT1");
 
     let address = venue.address().parse().unwrap();
-    let local = server.inside(|| TcpStream::connect_timeout(&address, Duration::from_millis(50)));
-    assert_eq!(local.unwrap_err().kind(), ErrorKind::TimedOut);
+    client.run(&format!(
+        "ip addr add 10.79.1.2/24 dev v1; ip route add {} dev v1 src 10.79.1.2",
+        Veth::SERVER
+    ));
+    let astray = TcpStream::connect_timeout(&address, Duration::from_secs(1));
+    assert_eq!(astray.unwrap_err().kind(), ErrorKind::TimedOut);
+    client.run(&format!("ip route del {}", Veth::SERVER));
     venue.await_log("have missed the XDP program");
     assert!(!get("/metrics").contains("portcullis_xdp_stray_segments_total 0"));
 
@@ -130,15 +143,113 @@ fn a_lost_link_and_stray_segments_are_reported() {
 
 #[test]
 #[ignore = "full tier: root, network namespaces"]
-fn a_leader_without_its_order_interface_gives_up_leadership() {
+fn a_leader_without_its_order_interface_gives_way_and_keeps_voting() {
     let Some(veth) = Veth::new() else { return };
+    let (client, server) = (Host::current(), veth.on_server(Host::current));
     let mut cluster = Cluster::new(small(URING));
-    cluster["a"].configure(|config| move_to_server(config, 9001).set("host.transport", XDP.name));
-    veth.on_server(|| cluster.start_all());
+    cluster["a"].configure(|config| {
+        with_feed_on_card(move_to_server(config, 9001)).set("host.transport", XDP.name)
+    });
+    server.inside(|| cluster.start_all());
     cluster.await_redundancy();
-    Host::current().run("ip link set v0 down");
-    cluster["a"].await_log("the order interface is down");
-    assert_ne!(veth.on_server(|| cluster.successor(0)), 0);
+    // As systemd-networkd does.
+    client.run("ip link set v0 down");
+    server.run("ip addr flush dev v0");
+    cluster["a"].await_log("unfit to lead: order interface down");
+    let leader = Cluster::name(server.inside(|| cluster.successor(0)));
+    cluster["a"].await_log("following");
+    let unfit = |cluster: &Cluster| cluster.members(leader)[0]["unfit"].clone();
+    wait_until("it says why", || unfit(&cluster) == "order-interface-down");
+    client.run("ip link set v0 up");
+    server.run(&format!("ip addr add {}/24 dev v0", Veth::SERVER));
+    wait_until("it is fit", || unfit(&cluster).is_null());
+    server.inside(|| cluster.hand_over("a"));
+    cluster["a"].await_log("lines by AF_XDP on v0");
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn a_follower_finds_an_unsuitable_interface_when_it_starts() {
+    let Some(veth) = Veth::new() else { return };
+    let server = veth.on_server(Host::current);
+    let mut cluster = Cluster::new(small(URING));
+    server.inside(|| cluster.start_all());
+    cluster.await_redundancy();
+    cluster["b"].kill_9();
+    cluster["b"].configure(|config| move_to_server(config, 9001).set("host.transport", XDP.name));
+    Host::current().run("ip link set v0 mtu 65000");
+    server.run("ip link set v0 mtu 65000");
+    let error = server.inside(|| cluster["b"].start_another());
+    assert!(error.contains("fix: set an MTU of 1500"), "{error}");
+}
+
+fn with_feed_on_card(config: Config) -> Config {
+    config.set("feed.interface", Veth::SERVER).set("feed.ttl", 1).set("feed.transport", "xdp")
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn orders_and_the_feed_share_the_interface() {
+    const ORDERS: u64 = 300;
+    // The queues of the card, whether the publisher may have a thread, and who then sends.
+    let cases = [
+        (2, false, "queue 0\n"),
+        (2, true, "queue 1, on a thread of its own\n"),
+        (1, true, "queue 0\n"),
+    ];
+    for (queues, own_thread, sender) in cases {
+        let Some(veth) = Veth::new() else { return };
+        let server = veth.on_server(Host::current);
+        Host::current().run(&format!("ethtool -L v0 tx {queues}"));
+        server.run(&format!("ethtool -L v0 rx {queues} tx {queues}"));
+        let line = UdpSocket::bind("239.255.79.1:9101").unwrap();
+        line.join_multicast_v4(&[239, 255, 79, 1].into(), &Veth::CLIENT.parse().unwrap()).unwrap();
+        line.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
+        let mut venue = (setup(XDP).edit(with_feed_on_card))
+            .set("feed.a", "239.255.79.1:9101")
+            .set("feed.own_thread", own_thread)
+            .prepare();
+        server.inside(|| venue.launch());
+        venue.await_log(&format!("lines by AF_XDP on v0, {sender}"));
+        let mut trader = venue.log_on("CLIENT1");
+        let (mut buffer, mut next) = ([0; 2048], None);
+        let mut receive = || {
+            let bytes = uninterrupted(|| line.recv(&mut buffer)).unwrap();
+            let header = *Packet::parse(&buffer[..bytes]).unwrap().header;
+            let first = header.sequence.get();
+            let end = first + u64::from(header.message_count.get());
+            assert!(next.replace(end).is_none_or(|next| next == first), "a gap before {first}");
+            (end, header.flags)
+        };
+        for n in 0..ORDERS {
+            trader.order(&format!("o{n}"), "1", "1", "10");
+            trader.expect_skipping("35=8 150=0");
+            while receive().0 <= n {}
+        }
+        assert_eq!(veth.kernel_segments(), 0);
+        drop(trader);
+        venue.stop();
+        while !receive().1.has(PacketFlags::END_OF_SESSION) {}
+    }
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn local_clients_trade_with_those_that_bypass_the_kernel() {
+    let Some(veth) = Veth::new() else { return };
+    let server = veth.on_server(Host::current);
+    let mut venue = setup(XDP).set("sbe.listen", "127.0.0.1:9002").prepare();
+    server.inside(|| venue.launch());
+    venue.await_log("127.0.0.1:9002 · through the kernel");
+    let mut remote = venue.log_on("CLIENT1");
+    remote.order("bid", "1", "1", "10");
+    remote.expect("35=8 150=0");
+    assert_eq!(veth.kernel_segments(), 0);
+    let mut local = server.inside(|| venue.log_on("CLIENT2"));
+    local.order("ask", "2", "1", "10");
+    local.expect_skipping("35=8 150=F");
+    remote.expect("35=8 150=F");
+    assert!(veth.kernel_segments() > 0);
 }
 
 #[test]
@@ -205,5 +316,8 @@ fn the_demo_script_trades_over_fix_and_sbe() {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../scripts/xdp-demo");
     let output = Command::new(script).arg(program()).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(output.status.success() && text.contains("server's kernel: 0\n"), "{text}");
+    assert!(
+        output.status.success() && text.contains("A and B in the server's kernel: 0\n"),
+        "{text}"
+    );
 }

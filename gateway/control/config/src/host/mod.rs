@@ -153,7 +153,7 @@ pub struct Host {
     /// See docs/cluster.md#fit-to-lead.
     #[serde(default = "stall_ms")]
     pub stall_ms: u64,
-    /// HTTP address for health checks and metrics: `/ready`, `/live` and `/metrics`.
+    /// HTTP address for health checks and metrics: `/ready`, `/live`, `/metrics` and `/timings`.
     ///
     /// Default: none.
     /// See docs/monitoring.md#health-checks.
@@ -301,7 +301,7 @@ pub enum Transport {
     Uring,
     /// Sockets and epoll.
     Mio,
-    /// A user-space TCP stack over AF_XDP; experimental, and needs privileges.
+    /// A user-space TCP stack over AF_XDP; needs privileges.
     Xdp,
 }
 

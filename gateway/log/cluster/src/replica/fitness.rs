@@ -1,5 +1,5 @@
-//! Whether this host is fit to lead: its disk commits, its engine progresses, and its clock agrees
-//! with the majority.
+//! Whether this host is fit to lead: its disk commits, its engine progresses, its clock agrees
+//! with the majority, and clients can reach its order interface.
 //!
 //! An unfit leader gives way if a fit host can take over. An unfit follower stays out of elections,
 //! unless nobody else wins one: it may have the longest log. It then only passes that on, and never
@@ -8,6 +8,7 @@
 use super::{Phase, Replica};
 use raft::StateRole;
 use raft::eraftpb::{Message, MessageType};
+use std::sync::atomic::Ordering::Relaxed;
 use storage::membership::clocks::{Offset, is_skewed};
 use storage::membership::status::{MembershipRequest, Unfit};
 use sys::Disk;
@@ -94,6 +95,7 @@ impl<D: Disk> Replica<D> {
             (is_stalled(disk), Unfit::DiskStalled),
             (is_stalled(engine), Unfit::EngineStalled),
             (*has_skewed_clock, Unfit::ClockSkewed),
+            (self.shared.is_order_interface_down.load(Relaxed), Unfit::OrderInterfaceDown),
         ];
         let unfit = causes.into_iter().find_map(|(holds, cause)| holds.then_some(cause));
         if std::mem::replace(&mut self.fitness.unfit, unfit) != unfit {

@@ -46,7 +46,10 @@ impl<D: Disk> Replica<D> {
             rules: self.rules,
             ..Status::default()
         };
-        status.choose_line_b(!matches!(self.phase, Phase::Live) || self.behind.is_some());
+        let catches_up = !matches!(self.phase, Phase::Live) || self.behind.is_some();
+        let unfit =
+            |id| if id == self.id() { self.fitness.unfit } else { self.shared.peer(id)?.unfit };
+        status.choose_line_b(catches_up, unfit);
         self.shared.set_status(status);
         if self.leads.is_some() && raft.state != StateRole::Leader {
             self.shared.has_lost_lead.store(true, Ordering::Release);

@@ -69,6 +69,8 @@ pub enum Unfit {
     EngineStalled,
     /// Its clock is far from the majority's.
     ClockSkewed,
+    /// Clients cannot reach the interface on which it bypasses the kernel.
+    OrderInterfaceDown,
 }
 
 impl fmt::Display for Unfit {
@@ -77,6 +79,7 @@ impl fmt::Display for Unfit {
             Self::DiskStalled => "disk stalled",
             Self::EngineStalled => "engine stalled",
             Self::ClockSkewed => "clock skewed",
+            Self::OrderInterfaceDown => "order interface down",
         })
     }
 }
@@ -150,12 +153,15 @@ impl Status {
     }
 
     /// Line B leaves the first voter beside the leader, so that the feed goes on if the leader's
-    /// network fails. While that host is not current, the leader sends both lines.
-    /// `catches_up`: this host reads old batches.
-    pub fn choose_line_b(&mut self, catches_up: bool) {
+    /// network fails. While that host is not current, or its order interface is down, which the feed may
+    /// share, the leader sends both lines. `catches_up`: this host reads old batches.
+    pub fn choose_line_b(&mut self, catches_up: bool, unfit: impl Fn(u64) -> Option<Unfit>) {
         let mut others = self.members.iter().zip(&self.behind);
         let other = others.find(|(m, _)| m.id != self.leader && m.part == Part::Voter);
         let is_current = |(member, behind): &(&Member, &Option<u64>)| {
+            if unfit(member.id) == Some(Unfit::OrderInterfaceDown) {
+                return false;
+            }
             if self.leader == self.id {
                 return behind.is_some_and(|behind| behind <= LINE_B_BEHIND_MAX);
             }
@@ -200,6 +206,8 @@ pub struct Shared {
     pub has_lost_lead: AtomicBool,
     /// The replica's thread does not run.
     pub is_stuck: AtomicBool,
+    /// See [`Unfit::OrderInterfaceDown`].
+    pub is_order_interface_down: AtomicBool,
     /// Raft messages that could not be sent, or were not accepted.
     pub dropped_messages: AtomicU64,
     /// Operator responses that must be sent before the process restarts.

@@ -1,13 +1,17 @@
 //! Transport of datagrams to multicast groups: one trait, implemented with sockets (`burst.rs`) and
-//! with AF_XDP (`af_xdp.rs`).
+//! with AF_XDP (`xdp_sender.rs`).
 //!
 //! Every group gets identical bytes from every implementation. Sending never blocks: packets that
 //! cannot be sent are dropped and counted, as on the network.
 
-#[cfg(not(counted))]
-use crate::multicast::af_xdp::XdpSender;
 use crate::multicast::burst::SocketSender;
+#[cfg(not(counted))]
+use crate::multicast::xdp_sender::XdpSender;
 use std::net::{Ipv4Addr, SocketAddrV4};
+use std::time::Duration;
+
+/// See [`DatagramTransport::has_waiting`]. A card of 10 Gbit/s sends a socket's buffer in this time.
+pub const RETRY_DELAY: Duration = Duration::from_micros(200);
 
 /// Sends the same datagrams to one or more multicast groups.
 pub trait DatagramTransport: Send {
@@ -15,6 +19,11 @@ pub trait DatagramTransport: Send {
     fn send(&mut self, packet: &[u8]);
     /// Sends what was accepted.
     fn flush(&mut self);
+    /// Whether the card had no room for all packets. The caller must flush again within
+    /// [`RETRY_DELAY`].
+    fn has_waiting(&self) -> bool {
+        false
+    }
     /// Only the first `groups` groups get the packets that are accepted from now on.
     fn send_to_first(&mut self, groups: usize);
     /// Packets that were not sent, counted once per group.

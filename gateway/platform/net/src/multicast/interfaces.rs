@@ -6,10 +6,11 @@ use std::os::fd::AsRawFd;
 
 use socket2::{Domain, Socket, Type};
 
-use crate::links;
-use crate::multicast::af_xdp::{XdpUnavailable, kernel};
+use crate::links::{self, Link};
 use crate::multicast::frame::Mac;
+use crate::multicast::xdp_sender::{XdpUnavailable, kernel};
 
+const ETHTOOL_GRINGPARAM: u32 = 0x10;
 const ETHTOOL_GCHANNELS: u32 = 0x3C;
 
 /// An Ethernet interface.
@@ -20,6 +21,13 @@ pub(crate) struct Interface {
     pub(crate) mac: Mac,
 }
 
+/// The numbers of an interface's queues.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct Queues {
+    pub(crate) receive: u32,
+    pub(crate) send: u32,
+}
+
 impl Interface {
     /// Finds the interface that is up and has this address.
     pub(crate) fn with(address: Ipv4Addr) -> Result<Self, XdpUnavailable> {
@@ -27,6 +35,10 @@ impl Interface {
             .map_err(|error| kernel("interfaces of this host (AF_NETLINK)")(&error))?;
         let link = links.into_iter().find(|link| link.is_up);
         let link = link.ok_or(XdpUnavailable::NoInterface(address))?;
+        Self::of(link)
+    }
+
+    pub(crate) fn of(link: Link) -> Result<Self, XdpUnavailable> {
         match link.mac {
             Some(mac) => Ok(Self { name: link.name, index: link.index, mac }),
             None => Err(XdpUnavailable::NoEthernet(link.name)),
@@ -40,25 +52,28 @@ impl Interface {
         Ok(unsafe { self.ioctl(libc::SIOCGIFMTU, empty)?.ifr_ifru.ifru_mtu } as usize)
     }
 
-    pub(crate) fn has_carrier(&self) -> io::Result<bool> {
-        let empty = libc::__c_anonymous_ifr_ifru { ifru_flags: 0 };
-        // WHY: as above.
-        // SAFETY: this request follows no pointer, and sets this field.
-        let flags = unsafe { self.ioctl(libc::SIOCGIFFLAGS, empty)?.ifr_ifru.ifru_flags };
-        Ok(i32::from(flags) & libc::IFF_RUNNING != 0)
+    /// One of each if the driver does not report them.
+    pub(crate) fn queues(&self) -> io::Result<Queues> {
+        let [.., receive, send, _other, combined] = self.ethtool(ETHTOOL_GCHANNELS)?;
+        Ok(Queues { receive: (receive + combined).max(1), send: (send + combined).max(1) })
     }
 
-    /// Number of receive queues; 1 if the driver does not report it.
-    pub(crate) fn receive_queues(&self) -> io::Result<u32> {
-        let mut channels = [ETHTOOL_GCHANNELS, 0, 0, 0, 0, 0, 0, 0, 0];
-        let data = libc::__c_anonymous_ifr_ifru { ifru_data: channels.as_mut_ptr().cast() };
+    /// The entries of each receive ring; 0 if the driver does not report them.
+    pub(crate) fn receive_ring(&self) -> io::Result<u32> {
+        let [.., entries, _mini, _jumbo, _send] = self.ethtool(ETHTOOL_GRINGPARAM)?;
+        Ok(entries)
+    }
+
+    /// Reads `struct ethtool_channels` or `struct ethtool_ringparam`. The values are 0 if the
+    /// driver lacks the command.
+    fn ethtool(&self, command: u32) -> io::Result<[u32; 9]> {
+        let mut values = [command, 0, 0, 0, 0, 0, 0, 0, 0];
+        let data = libc::__c_anonymous_ifr_ifru { ifru_data: values.as_mut_ptr().cast() };
         // WHY: sysfs may show another network namespace.
-        // SAFETY: `channels` has the layout of `struct ethtool_channels`, and outlives the call.
-        let result = unsafe { self.ioctl(libc::SIOCETHTOOL, data) };
-        let [.., receive, _transmit, _other, combined] = channels;
-        match result {
+        // SAFETY: `values` has the layout of both structures, and outlives the call.
+        match unsafe { self.ioctl(libc::SIOCETHTOOL, data) } {
             Err(error) if error.raw_os_error() != Some(libc::EOPNOTSUPP) => Err(error),
-            _ => Ok((receive + combined).max(1)),
+            _ => Ok(values),
         }
     }
 

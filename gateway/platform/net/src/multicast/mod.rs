@@ -1,7 +1,5 @@
 //! Datagrams to multicast groups and single peers.
 
-#[cfg(not(counted))]
-pub mod af_xdp;
 pub mod burst;
 pub mod datagram;
 #[cfg(not(counted))]
@@ -10,5 +8,7 @@ pub(crate) mod frame;
 pub(crate) mod interfaces;
 pub mod udp;
 pub mod unicast_batch;
+#[cfg(not(counted))]
+pub mod xdp_sender;
 #[cfg(not(counted))]
 pub mod xdp_unicast;

@@ -11,10 +11,10 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::time::{Duration, Instant};
 
-use crate::multicast::af_xdp::{XdpSender, XdpUnavailable};
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
 use crate::multicast::frame::{Headers, Mac};
 use crate::multicast::interfaces::Interface;
+use crate::multicast::xdp_sender::{XdpSender, XdpUnavailable};
 use crate::next_hops::NextHops;
 
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
@@ -90,6 +90,11 @@ impl XdpUnicast {
     /// Sends the queued packets.
     pub fn flush(&mut self) {
         self.sender.flush();
+    }
+
+    /// See [`DatagramTransport::has_waiting`].
+    pub fn has_waiting(&self) -> bool {
+        self.sender.has_waiting()
     }
 
     /// Number of queued packets that were not sent.

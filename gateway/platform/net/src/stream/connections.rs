@@ -407,33 +407,33 @@ impl<S: Default> Connections<S> {
 
 /// The methods of `StreamTransport` that only the connections in this field answer.
 macro_rules! forward_to_connections {
-    ($field:ident) => {
+    ($($field:ident).+) => {
         fn received(&self, conn: ConnId) -> &[u8] {
-            self.$field.received(conn)
+            self.$($field).+.received(conn)
         }
 
         fn consume(&mut self, conn: ConnId, bytes: usize) {
-            self.$field.consume(conn, bytes);
+            self.$($field).+.consume(conn, bytes);
         }
 
         fn reserve(&mut self, conn: ConnId, bytes: usize) -> Option<&mut [u8]> {
-            self.$field.reserve(conn, bytes)
+            self.$($field).+.reserve(conn, bytes)
         }
 
         fn commit(&mut self, conn: ConnId, bytes: usize) {
-            self.$field.commit(conn, bytes);
+            self.$($field).+.commit(conn, bytes);
         }
 
         fn hold_small_sends(&mut self, is_on: bool) {
-            self.$field.hold_small_sends(is_on);
+            self.$($field).+.hold_small_sends(is_on);
         }
 
         fn queued_bytes(&self, conn: ConnId) -> usize {
-            self.$field.queued_bytes(conn)
+            self.$($field).+.queued_bytes(conn)
         }
 
         fn take_reads(&mut self, reads: &mut Vec<Read>) {
-            self.$field.reads.move_to(reads);
+            self.$($field).+.reads.move_to(reads);
         }
     };
 }

@@ -41,7 +41,9 @@ const WATCHED: Token = Token(BELL.0 + 1);
 const LISTENER_0: usize = 1 << 21;
 
 #[derive(Default)]
-struct Io {
+pub(super) struct Io<B> {
+    /// For a transport that keeps connections of its own in the same table.
+    pub(super) bypass: B,
     stream: Option<TcpStream>,
     /// The kernel has not run out of bytes, or of room, since the last announcement.
     may_read: bool,
@@ -54,6 +56,13 @@ struct Io {
     arrival_ns: Option<u64>,
 }
 
+#[cfg(not(counted))]
+impl<B: Default> Io<B> {
+    pub(super) fn of(bypass: B) -> Self {
+        Self { bypass, ..Self::default() }
+    }
+}
+
 struct Listener {
     socket: TcpListener,
     may_accept: bool,
@@ -61,15 +70,17 @@ struct Listener {
 }
 
 /// The transport; see the top of this file.
-pub struct MioTransport {
+pub struct MioTransport<B = ()> {
     /// Dropped before `poll`, which it offers to the replication sockets.
     sleeper: Sleeper,
-    poll: Poll,
+    pub(super) poll: Poll,
     sockets: Events,
     listeners: Vec<Listener>,
     /// The listener that accepts first in the next poll.
     first: usize,
-    connections: Connections<Io>,
+    pub(super) connections: Connections<Io<B>>,
+    /// Connections with a socket.
+    pub(super) open_sockets: usize,
     /// Waits for the other descriptor that wakes this thread.
     awaits_watched: bool,
     timestamps: Option<TimestampSource>,
@@ -79,7 +90,7 @@ pub struct MioTransport {
     busy_polled: Option<VecDeque<u16>>,
 }
 
-impl MioTransport {
+impl<B: Default> MioTransport<B> {
     /// Allocates everything. Does not listen yet.
     ///
     /// # Errors
@@ -93,6 +104,7 @@ impl MioTransport {
             listeners: Vec::new(),
             first: 0,
             connections: Connections::new(limits),
+            open_sockets: 0,
             sleeper,
             awaits_watched: false,
             timestamps: None,
@@ -102,8 +114,16 @@ impl MioTransport {
     }
 
     fn open_listener(&mut self, addr: SocketAddr, shares_port: bool) -> io::Result<SocketAddr> {
-        let number = tcp::listener_number(self.listeners.len())?;
         let (socket, bound) = tcp::listener(addr, shares_port)?;
+        self.add_listener(socket).map(|()| bound)
+    }
+
+    pub(super) fn next_listener(&self) -> io::Result<u8> {
+        tcp::listener_number(self.listeners.len())
+    }
+
+    pub(super) fn add_listener(&mut self, socket: socket2::Socket) -> io::Result<()> {
+        let number = self.next_listener()?;
         socket.set_nonblocking(true)?;
         if let Some(source) = self.timestamps {
             source.enable(&socket)?;
@@ -115,7 +135,20 @@ impl MioTransport {
         let token = Token(LISTENER_0 + usize::from(number));
         self.poll.registry().register(&mut socket, token, Interest::READABLE)?;
         self.listeners.push(Listener { socket, may_accept: true, retry_at_ns: 0 });
-        Ok(bound)
+        Ok(())
+    }
+
+    /// Marks the connections that have news, and accepts new ones.
+    pub(super) fn look(&mut self) {
+        self.poll_kernel(Duration::ZERO);
+        if self.listeners.iter().any(|listener| listener.may_accept) {
+            self.accept();
+        }
+    }
+
+    /// Whether an edge was reported but not processed completely. It is not reported again.
+    pub(super) fn is_accepting(&self) -> bool {
+        self.listeners.iter().any(|one| one.may_accept && one.retry_at_ns == 0)
     }
 
     /// Reads socket events from the kernel and records them. A `timeout` of zero does not block.
@@ -196,6 +229,7 @@ impl MioTransport {
     fn welcome(&mut self, listener: u8, stream: TcpStream, peer: SocketAddr) -> Option<u16> {
         let io = Io { may_read: true, may_write: true, ..Io::default() };
         let slot = self.connections.admit(listener, peer, io)?;
+        self.open_sockets += 1;
         let stream = self.connections.at(slot).io.stream.insert(stream);
         if let Some(source) = self.timestamps {
             // Under XLIO and VMA it is not inherited. The listener has accepted the same option.
@@ -222,29 +256,34 @@ impl MioTransport {
         let count = self.connections.touched();
         for index in 0..count {
             let slot = self.connections.touched_at(index);
-            match self.connections.at(slot).phase {
-                Phase::Free => continue,
-                Phase::Open => {
-                    let has_bytes = self.connections.at(slot).send.queued_bytes() > 0;
-                    if has_bytes && !self.connections.hold_send(slot) {
-                        self.write(slot);
-                    }
-                    self.read(slot);
-                }
-                Phase::Draining { .. } | Phase::Lingering { .. } => self.wind_down(slot),
-                Phase::Dying => {}
-            }
-            if self.connections.at(slot).phase == Phase::Dying {
-                if let Some(stream) = &self.connections.at(slot).io.stream {
-                    let _ = stream.shutdown(Shutdown::Both);
-                }
-                self.connections.release(slot);
-                if let Some(slots) = &mut self.busy_polled {
-                    slots.retain(|other| *other != slot);
-                }
-            }
+            self.settle_one(slot);
         }
         self.connections.touched_done(count);
+    }
+
+    pub(super) fn settle_one(&mut self, slot: u16) {
+        match self.connections.at(slot).phase {
+            Phase::Free => return,
+            Phase::Open => {
+                let has_bytes = self.connections.at(slot).send.queued_bytes() > 0;
+                if has_bytes && !self.connections.hold_send(slot) {
+                    self.write(slot);
+                }
+                self.read(slot);
+            }
+            Phase::Draining { .. } | Phase::Lingering { .. } => self.wind_down(slot),
+            Phase::Dying => {}
+        }
+        if self.connections.at(slot).phase == Phase::Dying {
+            if let Some(stream) = &self.connections.at(slot).io.stream {
+                let _ = stream.shutdown(Shutdown::Both);
+            }
+            self.connections.release(slot);
+            self.open_sockets -= 1;
+            if let Some(slots) = &mut self.busy_polled {
+                slots.retain(|other| *other != slot);
+            }
+        }
     }
 
     fn read(&mut self, slot: u16) {
@@ -361,7 +400,7 @@ impl MioTransport {
     }
 }
 
-fn note_read_error(error: io::Error, io: &mut Io, ended: &mut Option<CloseReason>) {
+fn note_read_error<B>(error: io::Error, io: &mut Io<B>, ended: &mut Option<CloseReason>) {
     match error.kind() {
         io::ErrorKind::WouldBlock => io.may_read = false,
         io::ErrorKind::Interrupted => {}
@@ -369,7 +408,7 @@ fn note_read_error(error: io::Error, io: &mut Io, ended: &mut Option<CloseReason
     }
 }
 
-impl StreamTransport for MioTransport {
+impl<B: Default> StreamTransport for MioTransport<B> {
     forward_to_connections!(connections);
 
     fn name(&self) -> &'static str {
@@ -401,10 +440,7 @@ impl StreamTransport for MioTransport {
         if self.connections.touched() > 0 {
             self.settle();
         }
-        self.poll_kernel(Duration::ZERO);
-        if self.listeners.iter().any(|listener| listener.may_accept) {
-            self.accept();
-        }
+        self.look();
         self.expire();
         self.settle();
         self.connections.take_events(events)
@@ -424,9 +460,7 @@ impl StreamTransport for MioTransport {
 
     fn wait(&mut self, timeout: Duration) {
         self.flush();
-        // A reported edge that was not processed completely is not reported again.
-        let accepting = self.listeners.iter().any(|one| one.may_accept && one.retry_at_ns == 0);
-        if accepting || self.connections.has_events() || self.connections.touched() > 0 {
+        if self.is_accepting() || self.connections.has_events() || self.connections.touched() > 0 {
             return;
         }
         let now_ns = clock::monotonic_ns();

@@ -2,21 +2,21 @@
 //! thread is stuck.
 //!
 //! A deposed leader restarts its process, but that needs its disk. Until then its clients would wait
-//! on open connections, and not look for the new leader. This thread uses no disk. It also
-//! transfers leadership when clients cannot reach the order interface.
+//! on open connections, and not look for the new leader. This thread uses no disk. It also tells
+//! the replica what makes this host unfit from the outside.
 
 use crate::server::threads::{Flags, close_log_stream};
 use acceptors::back_pressure::Health;
+use net::stream::xdp::status::xdp_outage;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
-use storage::membership::status::MembershipRequest;
-use storage::membership::{Part, Shared};
+use storage::membership::Shared;
 use sys::threads::thread::spawn;
 
 const INTERVAL: Duration = Duration::from_millis(20);
-/// Longer than a driver takes to reset its link. Also the time between two attempts.
-const OUTAGE_MAX: Duration = Duration::from_secs(3);
+/// A leader keeps its clients through a shorter outage of its order interface.
+const LEADER_OUTAGE_MAX: Duration = Duration::from_secs(3);
 
 /// What has been closed. Each step is final.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -33,11 +33,11 @@ pub(in crate::server) fn start(
     flags: Arc<Flags>,
     stall: Duration,
 ) {
+    judge_order_interface(&shared, &flags);
     spawn("fence", move || {
         let mut turned = 0;
         let mut since = Instant::now();
         let mut closed = Closed::Nothing;
-        let mut attempts = 0;
         loop {
             std::thread::sleep(INTERVAL);
             let now = health.turns().next().unwrap_or(0);
@@ -45,6 +45,7 @@ pub(in crate::server) fn start(
                 since = Instant::now();
             }
             shared.is_stuck.store(since.elapsed() > stall, Ordering::Relaxed);
+            judge_order_interface(&shared, &flags);
             // The response to a hand-over may still have to leave through the log stream's port.
             let is_responding = shared.pending_responses.load(Ordering::Acquire) != 0;
             if closed == Closed::ClientPorts && !is_responding {
@@ -53,14 +54,6 @@ pub(in crate::server) fn start(
             }
             if flags.client_ports.get().is_none() || closed != Closed::Nothing {
                 continue;
-            }
-            match net::stream::xdp::status::xdp_outage() {
-                Some(outage) if outage > OUTAGE_MAX * (attempts + 1) => {
-                    transfer_leadership(&shared, attempts as usize);
-                    attempts += 1;
-                }
-                Some(_) => {}
-                None => attempts = 0,
             }
             if shared.has_lost_lead.load(Ordering::Acquire)
                 || since.elapsed() > 2 * INTERVAL && is_replaced(&shared)
@@ -73,16 +66,10 @@ pub(in crate::server) fn start(
     });
 }
 
-/// Tries the other voters in turn.
-fn transfer_leadership(shared: &Shared, attempt: usize) {
-    let status = shared.status();
-    let others = status.members.iter().filter(|member| {
-        member.id != status.id && member.part == Part::Voter && shared.peer(member.id).is_some()
-    });
-    if let Some(member) = others.cycle().nth(attempt) {
-        tracing::warn!("cluster: the order interface is down; asking {} to lead", member.name);
-        shared.request(MembershipRequest::HandOver(member.name.clone()));
-    }
+fn judge_order_interface(shared: &Shared, flags: &Flags) {
+    let has_clients = flags.client_ports.get().is_some();
+    let is_down = xdp_outage().is_some_and(|outage| !has_clients || outage > LEADER_OUTAGE_MAX);
+    shared.is_order_interface_down.store(is_down, Ordering::Relaxed);
 }
 
 /// A later term ends this host's own, whenever its replica learns of it.

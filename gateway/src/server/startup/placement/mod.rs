@@ -42,7 +42,7 @@ pub(super) struct Layout {
 }
 
 /// The thread that sends the feed.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Publisher {
     /// That of the first gateway.
     Inline,

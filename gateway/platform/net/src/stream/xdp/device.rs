@@ -9,7 +9,7 @@ use smoltcp::time::Instant;
 use smoltcp::wire::{Icmpv4Packet, IpProtocol, Ipv4Packet, TcpPacket, TcpSeqNumber};
 
 use super::path::{MTU_FIRST, Sent, capabilities};
-use super::queue::Queue;
+use crate::af_xdp::sender::Sender;
 use crate::multicast::frame::Mac;
 
 const ETHERNET_BYTES: usize = 14;
@@ -70,18 +70,18 @@ impl TooLarge {
 }
 
 /// The link for one call of smoltcp, which sends at most one frame. The caller has checked
-/// [`Queue::can_send`], because smoltcp forgets a fast retransmission that finds no room.
+/// [`Sender::has_room`], because smoltcp forgets a fast retransmission that finds no room.
 pub(super) struct Device<'a> {
     own: Mac,
     next_hop: Mac,
-    queue: &'a mut Queue,
+    queue: &'a mut Sender,
     pub(super) received: Option<&'a [u8]>,
     pub(super) sent: Option<&'a mut Sent>,
 }
 
 impl<'a> Device<'a> {
     /// With nothing to receive.
-    pub(super) fn new(own: Mac, next_hop: Mac, queue: &'a mut Queue) -> Self {
+    pub(super) fn new(own: Mac, next_hop: Mac, queue: &'a mut Sender) -> Self {
         Self { own, next_hop, queue, received: None, sent: None }
     }
 }

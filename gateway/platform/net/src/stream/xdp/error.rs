@@ -14,7 +14,7 @@ pub(super) fn explain(step: &str, error: &io::Error) -> io::Error {
         }
         Some(libc::EBUSY | libc::EEXIST) => "stop the other user of XDP, or use another interface",
         Some(libc::EADDRINUSE) => "stop the program that uses it, or choose another port",
-        Some(libc::ERANGE) => "set an MTU of at most 3498; on veth, at both ends",
+        Some(libc::ERANGE) => "set an MTU of 1500; on veth, at both ends",
         _ => "check the driver's limits on MTU and queues with XDP; see `dmesg` and docs/xdp.md",
     };
     io::Error::new(error.kind(), format!("cannot {step}: {error}\n  fix: {fix}"))
@@ -22,7 +22,6 @@ pub(super) fn explain(step: &str, error: &io::Error) -> io::Error {
 
 /// The error for an address at which this transport cannot listen.
 pub(super) fn unusable_address(problem: impl std::fmt::Display) -> io::Error {
-    let fix = "give all order entry listeners the same IPv4 address of an Ethernet interface, or \
-               use a transport other than xdp";
+    let fix = "use an IPv4 address of an Ethernet interface, or a transport other than xdp";
     io::Error::new(io::ErrorKind::InvalidInput, format!("{problem}\n  fix: {fix}"))
 }

@@ -2,7 +2,8 @@
 //!
 //! The kernel does not know these connections, so it cannot close them when a leader steps down.
 //! The stack therefore publishes their addresses and sequence numbers in atomics. Fencing sends
-//! resets through a raw socket and detaches the XDP program; then the kernel rejects every segment.
+//! resets through a raw socket and closes the XDP program's ports; then the kernel rejects every
+//! segment.
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -103,15 +104,15 @@ pub(super) struct Fence {
 }
 
 impl Fence {
-    pub(super) fn register(address: Ipv4Addr, flows: usize) -> Arc<Self> {
+    pub(super) fn register(address: Ipv4Addr, flows: usize) -> io::Result<Arc<Self>> {
         let records = (0..flows).map(|_| FlowRecord::default()).collect();
-        let link = Mutex::new(Link::new(address));
+        let link = Mutex::new(Link::new(address)?);
         let counters = Counters::default();
         let fence = Arc::new(Self { address, link, counters, records, disconnected: Once::new() });
         let mut fences = FENCES.lock().unwrap_or_else(PoisonError::into_inner);
         fences.retain(|fence| fence.strong_count() > 0);
         fences.push(Arc::downgrade(&fence));
-        fence
+        Ok(fence)
     }
 
     pub(super) fn link(&self) -> MutexGuard<'_, Link> {
@@ -120,10 +121,7 @@ impl Fence {
 
     pub(super) fn disconnect(&self) {
         self.disconnected.call_once(|| {
-            // Before, because detaching takes some links down for a moment; and after, for clients
-            // that have reconnected in between.
-            let results = [self.reset_all(), self.close_link(), self.reset_all()];
-            if let Some(error) = results.into_iter().find_map(Result::err) {
+            if let Err(error) = self.close_link().and(self.reset_all()) {
                 tracing::warn!("cannot reset all AF_XDP connections ({error}): some will time out");
             }
         });

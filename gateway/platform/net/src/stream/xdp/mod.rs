@@ -1,17 +1,17 @@
 //! Transport that bypasses the kernel's TCP: smoltcp over AF_XDP. Setup and limits: docs/xdp.md.
 //!
 //! ```text
-//! interface ─► program.rs ─► queue.rs ◄─► device.rs ◄─► stack.rs ◄─► streams.rs ◄─► caller
-//!                  └─► kernel: all other traffic           ▲ flows.rs, path.rs
-//! kernel: links, routes, neighbours ─► watch.rs ───────────┘
+//! interface ─► program.rs ─► af_xdp/ ◄─► device.rs ◄─► stack.rs ◄─► streams.rs ◄─► caller
+//!                  └─► kernel: all other traffic          ▲ flows.rs, path.rs
+//! kernel: links, routes, neighbours ─► watch.rs ──────────┘
 //! ```
-//! The first listener selects the interface, so a cluster host does not touch it until it leads.
+//! One address bypasses the kernel. Clients on this host, and listeners at other addresses, use the
+//! sockets of `stream/mio.rs`, in the same table of connections.
 //! TCP advances only while the caller polls; `fence.rs` disconnects clients if it does not.
 //! Contract: `stream/transport.rs`.
 
 pub mod arp;
 pub mod bond;
-mod completions;
 mod device;
 mod error;
 mod fence;
@@ -19,42 +19,53 @@ mod flows;
 mod link;
 mod path;
 mod program;
-mod queue;
+pub mod sharing;
 mod stack;
 pub mod status;
 mod streams;
 mod watch;
 
 use std::io;
-use std::net::{SocketAddr, SocketAddrV4};
-use std::os::fd::AsRawFd;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::os::fd::{AsFd, AsRawFd};
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use sys::threads::doorbell::{Doorbell, Sleeper};
 use sys::threads::{clock, poll};
 
 use crate::multicast::interfaces::Interface;
-use crate::next_hops;
 use crate::stream::busy_poll;
 use crate::stream::connections::forward_to_connections;
+use crate::stream::mio::MioTransport;
 use crate::stream::reads::{Read, ReadLog};
 use crate::stream::transport::{
     Close, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
+use crate::{bypass_address, next_hops};
 use error::unusable_address;
 pub use fence::disconnect_all;
-use queue::Queue;
+use flows::FlowId;
 use stack::Stack;
-use streams::Streams;
 
 /// How long dropping the transport waits for acknowledgements: enough for one retransmission.
 const DRAIN_TIMEOUT: Duration = Duration::from_millis(500);
+/// A look at the kernel's sockets takes a system call, which a frame would have to wait for.
+const SOCKETS_INTERVAL_NS: u64 = 10_000;
+/// The same while there are only listeners.
+const LISTENERS_INTERVAL_NS: u64 = 1_000_000;
+/// A card that resets its link for a program has lost its carrier within this time.
+const RESET_BEGINS: Duration = Duration::from_millis(250);
+/// Longer than any reset that is known.
+const RESET_ENDS: Duration = Duration::from_secs(45);
 
 /// The transport; see the top of this file.
 pub struct XdpTransport {
-    /// `None` before the first listener.
+    /// `None` until it has an address.
     stack: Option<Stack>,
-    streams: Streams,
+    /// It has the table of all connections.
+    sockets: MioTransport<Option<FlowId>>,
+    sockets_due_ns: u64,
     busy_polls: bool,
     sleeper: Sleeper,
     /// What a wait polls; kept for its capacity.
@@ -64,7 +75,8 @@ pub struct XdpTransport {
 }
 
 impl XdpTransport {
-    /// Checks that this process may use XDP. Does not listen yet.
+    /// Checks that this process may use XDP. Unless [`Self::attach`] is called, the first listener
+    /// with a [`bypass_address`] selects the interface.
     ///
     /// # Errors
     /// A capability or kernel feature is missing; the message names the remedy.
@@ -72,12 +84,33 @@ impl XdpTransport {
         Stack::probe()?;
         Ok(Self {
             stack: None,
-            streams: Streams::new(limits),
+            sockets: MioTransport::new(limits)?,
+            sockets_due_ns: 0,
             busy_polls: false,
             sleeper: Sleeper::new()?,
             descriptors: Vec::new(),
             is_send_due: false,
         })
+    }
+
+    /// Takes the interface with this address, and waits if the card resets its link for that. If
+    /// no interface has the address, [`status::xdp_outage`] lasts until one does.
+    ///
+    /// # Errors
+    /// The interface or its driver is unsuitable; the message names the remedy.
+    pub fn attach(&mut self, address: Ipv4Addr, is_cancelled: impl Fn() -> bool) -> io::Result<()> {
+        let had_carrier = watch::has_carrier(address);
+        let counters = &self.open_stack(address)?.tcp.fence.counters;
+        if !had_carrier || counters.attachments.load(Relaxed) == 0 {
+            return Ok(());
+        }
+        // The kernel's sockets need the address too, and it may be removed with the carrier.
+        let started = Instant::now();
+        std::thread::sleep(RESET_BEGINS);
+        while counters.down_for().is_some() && started.elapsed() < RESET_ENDS && !is_cancelled() {
+            std::thread::sleep(watch::PAUSE);
+        }
+        Ok(())
     }
 
     /// For a load generator: begins a connection from a port of its own. [`NetEvent::Accepted`] says
@@ -90,73 +123,106 @@ impl XdpTransport {
             return Err(unusable_address("IPv6 is not supported"));
         };
         let (own, next_hop) = next_hops::resolve(peer)?;
-        self.add_port(SocketAddrV4::new(own, 0))?.connect(peer, next_hop, clock::monotonic_ns())
+        Interface::with(own).map_err(unusable_address)?;
+        let stack = self.open_stack(own)?;
+        if stack.tcp.fence.address != own {
+            return Err(unusable_address("another connection uses another interface"));
+        }
+        stack.connect(peer, next_hop, clock::monotonic_ns())
     }
 
-    fn add_port(&mut self, address: SocketAddrV4) -> io::Result<&mut Stack> {
-        Interface::with(*address.ip()).map_err(unusable_address)?;
-        let stack = match &mut self.stack {
-            Some(stack) => stack.listen(address).map(|()| stack)?,
-            none => {
-                let connections = self.streams.len();
-                let bell = self.sleeper.doorbell();
-                none.insert(Stack::open(address, connections, self.busy_polls, bell)?)
-            }
-        };
-        self.descriptors.reserve(stack.queues.len() + 2);
-        Ok(stack)
+    /// The stack that exists, or a new one with this address.
+    fn open_stack(&mut self, address: Ipv4Addr) -> io::Result<&mut Stack> {
+        if let Some(stack) = self.stack.take() {
+            return Ok(self.stack.insert(stack));
+        }
+        let connections = self.sockets.connections.len();
+        let mut stack = Stack::open(address, connections, self.sleeper.doorbell())?;
+        if self.busy_polls {
+            stack.enable_busy_poll()?;
+        }
+        self.descriptors.reserve(stack.queues.len() + 3);
+        Ok(self.stack.insert(stack))
     }
 
     fn receive(&mut self, now_ns: u64) {
-        let Some(stack) = &mut self.stack else { return };
-        stack.receive(now_ns, |slot, flows| streams::on_segment(&mut self.streams, slot, flows));
-        self.streams.expire(now_ns);
-        streams::accept(&mut self.streams, &mut stack.tcp, now_ns);
+        let streams = &mut self.sockets.connections;
+        streams.expire(now_ns);
+        if let Some(stack) = &mut self.stack {
+            stack.receive(now_ns, |slot, flows| streams::on_segment(streams, slot, flows));
+            streams::accept(streams, &mut stack.tcp, now_ns);
+        }
+        if now_ns >= self.sockets_due_ns {
+            self.sockets.look();
+            let has_clients = self.sockets.open_sockets > 0;
+            let interval = if has_clients { SOCKETS_INTERVAL_NS } else { LISTENERS_INTERVAL_NS };
+            self.sockets_due_ns = now_ns + interval;
+        }
     }
 
+    /// Processes every connection that has news, or that the caller has used.
     fn settle(&mut self, now_ns: u64) {
-        let Some(stack) = &mut self.stack else { return };
-        streams::settle(&mut self.streams, &mut stack.tcp.flows, now_ns);
+        let count = self.sockets.connections.touched();
+        for index in 0..count {
+            let streams = &mut self.sockets.connections;
+            let slot = streams.touched_at(index);
+            match (streams.at(slot).io.bypass, &mut self.stack) {
+                (Some(id), Some(stack)) => {
+                    streams::settle(streams, slot, &mut stack.tcp.flows, id, now_ns);
+                }
+                _ => self.sockets.settle_one(slot),
+            }
+        }
+        self.sockets.connections.touched_done(count);
     }
 
     fn send(&mut self, now_ns: u64) {
         self.is_send_due = false;
         self.settle(now_ns);
         let Some(stack) = &mut self.stack else { return };
-        self.streams.stats.enters += stack.send(now_ns);
+        self.sockets.connections.stats.enters += stack.send(now_ns);
     }
 
-    /// Blocks until a frame, the doorbell, a watched descriptor or the timeout.
+    /// Blocks until a frame, a socket, the doorbell, a watched descriptor or the timeout.
     fn sleep(&mut self, timeout: Duration) {
         let bell = self.sleeper.fd();
-        let own = [bell].into_iter().chain(self.sleeper.watched()).map(|fd| fd.as_raw_fd());
-        let queues = self.stack.iter().flat_map(|stack| &stack.queues).map(Queue::descriptor);
+        let own = [bell.as_raw_fd(), self.sockets.poll.as_raw_fd()];
+        let queues = self.stack.iter().flat_map(|stack| &stack.queues).map(AsFd::as_fd);
+        let others = self.sleeper.watched().into_iter().chain(queues).map(|fd| fd.as_raw_fd());
         let readable = |fd| libc::pollfd { fd, events: libc::POLLIN, revents: 0 };
         self.descriptors.clear();
-        self.descriptors.extend(own.chain(queues).map(readable));
-        self.streams.stats.enters += 1;
+        self.descriptors.extend(own.into_iter().chain(others).map(readable));
+        self.sockets.connections.stats.enters += 1;
         // An interrupted sleep counts as a short one.
         let _ = poll::wait(&mut self.descriptors, Some(timeout));
-        if self.descriptors[0].revents & libc::POLLIN != 0 {
+        let [has_rung, has_socket_news] =
+            [0, 1].map(|at| self.descriptors[at].revents & libc::POLLIN != 0);
+        if has_rung {
             let _ = rustix::io::read(bell, &mut [0; 8]); // Cannot fail while it is readable.
+        }
+        if has_socket_news {
+            self.sockets_due_ns = 0;
         }
     }
 }
 
 impl StreamTransport for XdpTransport {
-    forward_to_connections!(streams);
+    forward_to_connections!(sockets.connections);
 
     fn name(&self) -> &'static str {
         "xdp"
     }
 
     fn listen(&mut self, addr: SocketAddr) -> io::Result<SocketAddr> {
-        sys::tcp::listener_number(self.stack.as_ref().map_or(0, |stack| stack.tcp.ports.len()))?;
-        let SocketAddr::V4(address) = addr else {
-            return Err(unusable_address("IPv6 is not supported"));
-        };
-        let stack = self.add_port(address)?;
-        Ok((*address.ip(), *stack.tcp.ports.last().expect("it has a listener")).into())
+        let number = self.sockets.next_listener()?;
+        let Some(ip) = bypass_address(addr.ip()) else { return self.sockets.listen(addr) };
+        if self.stack.as_ref().is_some_and(|stack| stack.tcp.fence.address != ip) {
+            return self.sockets.listen(addr);
+        }
+        Interface::with(ip).map_err(unusable_address)?;
+        let (port, local) = self.open_stack(ip)?.listen(addr.port(), number)?;
+        self.sockets.add_listener(local)?;
+        Ok((ip, port).into())
     }
 
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {
@@ -169,56 +235,61 @@ impl StreamTransport for XdpTransport {
         self.settle(now_ns);
         // Responses carry the acknowledgements, so that a pass transmits once.
         self.is_send_due = true;
-        self.streams.take_events(events)
+        self.sockets.connections.take_events(events)
     }
 
     fn flush(&mut self) {
-        if self.is_send_due || self.streams.touched() > 0 {
+        if self.is_send_due || self.sockets.connections.touched() > 0 {
             self.send(clock::monotonic_ns());
         }
     }
 
     fn close(&mut self, conn: ConnId, how: Close) {
-        self.streams.close(conn, how, clock::monotonic_ns());
+        self.sockets.connections.close(conn, how, clock::monotonic_ns());
     }
 
     fn stop_listening(&mut self) {
         if let Some(stack) = &mut self.stack {
             stack.tcp.is_listening = false;
+            stack.tcp.fence.link().stop_guards();
         }
+        self.sockets.stop_listening();
     }
 
     fn wait(&mut self, timeout: Duration) {
         let now_ns = clock::monotonic_ns();
         self.receive(now_ns);
         self.send(now_ns);
-        let mut until_ns = self.streams.expire(now_ns).unwrap_or(u64::MAX);
+        let streams = &mut self.sockets.connections;
+        let mut until_ns = streams.expire(now_ns).unwrap_or(u64::MAX);
+        let mut is_accepting = false;
         if let Some(stack) = &self.stack {
-            if !stack.tcp.flows.accept_queue.is_empty() && !self.streams.lets_wait() {
-                return;
-            }
+            is_accepting = !stack.tcp.flows.accept_queue.is_empty();
             until_ns = until_ns.min(stack.next_timer_ns(now_ns));
         }
-        if !self.streams.has_events() && self.sleeper.announce() {
+        let has_room = !streams.lets_wait();
+        let has_work = streams.has_events() || streams.touched() > 0;
+        if has_work || has_room && (is_accepting || self.sockets.is_accepting()) {
+            return;
+        }
+        if self.sleeper.announce() {
             self.sleep(timeout.min(Duration::from_nanos(until_ns.saturating_sub(now_ns))));
             self.sleeper.cancel();
         }
     }
 
     fn enable_busy_poll(&mut self) -> io::Result<()> {
-        busy_poll::probe().map(|()| self.busy_polls = true)
+        busy_poll::probe()?;
+        self.busy_polls = true;
+        self.stack.iter_mut().try_for_each(Stack::enable_busy_poll)
     }
 
     fn busy_poll(&mut self) {
-        let queues = self.stack.iter().flat_map(|stack| &stack.queues);
-        for queue in queues.filter(|queue| queue.can_busy_poll()) {
-            self.streams.stats.enters += 1;
-            queue.busy_poll();
-        }
+        self.sockets.connections.stats.enters += self.stack.as_ref().map_or(0, Stack::busy_poll);
     }
 
     fn record_reads(&mut self, reads_max: usize) {
-        self.streams.reads = ReadLog::with_capacity(reads_max);
+        self.sockets.connections.reads = ReadLog::with_capacity(reads_max);
     }
 
     fn doorbell(&self) -> Doorbell {
@@ -226,8 +297,9 @@ impl StreamTransport for XdpTransport {
     }
 
     fn stats(&self) -> TransportStats {
-        let accept_errors = self.stack.as_ref().map_or(0, |stack| stack.tcp.accept_errors);
-        TransportStats { accept_errors, ..self.streams.stats }
+        let mut stats = self.sockets.stats();
+        stats.accept_errors += self.stack.as_ref().map_or(0, |stack| stack.tcp.accept_errors);
+        stats
     }
 }
 
@@ -239,7 +311,8 @@ impl Drop for XdpTransport {
         let started = Instant::now();
         while let Some(stack) = &mut self.stack {
             if !stack.tcp.flows.has_unacknowledged_bytes() || started.elapsed() > DRAIN_TIMEOUT {
-                return stack.tcp.fence.disconnect();
+                stack.tcp.fence.disconnect();
+                return stack.tcp.fence.link().detach();
             }
             self.wait(Duration::from_millis(1));
         }

@@ -1,8 +1,8 @@
 //! The XDP program: redirects TCP segments for the listeners, and "fragmentation needed" about their
 //! connections, to the AF_XDP socket of their queue. It passes every other frame to the kernel.
 //!
-//! It is assembled here, so the build needs no BPF compiler. A BPF link attaches it, so the kernel
-//! removes it when the process exits. Sources: bpf(2), `linux/bpf.h`.
+//! It never changes: a table says which ports are open. It is assembled here, so the build needs no
+//! BPF compiler. A BPF link attaches it, so the kernel removes it when the process exits. Sources: bpf(2), `linux/bpf.h`.
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -14,7 +14,7 @@ const MAP_UPDATE_ELEM: i32 = 2;
 const PROG_LOAD: i32 = 5;
 const LINK_CREATE: i32 = 28;
 const LINK_UPDATE: i32 = 29;
-const LINK_DETACH: i32 = 34;
+const MAP_TYPE_ARRAY: u32 = 2;
 const MAP_TYPE_XSKMAP: u32 = 17;
 const PROG_TYPE_XDP: u32 = 6;
 const ATTACH_XDP: u32 = 37;
@@ -27,6 +27,7 @@ const LOAD_WIDE_CONSTANT: u8 = 0x18;
 const MOVE: u8 = 0xB7;
 const MOVE_REGISTER: u8 = 0xBF;
 const ADD: u8 = 0x07;
+const ADD_REGISTER: u8 = 0x0F;
 const IF_ABOVE_REGISTER: u8 = 0x2D;
 const IF_EQUAL: u8 = 0x16;
 const IF_NOT_EQUAL: u8 = 0x56;
@@ -34,6 +35,7 @@ const IF_ANY_BIT: u8 = 0x46;
 const CALL: u8 = 0x85;
 const EXIT: u8 = 0x95;
 const PSEUDO_MAP_FD: u8 = 1;
+const PSEUDO_MAP_VALUE: u8 = 2;
 const REDIRECT_MAP: i32 = 51;
 const XDP_PASS: i32 = 2;
 
@@ -58,12 +60,35 @@ impl SocketMap {
     }
 }
 
+/// The open ports: one value with a byte for each port, in the byte order of the wire.
+pub(super) struct PortMap(OwnedFd);
+
+impl PortMap {
+    const BYTES: usize = 1 << u16::BITS;
+
+    pub(super) fn new() -> io::Result<Self> {
+        // WHY: as above.
+        // SAFETY: the attributes have no pointers, and the command returns a descriptor.
+        unsafe { create(MAP_CREATE, &[[MAP_TYPE_ARRAY, 4], [Self::BYTES as u32, 1]]) }.map(Self)
+    }
+
+    pub(super) fn set(&self, ports: impl Iterator<Item = u16>) -> io::Result<()> {
+        let mut table = vec![0_u8; Self::BYTES];
+        ports.for_each(|port| table[usize::from(port.to_be())] = 1);
+        let key = 0_u32;
+        let attributes = [[number(&self.0), 0], pointer(&key), pointer(table.as_ptr())];
+        // WHY: as above.
+        // SAFETY: key and value have the sizes that the map was created with.
+        unsafe { bpf(MAP_UPDATE_ELEM, &attributes) }.map(drop)
+    }
+}
+
 /// A program that the kernel has verified.
 pub(super) struct Program(OwnedFd);
 
 impl Program {
-    pub(super) fn load(map: &SocketMap, address: Ipv4Addr, ports: &[u16]) -> io::Result<Self> {
-        let code = assemble(map.0.as_raw_fd(), address, ports);
+    pub(super) fn load(map: &SocketMap, address: Ipv4Addr, ports: &PortMap) -> io::Result<Self> {
+        let code = assemble(map.0.as_raw_fd(), address, ports.0.as_raw_fd());
         let kind = [PROG_TYPE_XDP, code.len() as u32];
         let attributes = [kind, pointer(code.as_ptr()), pointer(c"Apache-2.0 OR MIT".as_ptr())];
         // WHY: as above.
@@ -71,31 +96,20 @@ impl Program {
         unsafe { create(PROG_LOAD, &attributes) }.map(Self)
     }
 
-    /// Attaches in driver mode, or in generic mode if the driver has no XDP support.
-    pub(super) fn attach(&self, interface: u32) -> io::Result<Attachment> {
+    /// Attaches in driver mode, or in generic mode if the driver has no XDP support. The program
+    /// stays while the returned link is open.
+    pub(super) fn attach(&self, interface: u32) -> io::Result<OwnedFd> {
         let attributes = [[number(&self.0), interface], [ATTACH_XDP, 0]];
         // WHY: as above.
         // SAFETY: the attributes have no pointers, and the command returns a descriptor.
-        unsafe { create(LINK_CREATE, &attributes) }.map(Attachment)
-    }
-}
-
-/// Keeps a program on an interface.
-pub(super) struct Attachment(OwnedFd);
-
-impl Attachment {
-    /// Replaces the program atomically.
-    pub(super) fn replace(&self, program: &Program) -> io::Result<()> {
-        // WHY: as above.
-        // SAFETY: the attributes have no pointers.
-        unsafe { bpf(LINK_UPDATE, &[[number(&self.0), number(&program.0)]]) }.map(drop)
+        unsafe { create(LINK_CREATE, &attributes) }
     }
 
-    /// Returns all traffic to the kernel.
-    pub(super) fn detach(&self) -> io::Result<()> {
+    /// Takes the place of a link's program. No driver resets its card for that.
+    pub(super) fn take_over(&self, link: &OwnedFd) -> io::Result<()> {
         // WHY: as above.
         // SAFETY: the attributes have no pointers.
-        unsafe { bpf(LINK_DETACH, &[[number(&self.0), 0]]) }.map(drop)
+        unsafe { bpf(LINK_UPDATE, &[[number(link), number(&self.0)]]) }.map(drop)
     }
 }
 
@@ -112,7 +126,7 @@ fn op(opcode: u8, destination: u8, source: u8, offset: i16, constant: i32) -> In
     Instruction { opcode, registers: source << 4 | destination, offset, constant }
 }
 
-fn assemble(map: RawFd, address: Ipv4Addr, ports: &[u16]) -> Vec<Instruction> {
+fn assemble(map: RawFd, address: Ipv4Addr, ports: RawFd) -> Vec<Instruction> {
     let on_wire = |value: u16| i32::from(value.to_be());
     let for_this_address = [
         (LOAD_16, 12, IF_NOT_EQUAL, on_wire(0x0800)), // Not IPv4.
@@ -141,8 +155,14 @@ fn assemble(map: RawFd, address: Ipv4Addr, ports: &[u16]) -> Vec<Instruction> {
         for &(load, offset, condition, value) in for_this_address.iter().chain(conditions) {
             code.extend([op(load, 4, 2, offset, 0), op(condition, 4, 0, 0, value)]);
         }
-        code.push(op(LOAD_16, 4, 2, port_at, 0));
-        code.extend(ports.iter().map(|port| op(IF_EQUAL, 4, 0, 0, on_wire(*port))));
+        code.extend([
+            op(LOAD_16, 4, 2, port_at, 0),
+            op(LOAD_WIDE_CONSTANT, 5, PSEUDO_MAP_VALUE, 0, ports),
+            op(0, 0, 0, 0, 0),
+            op(ADD_REGISTER, 5, 4, 0, 0),
+            op(LOAD_8, 4, 5, 0, 0),
+            op(IF_EQUAL, 4, 0, 0, 1),
+        ]);
         jump_to_end(&mut code[first..], &[IF_ABOVE_REGISTER, IF_NOT_EQUAL, IF_ANY_BIT]);
     }
     code.extend([op(MOVE, 0, 0, 0, XDP_PASS), op(EXIT, 0, 0, 0, 0)]);

@@ -5,28 +5,30 @@
 
 use std::hash::{BuildHasher, RandomState};
 use std::io;
-use std::net::SocketAddrV4;
+use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc;
 
 use smoltcp::iface::{PollResult, SocketSet};
 use smoltcp::phy::{ChecksumCapabilities, TxToken};
 use smoltcp::socket::tcp::State;
 use smoltcp::time::Instant;
 use smoltcp::wire::{IPV4_HEADER_LEN, IpProtocol, Ipv4Packet, Ipv4Repr, TCP_HEADER_LEN, TcpPacket};
+use socket2::Socket;
 use sys::threads::doorbell::Doorbell;
 
-use super::completions::Progress;
 use super::device::{Device, FlowKey, Segment, TooLarge};
-use super::error::{explain, unusable_address};
+use super::error::explain;
 use super::fence::Fence;
 use super::flows::{FlowId, Flows, Stage};
 use super::link::Link;
 use super::path::{MTU_FIRST, Path};
-use super::queue::Queue;
-use super::watch::{self, Attached};
+use super::watch::{self, Change};
+use crate::af_xdp::completions::Progress;
+use crate::af_xdp::{self, lane::Lane, receiver::Receiver, sender::Sender};
 use crate::multicast::frame::Mac;
+use crate::stream::busy_poll;
 
 /// Flows beyond the transport's connections: handshakes, the accept queue and orphans.
 const BACKLOG: usize = 256;
@@ -40,23 +42,32 @@ const NS_PER_STACK_MICROSECOND: u64 = 200;
 const SEQ_DISTANCE_MAX: u32 = 1 << 30;
 /// Delay after the interface has taken no more frames.
 const SEND_RETRY_NS: u64 = 1_000_000;
-/// System calls in one round.
-const TRANSMIT_CALLS_MAX: u64 = 32;
+
+/// Whether the gateway's thread runs the driver.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Polling {
+    Off,
+    /// The first frame will show whether the driver supports it.
+    Requested,
+    Checked,
+}
 
 pub(super) struct Stack {
     pub(super) tcp: Tcp,
-    /// Empty while the interface is gone. Only the first one sends: a card may have more receive
-    /// queues than send queues, and Linux then accepts frames that it never transmits.
-    pub(super) queues: Box<[Queue]>,
-    from_watch: Receiver<Attached>,
+    /// Empty while the interface is gone.
+    pub(super) queues: Vec<Receiver>,
+    /// Of the first queue, which sends all segments.
+    lane: Lane,
+    polling: Polling,
+    from_watch: mpsc::Receiver<Change>,
 }
 
 /// The protocol state of a [`Stack`].
 pub(super) struct Tcp {
     pub(super) flows: Flows,
     pub(super) fence: Arc<Fence>,
-    /// The port of each listener, or of each connection that a client has made.
-    pub(super) ports: Vec<u16>,
+    /// The number of the listener at each open port.
+    pub(super) listeners: Vec<(u16, u8)>,
     pub(super) is_listening: bool,
     /// Handshakes that failed, timed out or found the accept queue full.
     pub(super) accept_errors: u64,
@@ -72,27 +83,25 @@ pub(super) struct Tcp {
 impl Stack {
     /// Checks privileges and kernel support without touching an interface.
     pub(super) fn probe() -> io::Result<()> {
-        Queue::probe().map_err(|error| explain("open an AF_XDP socket", &error))?;
-        Link::probe()
+        af_xdp::probe().map_err(|error| explain("open an AF_XDP socket", &error))?;
+        Link::new(Ipv4Addr::UNSPECIFIED).map(drop)
     }
 
-    /// Takes all receive queues of the interface with the address of `first`, and listens there.
+    /// Takes all receive queues of the interface with this address, now or once there is one.
     pub(super) fn open(
-        first: SocketAddrV4,
+        address: Ipv4Addr,
         connections_max: u16,
-        busy_polls: bool,
         doorbell: Doorbell,
     ) -> io::Result<Self> {
-        let address = *first.ip();
         let flows = usize::from(connections_max) + BACKLOG;
-        let fence = Fence::register(address, flows);
-        let (to_stack, from_watch) = channel();
-        let ports = vec![fence.link().add_port(first.port())?];
-        watch::start(&fence, busy_polls, to_stack, doorbell)?;
+        let fence = Fence::register(address, flows)?;
+        let lane = fence.link().lane(0);
+        let (to_stack, from_watch) = mpsc::channel();
+        watch::start(&fence, to_stack, doorbell)?;
         let tcp = Tcp {
             flows: Flows::new(flows),
             fence,
-            ports,
+            listeners: Vec::new(),
             is_listening: true,
             accept_errors: 0,
             unconnected: Path::new(address, MTU_FIRST, 0),
@@ -100,48 +109,68 @@ impl Stack {
             mtu: MTU_FIRST,
             secret: RandomState::new(),
         };
-        let mut stack = Self { tcp, queues: Box::default(), from_watch };
+        let mut stack = Self { tcp, queues: Vec::new(), lane, polling: Polling::Off, from_watch };
         stack.follow_interface();
         Ok(stack)
     }
 
-    /// Adds a listener.
-    pub(super) fn listen(&mut self, at: SocketAddrV4) -> io::Result<()> {
-        let address = self.tcp.fence.address;
-        if *at.ip() != address {
-            return Err(unusable_address(format_args!("another listener uses {address}")));
-        }
-        let port = self.tcp.fence.link().add_port(at.port())?;
-        self.tcp.ports.push(port);
+    /// Opens a port; 0 selects a free one. Returns it with the kernel's listener for local clients.
+    pub(super) fn listen(&mut self, port: u16, listener: u8) -> io::Result<(u16, Socket)> {
+        let (port, local) = self.tcp.fence.link().add_port(port)?;
+        self.tcp.listeners.push((port, listener));
         self.tcp.is_listening = true;
-        Ok(())
+        Ok((port, local))
     }
 
-    /// Begins a handshake from the port that was added last.
+    /// Begins a handshake from a port of its own.
     pub(super) fn connect(
         &mut self,
         peer: SocketAddrV4,
         next_hop: Mac,
         now_ns: u64,
     ) -> io::Result<()> {
-        let key = FlowKey { peer, port: *self.tcp.ports.last().expect("it has a port") };
+        let (port, _) = self.listen(0, 0)?;
+        let key = FlowKey { peer, port };
         let id = self.tcp.open(key, next_hop, now_ns);
         let id = id.ok_or_else(|| io::Error::other("all places are taken"))?;
         self.tcp.flows.schedule(id);
         self.tcp.flows.at(id).connect(key).map_err(io::Error::other)
     }
 
+    pub(super) fn enable_busy_poll(&mut self) -> io::Result<()> {
+        self.polling = Polling::Requested;
+        self.queues.iter().try_for_each(busy_poll::enable)
+    }
+
+    /// Runs the driver of each queue, if that is enabled. Returns the number of system calls.
+    pub(super) fn busy_poll(&self) -> u64 {
+        if self.polling == Polling::Off {
+            return 0;
+        }
+        self.queues.iter().for_each(Receiver::run_driver);
+        self.queues.len() as u64
+    }
+
     fn follow_interface(&mut self) {
-        while let Ok(Attached { queues, mac, mtu }) = self.from_watch.try_recv() {
-            self.queues = queues;
-            self.tcp.fence.counters.is_send_stalled.store(false, Relaxed);
-            if self.queues.is_empty() {
-                continue;
-            }
-            self.tcp.mac = mac;
-            self.tcp.mtu = mtu.min(MTU_FIRST);
-            for id in self.tcp.flows.ids() {
-                self.tcp.flows.at(id).path.lower_mtu(mtu);
+        while let Ok(change) = self.from_watch.try_recv() {
+            match change {
+                Change::Detached => {
+                    self.queues.clear();
+                    self.tcp.fence.counters.is_send_stalled.store(false, Relaxed);
+                }
+                Change::Queue(queue) => {
+                    if self.polling != Polling::Off {
+                        let _ = busy_poll::enable(&queue); // It has worked for an earlier socket.
+                    }
+                    self.queues.push(queue);
+                }
+                Change::Card { mac, mtu } => {
+                    self.tcp.mac = mac;
+                    self.tcp.mtu = mtu.min(MTU_FIRST);
+                    for id in self.tcp.flows.ids() {
+                        self.tcp.flows.at(id).path.lower_mtu(mtu);
+                    }
+                }
             }
         }
     }
@@ -149,60 +178,70 @@ impl Stack {
     /// Processes received frames, and calls `on_change` after each with the slot it belongs to.
     pub(super) fn receive(&mut self, now_ns: u64, mut on_change: impl FnMut(u16, &mut Flows)) {
         self.follow_interface();
-        let Some((sender, others)) = self.queues.split_first_mut() else { return };
-        let mut on_frame = |frame: &[u8], sender: &mut Queue| match Segment::parse(frame) {
-            // Without a frame for the reply, the segment is dropped as on a congested link.
-            Some(_) if !sender.can_send() => self.tcp.count_drop(),
-            Some(segment) => {
-                if let Some(slot) = self.tcp.on_segment(&segment, sender, now_ns) {
-                    on_change(slot, &mut self.tcp.flows);
-                }
+        for queue in self.queues.iter_mut().filter(|queue| queue.has_work()) {
+            let tcp = &mut self.tcp;
+            let frames = self.lane.with(|mut sender| {
+                queue.receive(|frame| {
+                    if let Some(slot) = tcp.on_frame(frame, sender.as_deref_mut(), now_ns) {
+                        on_change(slot, &mut tcp.flows);
+                    }
+                })
+            });
+            if frames > 0 && self.polling == Polling::Requested {
+                busy_poll::check_queue(&*queue);
+                self.polling = Polling::Checked;
             }
-            None => self.tcp.on_too_large(frame),
-        };
-        sender.receive(&mut on_frame);
-        for queue in others {
-            queue.receive(|frame, _| on_frame(frame, sender));
         }
     }
 
     /// Sends what scheduled flows and expired timers require. Returns the number of system calls.
     pub(super) fn send(&mut self, now_ns: u64) -> u64 {
-        self.tcp.flows.schedule_expired(now_ns);
-        while let Some(id) = self.tcp.flows.next_scheduled() {
-            self.tcp.dispatch(id, self.queues.first_mut(), now_ns);
-        }
-        let Some(sender) = self.queues.first_mut() else { return 0 };
-        if let Some(progress) = sender.check_completions(now_ns) {
-            self.tcp.fence.counters.is_send_stalled.store(progress == Progress::Stalled, Relaxed);
-        }
-        let mut calls = 0;
-        while sender.has_unsent && calls < TRANSMIT_CALLS_MAX {
-            calls += 1;
-            if !sender.transmit() {
-                break;
+        let tcp = &mut self.tcp;
+        tcp.flows.schedule_expired(now_ns);
+        self.lane.with(|mut sender| {
+            while let Some(id) = tcp.flows.next_scheduled() {
+                tcp.dispatch(id, sender.as_deref_mut(), now_ns);
             }
-        }
-        if calls > 0 {
-            sender.reclaim_sent_frames();
-        }
-        calls
+            let Some(sender) = sender else { return 0 };
+            if let Some(progress) = sender.check_completions(now_ns) {
+                tcp.fence.counters.is_send_stalled.store(progress == Progress::Stalled, Relaxed);
+            }
+            sender.transmit()
+        })
     }
 
     /// When [`Self::send`] is due even if nothing arrives.
     pub(super) fn next_timer_ns(&self, now_ns: u64) -> u64 {
-        let of_sender = match self.queues.first() {
-            Some(sender) if sender.has_unsent => now_ns + SEND_RETRY_NS,
+        let of_sender = self.lane.with(|sender| match sender {
+            Some(sender) if sender.has_unsent() => now_ns + SEND_RETRY_NS,
             Some(sender) => sender.completions.check_due_ns(),
             None => u64::MAX,
-        };
+        });
         self.tcp.flows.next_timer_ns.min(of_sender)
     }
 }
 
 impl Tcp {
-    /// Returns the slot that the segment belongs to.
-    fn on_segment(&mut self, segment: &Segment<'_>, queue: &mut Queue, now_ns: u64) -> Option<u16> {
+    /// Returns the slot that the frame belongs to.
+    fn on_frame(&mut self, frame: &[u8], sender: Option<&mut Sender>, now_ns: u64) -> Option<u16> {
+        let Some(segment) = Segment::parse(frame) else {
+            self.on_too_large(frame);
+            return None;
+        };
+        // Without a frame for the reply, the segment is dropped as on a congested link.
+        let Some(sender) = sender.and_then(|it| it.has_room(0).then_some(it)) else {
+            self.count_drop();
+            return None;
+        };
+        self.on_segment(&segment, sender, now_ns)
+    }
+
+    fn on_segment(
+        &mut self,
+        segment: &Segment<'_>,
+        queue: &mut Sender,
+        now_ns: u64,
+    ) -> Option<u16> {
         let now = stack_time(now_ns);
         let mut device = Device::new(self.mac, segment.source, queue);
         device.received = Some(segment.packet);
@@ -330,7 +369,7 @@ impl Tcp {
     }
 
     /// Sends the segments of one flow, then sets its timer or ends it.
-    fn dispatch(&mut self, id: FlowId, mut queue: Option<&mut Queue>, now_ns: u64) {
+    fn dispatch(&mut self, id: FlowId, mut queue: Option<&mut Sender>, now_ns: u64) {
         let flow = self.flows.at(id);
         let record = &self.fence.records[id];
         let now = stack_time(now_ns);
@@ -342,7 +381,7 @@ impl Tcp {
         let is_unread = matches!(flow.stage, Stage::Orphan { .. }) && flow.socket().can_recv();
         let must_reset = is_unread || now_ns >= deadline_ns;
         loop {
-            let Some(queue) = queue.as_mut().and_then(|it| it.can_send().then_some(it)) else {
+            let Some(queue) = queue.as_mut().and_then(|it| it.has_room(0).then_some(it)) else {
                 return self.flows.set_timer(id, now_ns + SEND_RETRY_NS);
             };
             let next_hop = record.next_hop().unwrap_or(flow.previous_hop);

@@ -29,7 +29,7 @@ impl Counters {
         }
     }
 
-    fn down_for(&self) -> Option<Duration> {
+    pub(super) fn down_for(&self) -> Option<Duration> {
         let since = self.down_since_ns.load(Relaxed);
         (since != 0).then(|| Duration::from_nanos(monotonic_ns().saturating_sub(since)))
     }
@@ -52,7 +52,7 @@ pub struct XdpStatus {
     pub address: Ipv4Addr,
     /// It is attached to an interface that has a carrier, and that transmits.
     pub is_up: bool,
-    /// Times it has attached, with the first.
+    /// Times it has attached a program. One that it has inherited does not count.
     pub attachments: u64,
     /// Segments that were sent again.
     pub retransmissions: u64,

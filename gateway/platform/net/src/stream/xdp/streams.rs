@@ -6,10 +6,12 @@ use smoltcp::socket::tcp::{RecvError, Socket};
 use super::flows::{FlowId, Flows, Stage};
 use super::stack::Tcp;
 use crate::stream::connections::{CLOSED, Connections, Phase, WRITABLE};
+use crate::stream::mio::Io;
 use crate::stream::reads::ReadStart;
 use crate::stream::transport::CloseReason;
 
-pub(super) type Streams = Connections<FlowId>;
+/// A connection without a flow belongs to the kernel.
+pub(super) type Streams = Connections<Io<Option<FlowId>>>;
 
 /// Gives slots to the flows in the accept queue.
 pub(super) fn accept(streams: &mut Streams, tcp: &mut Tcp, now_ns: u64) {
@@ -19,9 +21,9 @@ pub(super) fn accept(streams: &mut Streams, tcp: &mut Tcp, now_ns: u64) {
         }
         tcp.flows.accept_queue.pop_front();
         let key = tcp.flows.at(id).key.expect("an ended flow leaves the queue");
-        let listener = tcp.ports.iter().position(|port| *port == key.port);
-        let listener = listener.filter(|_| tcp.is_listening);
-        match listener.and_then(|listener| streams.admit(listener as u8, key.peer.into(), id)) {
+        let listener = tcp.listeners.iter().find(|(port, _)| *port == key.port);
+        let admit = |&(_, number)| streams.admit(number, key.peer.into(), Io::of(Some(id)));
+        match listener.filter(|_| tcp.is_listening).and_then(admit) {
             Some(slot) => tcp.flows.at(id).stage = Stage::Accepted { slot },
             None => tcp.flows.close(id, now_ns),
         }
@@ -32,37 +34,30 @@ pub(super) fn accept(streams: &mut Streams, tcp: &mut Tcp, now_ns: u64) {
 pub(super) fn on_segment(streams: &mut Streams, slot: u16, flows: &mut Flows) {
     streams.touch(slot);
     let conn = streams.at(slot);
-    if conn.phase == Phase::Open {
-        let socket = flows.at(conn.io).socket();
+    if let (Phase::Open, Some(id)) = (conn.phase, conn.io.bypass) {
+        let socket = flows.at(id).socket();
         read(streams, slot, socket);
     }
 }
 
-/// Processes every connection that has received a segment, or that the caller has used.
-pub(super) fn settle(streams: &mut Streams, flows: &mut Flows, now_ns: u64) {
-    let count = streams.touched();
-    for index in 0..count {
-        let slot = streams.touched_at(index);
-        let id = streams.at(slot).io;
-        let socket = flows.at(id).socket();
-        match streams.at(slot).phase {
-            Phase::Free => continue,
-            Phase::Open => {
-                if !streams.hold_send(slot) {
-                    write(streams, slot, socket);
-                }
-                read(streams, slot, socket);
+/// Processes a connection that has received a segment, or that the caller has used.
+pub(super) fn settle(streams: &mut Streams, slot: u16, flows: &mut Flows, id: FlowId, now_ns: u64) {
+    let socket = flows.at(id).socket();
+    match streams.at(slot).phase {
+        Phase::Open => {
+            if !streams.hold_send(slot) {
+                write(streams, slot, socket);
             }
-            Phase::Draining { .. } | Phase::Lingering { .. } => wind_down(streams, slot, socket),
-            Phase::Dying => {}
+            read(streams, slot, socket);
         }
-        flows.schedule(id);
-        if streams.at(slot).phase == Phase::Dying {
-            flows.close(id, now_ns);
-            streams.release(slot);
-        }
+        Phase::Draining { .. } | Phase::Lingering { .. } => wind_down(streams, slot, socket),
+        Phase::Free | Phase::Dying => {}
     }
-    streams.touched_done(count);
+    flows.schedule(id);
+    if streams.at(slot).phase == Phase::Dying {
+        flows.close(id, now_ns);
+        streams.release(slot);
+    }
 }
 
 fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {

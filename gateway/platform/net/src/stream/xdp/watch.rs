@@ -1,8 +1,8 @@
 //! The thread that tells a stack what the kernel knows about the network.
 //!
-//! It wakes when a link, address, route or neighbour changes, and once a second. It attaches again
-//! when the interface has been replaced or reconfigured, and the connections survive that. It
-//! writes each connection's next hop into its `FlowRecord`.
+//! It wakes when a link, address, route or neighbour changes, and once a second. Attaching resets
+//! many cards, so the program stays on its interface until another one has the address. The
+//! connections survive that move. It writes each connection's next hop into its `FlowRecord`.
 
 use problems::ProblemKind;
 use std::collections::HashMap;
@@ -21,15 +21,16 @@ use sys::threads::{poll, thread};
 
 use super::error::{explain, unusable_address};
 use super::fence::Fence;
-use super::queue::Queue;
 use super::{arp, bond};
+use crate::af_xdp::{self, receiver::Receiver};
+use crate::links;
 use crate::multicast::frame::Mac;
-use crate::multicast::interfaces::Interface;
+use crate::multicast::interfaces::{Interface, Queues};
 use crate::next_hops::{NextHops, netlink_socket};
 
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Bounds the work in a network with constant changes.
-const PAUSE: Duration = Duration::from_millis(20);
+pub(super) const PAUSE: Duration = Duration::from_millis(20);
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 const GROUPS: i32 = libc::RTMGRP_LINK
     | libc::RTMGRP_NEIGH
@@ -37,54 +38,61 @@ const GROUPS: i32 = libc::RTMGRP_LINK
     | libc::RTMGRP_IPV4_ROUTE
     | libc::RTMGRP_IPV4_RULE;
 
-/// The queues of an interface, for the gateway's thread. The default has none.
-#[derive(Default)]
-pub(super) struct Attached {
-    pub(super) queues: Box<[Queue]>,
-    pub(super) mac: Mac,
-    pub(super) mtu: usize,
+/// News for the gateway's thread.
+pub(super) enum Change {
+    /// The queues so far have lost their interface.
+    Detached,
+    Queue(Receiver),
+    Card {
+        mac: Mac,
+        mtu: usize,
+    },
 }
 
-/// The properties of an interface that an attachment depends on.
+/// The interface that has the stack's address.
 #[derive(PartialEq)]
 struct Card {
     interface: Interface,
     mtu: usize,
-    queues: u32,
+    queues: Queues,
 }
 
 impl Card {
-    fn with(address: Ipv4Addr) -> io::Result<Self> {
-        bond::check(address)?;
-        Self::of(Interface::with(address).map_err(unusable_address)?)
-    }
-
     fn of(interface: Interface) -> io::Result<Self> {
         let query = |error| explain(&format!("query {}", interface.name), &error);
         let mtu = interface.mtu();
-        let queues = interface.receive_queues();
+        let queues = interface.queues();
         Ok(Self { mtu: mtu.map_err(query)?, queues: queues.map_err(query)?, interface })
     }
+}
+
+/// The device that is up and has this address.
+fn device_with(address: Ipv4Addr) -> io::Result<Option<links::Link>> {
+    bond::check(address)?;
+    Ok(links::with_address(address)?.into_iter().find(|device| device.is_up))
+}
+
+/// Whether the interface with this address has a carrier.
+pub(super) fn has_carrier(address: Ipv4Addr) -> bool {
+    device_with(address).is_ok_and(|device| device.is_some_and(|device| device.has_carrier))
 }
 
 struct Watch {
     notifications: OwnedFd,
     next_hops: NextHops,
-    /// `None`: it is not attached.
+    /// What the stack was told last.
     card: Option<Card>,
-    busy_polls: bool,
-    to_stack: (Sender<Attached>, Doorbell),
+    to_stack: (Sender<Change>, Doorbell),
     /// What the log has last said is wrong.
     problem: Option<String>,
     stray_segments: u64,
     warning_due: Instant,
 }
 
-/// Attaches for the first time, and starts the thread. It ends with the stack.
+/// Attaches if an interface has the address, and starts the thread. It ends with the stack.
 pub(super) fn start(
     fence: &Arc<Fence>,
-    busy_polls: bool,
-    to_stack: Sender<Attached>,
+    to_stack: Sender<Change>,
     doorbell: Doorbell,
 ) -> io::Result<()> {
     let subscribe = || {
@@ -99,17 +107,16 @@ pub(super) fn start(
         notifications,
         next_hops,
         card: None,
-        busy_polls,
         to_stack: (to_stack, doorbell),
         problem: None,
         stray_segments: 0,
         warning_due: Instant::now(),
     };
-    let card = Card::with(fence.address)?;
-    if let Some(problem) = arp::problem_on_this_host(&card.interface.name) {
-        ProblemKind::SetupIsLimited.raise("ARP", format!("AF_XDP: {problem}\n  fix: {}", arp::FIX));
+    fence.link().inherit();
+    if let Some(device) = device_with(fence.address)? {
+        watch.follow(fence, &Interface::of(device).map_err(unusable_address)?)?;
     }
-    watch.attach(fence, &card.interface)?;
+    watch.look(fence);
     let fence = Arc::downgrade(fence);
     thread::spawn("xdp watch", move || watch.run(&fence));
     Ok(())
@@ -125,34 +132,28 @@ impl Watch {
             // Their content does not matter, nor whether some were lost.
             while rustix::net::recv(&self.notifications, &mut [0; 1], RecvFlags::empty()).is_ok() {}
             let Some(fence) = fence.upgrade().filter(|it| !it.link().is_closed) else { return };
-            let outage = self.keep_attached(&fence).err();
-            fence.counters.set_down(outage.is_some());
-            let problem = outage.or_else(|| self.look_at_traffic(&fence).err());
-            self.report(problem.map(|error| error.to_string()), &fence);
+            self.look(&fence);
         }
+    }
+
+    fn look(&mut self, fence: &Fence) {
+        let outage = self.keep_attached(fence).err();
+        fence.counters.set_down(outage.is_some());
+        let problem = outage.or_else(|| self.look_at_traffic(fence).err());
+        self.report(problem.map(|error| error.to_string()), fence);
     }
 
     /// Returns why clients cannot connect.
     fn keep_attached(&mut self, fence: &Fence) -> io::Result<()> {
-        let card = Card::with(fence.address);
-        if self.card.is_some()
-            && (card.as_ref().ok() != self.card.as_ref() || fence.link().has_lost_socket())
-        {
-            self.card = None;
-            fence.counters.set_down(true);
-            self.send(Attached::default());
-            fence.link().detach()?;
+        if fence.link().has_lost_socket() {
+            self.detach(fence);
         }
-        if card.is_err() {
-            bond::check(fence.address)?;
-        }
-        let gone = |_| io::Error::other(format!("no interface that is up has {}", fence.address));
-        let card = card.map_err(gone)?;
-        let has_carrier = card.interface.has_carrier()?;
-        let name = &card.interface.name;
-        if self.card.is_none() {
-            self.attach(fence, &card.interface).inspect_err(|_| _ = fence.link().detach())?;
-        }
+        let gone = || io::Error::other(format!("no interface that is up has {}", fence.address));
+        let device = device_with(fence.address)?.ok_or_else(gone)?;
+        let has_carrier = device.has_carrier;
+        let interface = Interface::of(device).map_err(unusable_address)?;
+        self.follow(fence, &interface)?;
+        let name = &interface.name;
         if !has_carrier {
             return Err(io::Error::other(format!("{name} has no carrier")));
         }
@@ -165,29 +166,57 @@ impl Watch {
         Ok(())
     }
 
-    fn attach(&mut self, fence: &Fence, interface: &Interface) -> io::Result<()> {
-        // Some drivers offer zero-copy only while a program is attached.
-        let map = fence.link().attach(interface)?;
+    fn detach(&mut self, fence: &Fence) {
+        self.card = None;
+        fence.counters.set_down(true);
+        self.send(Change::Detached);
+        fence.link().detach();
+    }
+
+    /// Has the program on this interface, and a socket on each of its receive queues.
+    fn follow(&mut self, fence: &Fence, interface: &Interface) -> io::Result<()> {
+        if fence.link().interface() != Some(interface.index) {
+            self.detach(fence);
+            // Some drivers offer zero-copy only while a program is attached.
+            fence.link().attach(interface)?;
+            fence.counters.attachments.fetch_add(1, Relaxed);
+        }
         // The program can change the card: virtio-net then has more receive queues.
         let card = Card::of(interface.clone())?;
-        let Card { interface: Interface { name, index, mac }, mtu, queues: count } = &card;
-        let bind = |number| {
-            Queue::open(*index, number, self.busy_polls)
-                .and_then(|queue| map.insert(number, queue.descriptor()).map(|()| queue))
-                .map_err(|error| explain(&format!("bind to queue {number} of {name}"), &error))
-        };
-        let queues = (0..*count).map(bind).collect::<io::Result<Box<[_]>>>()?;
-        fence.link().sockets = queues.iter().map(Queue::duplicate).collect::<io::Result<_>>()?;
-        let zero_copy = queues.iter().filter(|queue| queue.is_zero_copy).count();
+        if self.card.as_ref() == Some(&card) {
+            return Ok(());
+        }
+        let Interface { name, mac, .. } = interface;
+        if let Some(problem) = arp::problem_on_this_host(name) {
+            let text = format!("AF_XDP: {problem}\n  fix: {}", arp::FIX);
+            ProblemKind::SetupIsLimited.raise("ARP", text);
+        }
+        let mtu = card.mtu;
+        self.send(Change::Card { mac: *mac, mtu });
+        let bound = fence.link().sockets.len() as u32;
+        for queue in bound..card.queues.receive {
+            self.bind(fence, interface, queue)
+                .map_err(|error| explain(&format!("bind to queue {queue} of {name}"), &error))?;
+        }
+        let sockets = fence.link().sockets.clone();
+        let count = sockets.len();
+        let zero_copy = sockets.iter().filter(|socket| socket.is_zero_copy()).count();
         tracing::info!("AF_XDP on {name}: zero-copy on {zero_copy} of {count} queues, MTU {mtu}");
-        fence.counters.attachments.fetch_add(1, Relaxed);
-        self.send(Attached { queues, mac: *mac, mtu: *mtu });
         self.card = Some(card);
         Ok(())
     }
 
-    fn send(&self, attached: Attached) {
-        if self.to_stack.0.send(attached).is_ok() {
+    fn bind(&self, fence: &Fence, interface: &Interface, queue: u32) -> io::Result<()> {
+        let (receiver, sender) = af_xdp::open(interface, queue)?;
+        let mut link = fence.link();
+        link.add_socket(Arc::clone(&receiver.socket))?;
+        link.lane(queue).replace(Some(sender));
+        self.send(Change::Queue(receiver));
+        Ok(())
+    }
+
+    fn send(&self, change: Change) {
+        if self.to_stack.0.send(change).is_ok() {
             self.to_stack.1.ring();
         }
     }
@@ -197,7 +226,7 @@ impl Watch {
         if stray > self.stray_segments && Instant::now() >= self.warning_due {
             tracing::warn!(
                 "AF_XDP: {} segments for the order ports have missed the XDP program, and were \
-                 dropped. They came from this host, through another interface, or with a VLAN tag, \
+                 dropped. They came through another interface, or with a VLAN tag, \
                  IP options or fragments. See \"Limits\" and the ARP setting in docs/xdp.md",
                 stray - self.stray_segments
             );

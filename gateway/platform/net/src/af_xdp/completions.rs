@@ -1,6 +1,6 @@
 //! Notices a send ring whose frames the kernel accepts, but never completes.
 //!
-//! `queue.rs` reports the frames and the time. `watch.rs` turns a stall into an outage.
+//! `sender.rs` reports the frames and the time. `stream/xdp/watch.rs` turns a stall into an outage.
 
 const CHECK_INTERVAL_NS: u64 = 100_000_000;
 /// Checks, not time: a pause of the process is no fault of the card.
@@ -8,14 +8,14 @@ const IDLE_CHECKS_MAX: u32 = 20;
 
 /// What a check has found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Progress {
+pub(crate) enum Progress {
     Sending,
     Stalled,
 }
 
 #[derive(Default)]
-pub(super) struct Completions {
-    pub(super) in_flight: usize,
+pub(crate) struct Completions {
+    pub(crate) in_flight: usize,
     /// Checks that have found frames in flight, since the last completion.
     idle_checks: u32,
     next_check_ns: u64,
@@ -24,23 +24,23 @@ pub(super) struct Completions {
 }
 
 impl Completions {
-    pub(super) fn on_queued(&mut self) {
+    pub(crate) fn on_queued(&mut self) {
         self.in_flight += 1;
         self.needs_check = true;
     }
 
-    pub(super) fn on_completed(&mut self, frames: usize) {
+    pub(crate) fn on_completed(&mut self, frames: usize) {
         if frames > 0 {
             self.in_flight -= frames;
             self.idle_checks = 0;
         }
     }
 
-    pub(super) fn check_due_ns(&self) -> u64 {
+    pub(crate) fn check_due_ns(&self) -> u64 {
         if self.needs_check { self.next_check_ns } else { u64::MAX }
     }
 
-    pub(super) fn check(&mut self, now_ns: u64) -> Progress {
+    pub(crate) fn check(&mut self, now_ns: u64) -> Progress {
         self.next_check_ns = now_ns + CHECK_INTERVAL_NS;
         self.needs_check = self.in_flight > 0;
         self.idle_checks = self.idle_checks.saturating_add(self.needs_check.into());
