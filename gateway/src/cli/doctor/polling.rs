@@ -6,7 +6,7 @@ use crate::cli::doctor::system::{TUNE, isolated, number, process_file};
 use app::redaction::TomlError;
 use config::WaitingMode;
 use serde::Deserialize;
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
 const SUBJECT: &str = "busy polling";
@@ -23,9 +23,12 @@ pub(super) struct HostSettings {
     pub(super) data: Option<PathBuf>,
     pub(super) dedicated: bool,
     waiting: WaitingMode,
-    /// The address in `fix.listen`.
+    /// The first address of order entry that can bypass the kernel.
     #[serde(skip)]
     pub(super) order_address: Option<Ipv4Addr>,
+    /// Those of the cluster's hosts.
+    #[serde(skip)]
+    pub(super) cluster_addresses: Vec<Ipv4Addr>,
 }
 
 impl HostSettings {
@@ -33,15 +36,27 @@ impl HostSettings {
         #[derive(Deserialize)]
         struct File {
             host: HostSettings,
-            #[serde(default)]
-            fix: toml::Table,
+            #[serde(flatten)]
+            others: toml::Table,
         }
         let file: File = toml::from_str(config).map_err(|error| {
             anyhow::anyhow!("{}", TomlError::new(config, error.span(), error.message()))
         })?;
-        let listen = file.fix.get("listen").and_then(toml::Value::as_str);
-        let listen = listen.and_then(|text| text.parse::<SocketAddrV4>().ok());
-        Ok(Self { order_address: listen.map(|listen| *listen.ip()), ..file.host })
+        let key = |(table, key): (&str, &str)| file.others.get(table)?.get(key);
+        let address = |value: &toml::Value| {
+            net::bypass_address(value.as_str()?.parse::<SocketAddr>().ok()?.ip())
+        };
+        let listeners = [("fix", "listen"), ("sbe", "listen"), ("tls", "fix"), ("tls", "sbe")];
+        let hosts = key(("cluster", "hosts")).and_then(toml::Value::as_table);
+        Ok(Self {
+            order_address: listeners.into_iter().filter_map(key).find_map(address),
+            cluster_addresses: hosts
+                .iter()
+                .flat_map(|it| it.values())
+                .filter_map(address)
+                .collect(),
+            ..file.host
+        })
     }
 }
 
@@ -95,7 +110,7 @@ fn with_mio(facts: &impl Facts, polls: bool) -> Finding {
 }
 
 /// Major and minor version.
-fn kernel(facts: &impl Facts) -> Option<(u32, u32)> {
+pub(super) fn kernel(facts: &impl Facts) -> Option<(u32, u32)> {
     let release = facts.file("/proc/sys/kernel/osrelease")?;
     let mut numbers = release.split(['.', '-']).map_while(|part| part.parse().ok());
     numbers.next().zip(numbers.next())

@@ -1,11 +1,13 @@
-//! The privileges, ARP settings and interface of `host.transport = "xdp"`. A follower needs them
-//! once it leads.
+//! The requirements of `host.transport = "xdp"`, in the order of Setup in docs/xdp.md.
 
 use crate::cli::doctor::Finding;
 use crate::cli::doctor::cards::value;
 use crate::cli::doctor::facts::Facts;
-use crate::cli::doctor::system::{limit, process_file};
+use crate::cli::doctor::polling::{HostSettings, kernel};
+use crate::cli::doctor::system::{TUNE, limit, process_file};
+use net::af_xdp::locked_bytes;
 use net::stream::xdp::{arp, bond};
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
 const SUBJECT: &str = "xdp capabilities";
@@ -13,36 +15,146 @@ const SUBJECT: &str = "xdp capabilities";
 const NEEDED: [(&str, u32); 4] =
     [("CAP_NET_ADMIN", 12), ("CAP_NET_RAW", 13), ("CAP_PERFMON", 38), ("CAP_BPF", 39)];
 const CAP_IPC_LOCK: u32 = 14;
-/// The frames of one queue.
-const LOCKED_BYTES_MIN: u64 = 12 << 20;
+/// The first with BPF links for XDP.
+const KERNEL_MIN: (u32, u32) = (5, 9);
+/// A packet of the feed needs this much, and the stack uses no more.
+const MTU: u32 = 1500;
+/// That of i40e and ice with XDP, the lowest of the usual drivers.
+const MTU_MAX: u32 = 3046;
+/// From this version on, Amazon's own driver accepts XDP with all queues. Source: amzn-drivers,
+/// RELEASENOTES.md. The driver in Linux has no version.
+const ENA_WITHOUT_LIMIT: (u32, u32) = (2, 17);
 
-pub(super) fn look(facts: &impl Facts, order_address: Option<Ipv4Addr>) -> Vec<Finding> {
-    let mut findings = privileges(facts);
+/// The order interface.
+struct Card {
+    name: String,
+    /// Receive queues. `None`: ethtool does not report them.
+    queues: Option<Queues>,
+}
+
+#[derive(Clone, Copy)]
+struct Queues {
+    used: u32,
+    most: u32,
+}
+
+impl Card {
+    fn read(facts: &impl Facts, name: String) -> Self {
+        let [most, used] = ethtool(facts, "-l", &name, &["RX", "Combined"]);
+        Self { name, queues: most.zip(used).map(|(most, used)| Queues { used, most }) }
+    }
+}
+
+/// The sum of these values among the limits, and among the settings.
+fn ethtool(facts: &impl Facts, option: &str, card: &str, names: &[&str]) -> [Option<u32>; 2] {
+    let text = facts.output_of("ethtool", &[option, card]).unwrap_or_default();
+    let parts = text.split_once("Current hardware settings").unwrap_or_default();
+    <[&str; 2]>::from(parts).map(|part| {
+        let values = names.iter().filter_map(|name| value(part, name)?.parse::<u32>().ok());
+        values.reduce(|sum, value| sum + value)
+    })
+}
+
+pub(super) fn look(facts: &impl Facts, host: &HostSettings) -> Vec<Finding> {
+    let mut findings = vec![kernel_version(facts)];
+    let mut locked = locked_bytes(0);
+    findings.extend(host.order_address.map(|address| bond(facts, address)));
+    match order_interface(facts, host) {
+        Ok(card) => {
+            findings.push(separation(facts, &card, host));
+            findings.push(queues(facts, &card));
+            findings.push(mtu(facts, &card));
+            let [_, ring] = ethtool(facts, "-g", &card.name, &["RX"]);
+            let count = card.queues.map_or(1, |queues| queues.used);
+            locked = locked_bytes(ring.unwrap_or(0)) * u64::from(count);
+        }
+        Err(finding) => findings.push(finding),
+    }
     findings.push(arp(facts));
-    findings.extend(order_address.map(|address| bond(facts, address)));
-    findings.extend(order_address.and_then(|address| ena_queues(facts, address)));
+    findings.extend(privileges(facts, locked));
     findings
 }
 
-/// ENA needs a second send queue for each queue. Source: Linux, `ena_xdp_legal_queue_count`.
-fn ena_queues(facts: &impl Facts, address: Ipv4Addr) -> Option<Finding> {
-    const SUBJECT: &str = "xdp queues";
-    let card = facts.card_with(address).ok()??;
-    let device = facts.file(&format!("/sys/class/net/{card}/device/uevent"))?;
-    device.lines().find(|line| *line == "DRIVER=ena")?;
-    let text = facts.output_of("ethtool", &["-l", &card]).unwrap_or_default();
-    let (limits, settings) = text.split_once("Current hardware settings").unwrap_or_default();
-    let count = |text| value(text, "Combined")?.parse::<u32>().ok();
-    let Some((most, used)) = count(limits).zip(count(settings)) else {
-        return Some(Finding::unknown(SUBJECT, "ethtool reports no value"));
+fn tune() -> String {
+    format!("{TUNE} --xdp CONFIG")
+}
+
+fn kernel_version(facts: &impl Facts) -> Finding {
+    const SUBJECT: &str = "xdp kernel";
+    let Some(version @ (major, minor)) = kernel(facts) else {
+        return Finding::unknown(SUBJECT, "the kernel reports no value");
     };
-    let seen = format!("{card} uses {used} of {most} queues");
-    Some(if 2 * used <= most {
-        Finding::pass(SUBJECT, seen)
-    } else {
-        let seen = format!("{seen}, and ENA rejects XDP with more than half");
-        Finding::warn(SUBJECT, seen, format!("sudo ethtool -L {card} combined 1"))
-    })
+    let seen = format!("Linux {major}.{minor}");
+    if version < KERNEL_MIN {
+        return Finding::warn(SUBJECT, seen, "Linux 5.9 or newer");
+    }
+    Finding::pass(SUBJECT, seen)
+}
+
+fn order_interface(facts: &impl Facts, host: &HostSettings) -> Result<Card, Finding> {
+    const SUBJECT: &str = "xdp interface";
+    let fix = "give an order entry listener the IPv4 address of an Ethernet interface";
+    let warn = |seen: String| Finding::warn(SUBJECT, seen, fix);
+    let address = host.order_address.ok_or_else(|| warn("no listener can use one".into()))?;
+    let name = facts.card_with(address).map_err(|why| Finding::unknown(SUBJECT, why))?;
+    let name = name.ok_or_else(|| warn(format!("none has {address}")))?;
+    Ok(Card::read(facts, name))
+}
+
+fn separation(facts: &impl Facts, card: &Card, host: &HostSettings) -> Finding {
+    const SUBJECT: &str = "xdp interface";
+    let name = &card.name;
+    let is_there = |address: &Ipv4Addr| facts.card_with(*address) == Ok(Some(name.clone()));
+    if host.cluster_addresses.iter().any(is_there) {
+        let seen = format!("{name} also carries replication, and may be reset at each start");
+        return Finding::warn(SUBJECT, seen, "give order entry an interface of its own");
+    }
+    Finding::pass(SUBJECT, name.clone())
+}
+
+fn queues(facts: &impl Facts, card: &Card) -> Finding {
+    const SUBJECT: &str = "xdp queues";
+    let Some(Queues { used, most }) = card.queues else {
+        return Finding::unknown(SUBJECT, "ethtool reports no value");
+    };
+    let seen = format!("{} uses {used} of {most} queues", card.name);
+    if 2 * used > most && needs_spare_queues(facts, card) {
+        let seen = format!("{seen}, and this ENA driver rejects XDP with more than half");
+        return Finding::warn(SUBJECT, seen, tune());
+    }
+    if receiving_queues(facts, card).unwrap_or(used as usize) > 1 {
+        let seen = format!("{seen}, and orders have no time priority between them");
+        return Finding::warn(SUBJECT, seen, tune());
+    }
+    Finding::pass(SUBJECT, seen)
+}
+
+/// ENA needs a second send queue for each queue. Source: Linux, `ena_xdp_legal_queue_count`.
+fn needs_spare_queues(facts: &impl Facts, card: &Card) -> bool {
+    let device = facts.file(&format!("/sys/class/net/{}/device/uevent", card.name));
+    let is_ena = device.is_some_and(|text| text.lines().any(|line| line == "DRIVER=ena"));
+    let version = facts.file("/sys/module/ena/version").unwrap_or_default();
+    let mut numbers = version.split('.').map_while(|part| part.parse::<u32>().ok());
+    is_ena && numbers.next().zip(numbers.next()) < Some(ENA_WITHOUT_LIMIT)
+}
+
+/// The number of queues in the card's table for spreading connections, if it has one.
+fn receiving_queues(facts: &impl Facts, card: &Card) -> Option<usize> {
+    let text = facts.output_of("ethtool", &["-x", &card.name])?;
+    let rows = text.lines().filter_map(|line| line.split_once(": "));
+    let rows = rows.filter(|(first, _)| first.trim().parse::<u32>().is_ok());
+    let queues = BTreeSet::from_iter(rows.flat_map(|(_, row)| row.split_whitespace()));
+    (!queues.is_empty()).then_some(queues.len())
+}
+
+fn mtu(facts: &impl Facts, card: &Card) -> Finding {
+    const SUBJECT: &str = "xdp mtu";
+    let file = facts.file(&format!("/sys/class/net/{}/mtu", card.name));
+    match file.and_then(|text| text.parse::<u32>().ok()) {
+        None => Finding::unknown(SUBJECT, "the kernel reports no value"),
+        Some(mtu @ MTU..=MTU_MAX) => Finding::pass(SUBJECT, mtu.to_string()),
+        Some(mtu) => Finding::warn(SUBJECT, format!("{mtu}, not {MTU}"), tune()),
+    }
 }
 
 fn bond(facts: &impl Facts, address: Ipv4Addr) -> Finding {
@@ -57,12 +169,12 @@ fn arp(facts: &impl Facts) -> Finding {
     let mut names = facts.names("/proc/sys/net/ipv4/conf");
     names.retain(|name| !["all", "default", "lo"].contains(&name.as_str()));
     match arp::problem(&names, |path| facts.file(path)).filter(|_| names.len() > 1) {
-        Some(problem) => Finding::warn("xdp arp", problem, arp::FIX),
+        Some(problem) => Finding::warn("xdp arp", problem, tune()),
         None => Finding::pass("xdp arp", "no interface answers for another"),
     }
 }
 
-fn privileges(facts: &impl Facts) -> Vec<Finding> {
+fn privileges(facts: &impl Facts, locked_bytes: u64) -> Vec<Finding> {
     let status = process_file(facts, "status");
     let mask = status.lines().find_map(|line| line.strip_prefix("CapEff:"));
     let Some(mask) = mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()) else {
@@ -76,7 +188,7 @@ fn privileges(facts: &impl Facts) -> Vec<Finding> {
     }];
     if !has(CAP_IPC_LOCK) {
         let limits = process_file(facts, "limits");
-        findings.push(limit(&limits, "xdp locked memory", "Max locked memory", LOCKED_BYTES_MIN));
+        findings.push(limit(&limits, "xdp locked memory", "Max locked memory", locked_bytes));
     }
     findings
 }
