@@ -201,14 +201,12 @@ def plain_parser(description: str | None) -> argparse.ArgumentParser:
     return parser
 
 
-def add_rounds(parser: argparse.ArgumentParser, *names: str) -> None:
-    kind = within(int, 1, 1000)
-    parser.add_argument(*names, "--rounds", dest="rounds", metavar="N", type=kind, help="default: %(default)s")
+def add_rounds(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--rounds", metavar="N", type=within(int, 1, 1000), help="default: %(default)s")
 
 
-def add_bin(parser: argparse.ArgumentParser, *names: str) -> None:
-    text = "use the programs in DIR instead of running cargo"
-    parser.add_argument(*names, "--bin", dest="bin", metavar="DIR", type=Path, help=text)
+def add_bin(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--bin", metavar="DIR", type=Path, help="use the programs in DIR instead of running cargo")
 
 
 def add_against(parser: argparse.ArgumentParser, *, required: bool) -> None:

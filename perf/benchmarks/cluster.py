@@ -67,11 +67,6 @@ class Aeron:
         return result
 
 
-def generate_block(bench: Bench) -> str:
-    short = rounds.shortened(bench, per_round=4, seconds=ROUND_S)
-    return report(short, measure(short))
-
-
 def measure(bench: Bench, depth: int = DEPTH) -> Results:
     options = [*bench.new_venue("process"), "--hosts", str(MEMBERS), "--protocol", "sbe", "--depth", str(depth)]
     own = {"portcullis": rounds.Turn([], lambda _: bench.load([*options, "--watch"]))}

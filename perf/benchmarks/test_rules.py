@@ -506,8 +506,10 @@ class SustainedSearch(Planted):
         return search(Plan(), first_rate, run_trial)
 
     def publish(self, bracket: Bracket) -> str:
-        with patch.object(report, "measure", return_value={("FIX", "disk"): [bracket]}):
-            return report.generate(BENCH, Plan())
+        searches = {("FIX", "disk"): [bracket]}
+        text = report.render(BENCH, Plan(), searches)
+        report.require_confirmed(searches, evidence=text)
+        return text
 
     def test_the_capacity_is_bracketed_in_few_runs_from_either_side(self) -> None:
         for first_rate, runs_max in ((200_000, 4), (300_000, 5), (20_000, 11), (2_000_000, 11)):

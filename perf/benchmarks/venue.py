@@ -7,7 +7,7 @@ import json
 import time
 import tomllib
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -36,8 +36,8 @@ class Venue:
     # The generator's options for order entry, and for a subscriber of FIX market data.
     target: Command = ()
     subscriber: Command = ()
-    # Of each host.
-    configurations: Sequence[Mapping[str, Any]] = ()
+    # Of the first host.
+    configuration: Mapping[str, Any] = field(default_factory=dict)
 
     @classmethod
     def start(
@@ -53,7 +53,6 @@ class Venue:
 
         `options` are those of `serve`. `prefix` precedes the command, and must keep its process id.
         """
-        configurations = [tomllib.loads(text) for text in texts]
         hosts: list[rig.Venue] = []
         for text in texts:
             # The other hosts have their own logs, so the banner is that of the first.
@@ -70,7 +69,7 @@ class Venue:
         if len(hosts) > 1:
             wait_for(lambda: count_voters(hosts[0].operate("cluster")) == len(hosts), *hosts)
         banner = [line.strip() for line in hosts[0].output().splitlines()]
-        return cls(hosts, banner, configurations=configurations)
+        return cls(hosts, banner, configuration=tomllib.loads(texts[0]))
 
     @property
     def process(self) -> rig.Venue:
@@ -92,8 +91,8 @@ class Venue:
     def metrics(self) -> int:
         return self.port("host", "ready")
 
-    def port(self, table: str, key: str = "listen", *, host: int = 0) -> int:
-        return int(self.configurations[host][table][key].rpartition(":")[2])
+    def port(self, table: str, key: str = "listen") -> int:
+        return int(self.configuration[table][key].rpartition(":")[2])
 
     def read_journal(self, *words: str) -> Any:
         """The output of `portcullis journal` for the first host."""

@@ -1,14 +1,12 @@
-"""portcullis-web beside a venue on this machine: orders, subscribers, following the log and mixed requests."""
+"""portcullis-web beside a venue on this machine: orders, subscribers, and following the log."""
 
 import contextlib
 import hmac
 import itertools
-import json
 import operator
 import selectors
 import socket
 import statistics
-import tempfile
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -19,9 +17,8 @@ from scripts.rig.ports import free_port
 from scripts.rig.process import Process
 from scripts.rig.programs import Command
 
-from . import demo, history, http_floor, realistic_log, rest_load, shadow, tables
+from . import demo, http_floor, realistic_log, shadow, tables
 from .bench import ROOT, Bench
-from .postgres import Postgres
 from .processes import Servers, allow_all_files, cpu_ns, fail, wait_for
 from .venue import Venue
 
@@ -33,7 +30,6 @@ SIGNED_ORDERS = 2500
 TRADING_KEYS = ("CLIENT1", "CLIENT2", "CLIENT3", "CLIENT4")
 FLOOR_SECONDS = 2
 SUBSCRIBERS, UPDATES = 10_000, 40
-MIXED_PER_S, MIXED_SECONDS = 500, 20
 FOLLOWED_PER_S, FOLLOWED_SECONDS = 20_000, 10
 ORDER_RATE, MESSAGE_CPU, COMMAND_CPU = "orders/s", "CPU µs per message", "CPU µs per command"
 serials = itertools.count()
@@ -91,20 +87,12 @@ def expect(connection: socket.socket, text: bytes) -> None:
 
 
 @contextlib.contextmanager
-def started(bench: Bench, durability: str, has_records: bool = False) -> Iterator[Web]:
+def started(bench: Bench, durability: str) -> Iterator[Web]:
     """The demo venue and a web gateway."""
     allow_all_files()
     with Servers() as servers:
-        if has_records:
-            history.write(bench, servers)
         venue = demo.start_venue(bench.programs, servers, {"durability": f'"{durability}"'})
-        url = None
-        if has_records:
-            postgres = Postgres(servers)
-            url = postgres.url()
-            demo.catch_up(bench.programs, servers, venue, f'postgres = "{url}"')
-            postgres.vacuum("postgres")
-        yield start_gateway(bench, servers, venue, url)
+        yield start_gateway(bench, servers, venue, None)
 
 
 def start_gateway(bench: Bench, servers: Servers, venue: Venue, records_url: str | None, *further: str) -> Web:
@@ -249,39 +237,3 @@ def signed(method: str, path: str, query: str, key: str = "CLIENT1") -> bytes:
     query += f"&recvWindow={RECV_WINDOW_MS_MAX}&timestamp={time.time_ns() // 1000}"
     target = f"/api/v3/{path}?{query}&signature={sign(query, key)}"
     return f"{method} {target} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
-
-
-def mixed_request(number: int) -> tuple[str, bytes]:
-    """With its kind. Of twenty requests, eight are orders, two cancels, six queries of a member and four public."""
-    turn, step = divmod(number, 20)
-    limit = "symbol=BTCUSD&type=LIMIT&timeInForce=GTC&quantity=0.001"
-    if step in (0, 10):
-        return "order", signed("POST", "order", f"{limit}&side=BUY&price=40000&newClientOrderId=r{turn}-{step}")
-    if step in (1, 11) and turn >= 50:
-        return "cancel", signed("DELETE", "order", f"symbol=BTCUSD&origClientOrderId=r{turn - 50}-{step - 1}")
-    if step % 10 in (2, 5, 8):
-        side, key = ("BUY", "CLIENT1") if step < 10 else ("SELL", "CLIENT2")
-        return "order", signed("POST", "order", f"{limit}&side={side}&price=50000&newClientOrderId=t{number}", key)
-    private = {3: "account", 13: "account", 6: "openOrders", 16: "openOrders", 9: "myTrades", 19: "allOrders"}
-    if step in private:
-        query = {"account": "omitZeroBalances=false", "openOrders": "symbol=BTCUSD"}
-        kind = "member" if private[step] in query else "history"
-        return kind, signed("GET", private[step], query.get(private[step], "symbol=BTCUSD&limit=500"))
-    public = {4: "depth?limit=20", 14: "klines?interval=1m", 7: "trades?limit=100"}.get(step, "ticker/24hr?type=FULL")
-    return "public", f"GET /api/v3/{public}&symbol=BTCUSD HTTP/1.1\r\n\r\n".encode()
-
-
-def mixed(bench: Bench, durability: str) -> str:
-    """With 400 days in PostgreSQL. Memory keeps 100 orders, so the history comes from the database."""
-    with started(bench, durability, has_records=True) as web, tempfile.NamedTemporaryFile("w") as requests:
-        # They are signed in advance, so the run must end within their `recvWindow`.
-        for kind, message in map(mixed_request, range(MIXED_PER_S * MIXED_SECONDS)):
-            print(json.dumps({"kind": kind, "message": message.decode()}), file=requests, flush=True)
-        with rest_load.started(bench.perf, web.port, MIXED_PER_S, f"--requests={requests.name}") as generator:
-            run = generator.finish()
-        rest_load.require_success(run, "the web gateway")
-    rows = []
-    for kind in ["all", *sorted({outcome.kind for outcome in run.outcomes})]:
-        times_ms = [1000 * outcome.latency_s for outcome in run.outcomes if kind in ("all", outcome.kind)]
-        rows.append([kind, str(len(times_ms)), *map(tables.tenths, p50_and_p99(times_ms))])
-    return tables.table(["requests", "count", "p50 ms", "p99 ms"], rows)

@@ -7,9 +7,8 @@ The run continues in both cases, lists these blocks at its end, and exits with s
 Without --only, the run is a sitting: it tries failed blocks again if they fit in --minutes, and otherwise notes in them
 that their figures are older. With the default loads, --minutes is then 60.
 
-`curves`, `disk` and `sustained` do not repeat on a shared machine, `cluster` is a burst, and `sustained-rate` is
-`realistic-rate` with a lighter flow and no curve. These run only with --only, and are printed unless the page has a
-block for them. `availability` and `bypass` do not fit in a sitting, and need --only too.
+`curves`, `disk` and `sustained` do not repeat on a shared machine. They run only with --only, and are printed unless
+the page has a block for them. `availability` and `bypass` do not fit in a sitting, and need --only too.
 Each measured block names the CPU of this machine.
 `realistic-latency` has a fixed rate, duration and configuration, and is not written if a round stays disturbed.
 The comparisons with rivals, and `bypass`, have several short rounds for each of --rounds.
@@ -37,7 +36,6 @@ from pathlib import Path
 from .. import (
     accounts,
     bypass,
-    cluster,
     cluster_latency,
     components,
     cpu,
@@ -83,7 +81,6 @@ from ..open_loop import OpenLoop
 from ..processes import OutOfTime, fail, run, warn
 from ..rate_search import block as rate_block
 from ..rate_search import options as rate_options
-from ..rate_search import report as rate_report
 from ..rate_search.search import FLOWS, Plan
 
 README = "readme"
@@ -148,7 +145,8 @@ def matching_engines(bench: Bench, args: Namespace) -> str:
     return engines.generate_block(bench, replace(bench, programs=args.against.parent) if args.against else None)
 
 
-def rate_plan(bench: Bench, args: Namespace, flow: str) -> Plan:
+def rate_plan(bench: Bench, args: Namespace) -> Plan:
+    flow = "realistic"
     return replace(rate_options.plan(args, flow), book=bench.scaled(Plan.book, FLOWS[flow].book_min))
 
 
@@ -163,10 +161,10 @@ BLOCKS = {
     "web": Block(160, lambda bench, _: web.generate(bench)),
     fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),
     "cluster-latency": Block(450, replicated_latency),
-    "realistic-rate": Block(450, lambda it, args: rate_block.generate(it, rate_plan(it, args, "realistic"), args.page)),
+    "realistic-rate": Block(450, lambda it, args: rate_block.generate(it, rate_plan(it, args), args.page)),
     "fix-open-loop": Block(250, partial(open_loop_servers, fix_open_loop.LOOPBACK)),
     "fix-afar": Block(360, partial(open_loop_servers, fix_open_loop.AFAR)),
-    bypass.BLOCK: Block(270, lambda bench, args: bypass.generate(bench, rate_plan(bench, args, "realistic"))),
+    bypass.BLOCK: Block(270, lambda bench, args: bypass.generate(bench, rate_plan(bench, args))),
     "failover": Block(35, lambda bench, _: components.failover(bench)),
     "engines": Block(150, matching_engines),
     "latency": Block(110, lambda bench, args: latency.generate(bench, cores(bench, args))),
@@ -181,17 +179,15 @@ BLOCKS = {
     "fix-servers": Block(190, lambda it, args: fix_servers.generate(it, cores(it, args), old_build(it, args))),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     availability.BLOCK: Block(620, lambda bench, _: availability.generate(bench)),
-    "cluster": Block(115, lambda bench, _: cluster.generate_block(bench)),
     "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
     "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
-    "sustained-rate": Block(350, lambda bench, args: rate_report.generate(bench, rate_plan(bench, args, "market"))),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts", stores.BLOCK, availability.BLOCK}
 NEED_PLOTS = {"realistic-rate", "fix-open-loop", "curves"}
-NEED_DOWNLOADS = {"fix-afar", "fix-servers", "engines", "cluster", "cluster-latency", stores.BLOCK, *NEED_PLOTS}
+NEED_DOWNLOADS = {"fix-afar", "fix-servers", "engines", "cluster-latency", stores.BLOCK, *NEED_PLOTS}
 # The first has the CPU in its table, and the second is not measured on this machine.
 WITHOUT_CPU_NOTE = {"machine", "instructions"}
-UNPUBLISHED = {"cluster", "curves", "disk", "sustained", "sustained-rate"}
+UNPUBLISHED = {"curves", "disk", "sustained"}
 OUTSIDE_SITTING = {*UNPUBLISHED, availability.BLOCK, bypass.BLOCK}
 
 

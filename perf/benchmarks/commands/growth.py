@@ -1,6 +1,6 @@
 """Measures the engine as orders, sessions and instruments grow, and whole processes as accounts and instruments do.
 
-All tables take about twenty minutes. Half of the orders and cancels of a flow go to the best prices, whatever its size.
+Both tables take some minutes. Half of the orders and cancels of a flow go to the best prices, whatever its size.
 """
 
 from dataclasses import replace
@@ -16,7 +16,7 @@ def main() -> None:
     add = parser.add_argument
     add("--only", choices=["engine", "accounts"])
     add("--accounts", metavar="N", type=within(int, 1000, 20_000_000), default=1_000_000, help="the largest number")
-    add_rounds(parser, "--reps")
+    add_rounds(parser)
     add_bin(parser)
     args = parser.parse_args()
     with open_bench(args, needed=BASIC_PROGRAMS if args.only == "engine" else PACKAGES) as bench:
@@ -24,6 +24,4 @@ def main() -> None:
             print(components.engine(bench, sorted(ENGINE_SIZES)), end="\n\n", flush=True)
         if args.only != "engine":
             most = args.accounts
-            print(accounts.generate(replace(bench, rounds=1), (most // 1000, most // 10, most)), end="\n\n", flush=True)
-            print(accounts.equities(bench), end="\n\n", flush=True)
-            print(accounts.failover(bench, (10, most)))
+            print(accounts.generate(replace(bench, rounds=1), (most // 1000, most // 10, most)))

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from .. import tables
 from ..bench import Bench
 from ..processes import fail
-from .search import RATE_MIN, Bracket, Case, Plan, measure, median
+from .search import RATE_MIN, Bracket, Case, Plan, median
 from .verdict import P99_NS_MAX, ShortTrial, Trial, limit_text
 
 RATE = "highest rate, requests/s"
@@ -24,14 +24,6 @@ HEADER = [
 LISTED_NS_MIN = 5
 # The manual leaves out the threads below this time.
 PUBLISHED_NS_MIN = 100
-
-
-def generate(bench: Bench, plan: Plan) -> str:
-    """A block without a curve. Takes only confirmed rates."""
-    searches = measure(bench, plan)
-    text = render(bench, plan, searches)
-    require_confirmed(searches, evidence=f"\n\n{text}\n")
-    return text
 
 
 def require_confirmed(searches: dict[Case, list[Bracket]], evidence: str = "") -> None:
