@@ -128,7 +128,7 @@ def subscribers(main: Path, kind: str) -> Limit | None:
 
 
 def database(main: Path, name: str, layout: str) -> Limit | None:
-    row = find_row(main, "records", records.COMMAND_RATE, records.MIXES["realistic"], name, layout)
+    row = find_row(main, "records", records.COMMAND_RATE, records.WORKLOAD, name, layout)
     return catch_up(row, "records", row[records.POSTGRES_CPU]) if row else None
 
 

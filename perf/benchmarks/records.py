@@ -14,8 +14,7 @@ from .postgres import Postgres
 from .processes import Servers, progress, run
 from .venue import Venue
 
-# The title of each mix of the generator.
-MIXES = {"order-cancel": "Orders and cancels", "trade": "Funded trades", "realistic": "Realistic flow"}
+WORKLOAD = "Realistic flow"
 LAYOUTS = ("plain", "compact")
 RATE = 20_000
 COMMAND_RATE = "commands/s"
@@ -32,18 +31,17 @@ class Store:
     # Of the saved state: a directory, and a database in PostgreSQL.
     name: str
     programs: Path
-    # None: the default of that release.
-    layout: str | None
+    layout: str
     servers: Servers
     # None: SQLite.
     postgres: Postgres | None
 
     def labels(self) -> list[str]:
-        return ["PostgreSQL" if self.postgres else "SQLite", self.layout or str(self.programs)]
+        return ["PostgreSQL" if self.postgres else "SQLite", self.layout]
 
     def settings(self) -> str:
         place = f'postgres = "{self.postgres.url("records")}"' if self.postgres else f'sqlite = "{SQLITE_FILE}"'
-        return f'{place}, layout = "{self.layout}"' if self.layout else place
+        return f'{place}, layout = "{self.layout}"'
 
     def save_history(self, venue: Venue) -> None:
         progress(f"recording the history: {', '.join(self.labels())}")
@@ -84,32 +82,26 @@ class Store:
         return self.postgres.cpu_s_after_disconnect("records") if self.postgres else 0
 
 
-def generate(bench: Bench, seconds: float, releases: Sequence[Path] = (), mixes: Sequence[str] = tuple(MIXES)) -> str:
-    """The log has `seconds` of load. Compares the layouts, or else several `releases` with their default layouts."""
-    compares_releases = len(releases) > 1
-    variants: list[tuple[Path, str | None]] = [(bench.programs, layout) for layout in LAYOUTS]
-    if compares_releases:
-        variants = [(release, None) for release in releases]
-    rows = []
+def generate(bench: Bench, seconds: float) -> str:
+    """The log has `seconds` of the realistic flow."""
     with Servers() as servers:
         stores: list[Store] = []
         for postgres in (Postgres(servers), None):
-            for programs, layout in variants:
-                stores.append(Store(f"saved_{len(stores)}", programs, layout, servers, postgres))
+            for layout in LAYOUTS:
+                stores.append(Store(f"saved_{len(stores)}", bench.programs, layout, servers, postgres))
         save_history(bench, servers, stores)
-        for mix in mixes:
-            name = MIXES[mix]
-            venue = fill_log(bench, servers, mix, seconds)
-            last = venue.last_command()
-            runs = [[record(store, venue, last) for store in stores] for _ in bench.each_round(name)]
-            venue.process.stop()
-            for store, rounds in zip(stores, zip(*runs, strict=True), strict=True):
-                rows.append([name, *store.labels(), *map(cell, zip(*rounds, strict=True))])
-    table = tables.table(["workload", "database", "release" if compares_releases else "layout", *HEADER], rows)
+        venue, options = realistic_log.start_venue(bench, servers)
+        bench.output("load", *options, "--rate", str(bench.scaled(RATE)), "--seconds", f"{seconds:g}")
+        last = venue.last_command()
+        runs = [[record(store, venue, last) for store in stores] for _ in bench.each_round(WORKLOAD)]
+    rows = []
+    for store, rounds in zip(stores, zip(*runs, strict=True), strict=True):
+        rows.append([WORKLOAD, *store.labels(), *map(cell, zip(*rounds, strict=True))])
+    table = tables.table(["workload", "database", "layout", *HEADER], rows)
     method = tables.paragraph(
         f"{bench.method()}, from a log of {seconds:g} s at {tables.whole(bench.scaled(RATE))} requests/s.",
         f"Each database is {history.DAYS} days old; trades per earlier day: {history.trades_per_day(bench)}.",
-        realistic_log.NOTE if "realistic" in mixes else "",
+        realistic_log.NOTE,
     )
     return f"{table}\n\n{method}"
 
@@ -120,22 +112,6 @@ def save_history(bench: Bench, servers: Servers, stores: Sequence[Store]) -> Non
     for store in stores:
         store.save_history(venue)
     venue.process.stop()
-    copy_directory(servers, "venue", "saved_venue")
-
-
-def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> Venue:
-    """Starts a venue at the end of the history, and adds the load to its log."""
-    copy_directory(servers, "saved_venue", "venue")
-    # A copy would skip ids, and SQLite needs more bytes for large ones. Not every release has the file.
-    (servers.directory / "venue/journal/log.inode").unlink(missing_ok=True)
-    if mix == "realistic":
-        venue, options = realistic_log.start_venue(bench, servers)
-    else:
-        venue = demo.start_venue(bench.programs, servers, history.SETTINGS)
-        funded = "--funded" if mix == "trade" else ""
-        options = f"--connect 127.0.0.1:{venue.fix} --mix {mix} {funded} --sessions 4".split()
-    bench.output("load", *options, "--rate", str(bench.scaled(RATE)), "--seconds", f"{seconds:g}")
-    return venue
 
 
 def record(store: Store, venue: Venue, last: int) -> list[float | None]:

@@ -758,8 +758,8 @@ class Limits(unittest.TestCase):
 
     def test_a_database_takes_its_rate_only_from_the_realistic_flow(self) -> None:
         figures = ["12 000 (11 000 to 13 000)", "20", "70", "50", ""]
-        realistic = [records.MIXES["realistic"], "PostgreSQL", "plain", *figures]
-        lighter = [records.MIXES["order-cancel"], "PostgreSQL", "compact", *figures]
+        realistic = [records.WORKLOAD, "PostgreSQL", "plain", *figures]
+        lighter = ["Orders and cancels", "PostgreSQL", "compact", *figures]
         text = self.derive("records", ["workload", "database", "layout", *records.HEADER], realistic, lighter)
         self.assertRegex(text, r"PostgreSQL, `plain` \| 12 000 \|.* 70 in the server.*\[measured")
         self.assertRegex(text, r"PostgreSQL, `compact` \| – \|.*not measured")

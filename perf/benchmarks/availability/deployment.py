@@ -13,7 +13,7 @@ from pathlib import Path
 
 from scripts.rig.cluster import cluster_table, has_three_current_voters
 from scripts.rig.configuration import hash_password, with_settings
-from scripts.rig.haproxy import EXAMPLE, haproxy_configuration
+from scripts.rig.haproxy import haproxy_configuration
 from scripts.rig.http import http_get
 from scripts.rig.ports import free_port, free_ports, is_listening
 from scripts.rig.process import Process
@@ -66,7 +66,6 @@ class Deployment:
 
     `history_orders` replaces the web gateway's default. With a small number, the history comes from the database.
     `machines` is loopback by default. The `founder` starts the cluster, and so is its first leader.
-    `haproxy_example` has the addresses of the manual's example, which is the default.
     """
 
     def __init__(
@@ -77,7 +76,6 @@ class Deployment:
         *,
         machines: Machines | None = None,
         founder: str = HOST_NAMES[0],
-        haproxy_example: Path = EXAMPLE,
     ) -> None:
         haproxy = require_daemon("haproxy")
         pgbouncer = require_daemon("pgbouncer")
@@ -102,7 +100,7 @@ class Deployment:
 
         self.recorder = self.start_recorder()
         self.gateways = [self.start_gateway(name) for name in GATEWAY_NAMES]
-        self.proxy = self.start_proxy(haproxy, haproxy_example)
+        self.proxy = self.start_proxy(haproxy)
 
     def kill_leader(self) -> str:
         wait_for(self.find_leader)
@@ -200,11 +198,11 @@ class Deployment:
             process = self.start(*command, *options)
         return wait_until_ready(Server(session, process, port, address))
 
-    def start_proxy(self, program: str, example: Path) -> Server:
+    def start_proxy(self, program: str) -> Server:
         port = free_port()
         gateways = [f"{gateway.address}:{gateway.http}" for gateway in self.gateways]
         # A query of history takes two connections.
-        text = haproxy_configuration(port, *gateways, connections_max=2 * CONNECTIONS_MAX, example=example)
+        text = haproxy_configuration(port, *gateways, connections_max=2 * CONNECTIONS_MAX)
         file = self.write("haproxy.cfg", text)
         return wait_until_ready(Server("haproxy", self.start(program, "-f", file), port))
 

@@ -19,7 +19,7 @@ COMMANDS = {
     "interfaces": "CPU time and growth of every route, command, tool, store and client library; compares two builds",
     "quick": "start here: the latency of two loads beside their floors, in about 90 s",
     "realistic": "latency of the realistic flow, pinned and unpinned; compares two builds",
-    "records": "the recorder and its databases; compares layouts or releases",
+    "records": "the recorder and its databases; compares their layouts",
     "rival": "other FIX servers, exchange-core and Aeron Cluster",
     "sustained": "the saturation rate: the highest with a p99 of at most 10 ms, in a run with a snapshot",
     "threads": "CPU time of the busiest threads on the realistic flow; compares two builds",

@@ -11,23 +11,16 @@ two minutes, and prints the CPU time for a request at that rate. The exit status
 """
 
 import argparse
-import os
 import sys
-from pathlib import Path
-
-from scripts.rig.haproxy import EXAMPLE
 
 from ..availability import audit, block, one_host, report, search
 from ..availability.cpu_time import read_cpu_name
 from ..availability.deployment import Deployment
 from ..availability.steal import SHARE_MAX, steal_cores
-from ..bench import Bench, add_bin, open_bench, plain_parser, within
+from ..bench import BASIC_PROGRAMS, PACKAGES, Bench, add_bin, open_bench, plain_parser, within
 from ..processes import Servers, allow_all_files
 from ..rest_load import TIMEOUT_S
 
-ONE_HOST_PROGRAMS = ("portcullis", "portcullis-web")
-PROGRAMS = (*ONE_HOST_PROGRAMS, "portcullis-records")
-GENERATOR = "portcullis-perf"
 RUN_S = 300
 # More than a load can last beyond its schedule, with the wait before a step of the search.
 OVERRUN_S_MAX = 3 * TIMEOUT_S
@@ -36,18 +29,12 @@ OVERRUN_S_MAX = 3 * TIMEOUT_S
 def main() -> None:
     args = parse_arguments()
     allow_all_files()
-    with open_bench(args, needed=list_needed_programs(args)) as bench, Servers() as servers:
+    needed = [*BASIC_PROGRAMS, "portcullis-web"] if args.one_host else list(PACKAGES)
+    with open_bench(args, needed=needed) as bench, Servers() as servers:
         if args.log:
             servers.callback(lambda: print(servers.output(), end="", file=args.log, flush=True))
         has_passed = measure(args, bench, servers)
     sys.exit(0 if has_passed else 1)
-
-
-def list_needed_programs(args: argparse.Namespace) -> list[str]:
-    programs = list(ONE_HOST_PROGRAMS if args.one_host else PROGRAMS)
-    if not args.generator:
-        programs.append(GENERATOR)
-    return programs
 
 
 def measure(args: argparse.Namespace, bench: Bench, servers: Servers) -> bool:
@@ -55,7 +42,7 @@ def measure(args: argparse.Namespace, bench: Bench, servers: Servers) -> bool:
     if args.one_host:
         return find_highest_rate(args, bench, one_host.start(servers, bench.programs).http)
     block.require_disk(servers)
-    deployment = Deployment(servers, bench.programs, args.history_orders, haproxy_example=args.haproxy or EXAMPLE)
+    deployment = Deployment(servers, bench.programs, args.history_orders)
     if args.highest_rate:
         return find_highest_rate(args, bench, deployment.proxy.http)
     return run_with_kills(args, bench, deployment)
@@ -64,7 +51,7 @@ def measure(args: argparse.Namespace, bench: Bench, servers: Servers) -> bool:
 def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deployment) -> bool:
     """Returns whether all targets are met."""
     with steal_cores(bench.allowed_cores, args.steal, args.seconds + OVERRUN_S_MAX):
-        killed = block.play_with_kills(args.generator or bench.perf, deployment, args.rate, args.seconds)
+        killed = block.play_with_kills(bench.perf, deployment, args.rate, args.seconds)
     run = killed.run
     print(f"{args.rate} requests/s for {args.seconds:g} s {describe_setup(args, bench)}:\n\n{report.render_load(run)}")
     print(f"PgBouncer passed on {deployment.count_pooled_queries()} queries.\n")
@@ -82,7 +69,7 @@ def run_with_kills(args: argparse.Namespace, bench: Bench, deployment: Deploymen
 def find_highest_rate(args: argparse.Namespace, bench: Bench, port: int) -> bool:
     """Returns whether any rate holds."""
     with steal_cores(bench.allowed_cores, args.steal, (search.STEPS_MAX + 1) * (args.seconds + OVERRUN_S_MAX)):
-        bracket, steps = block.search_rate(args.generator or bench.perf, port, args.rate, args.seconds)
+        bracket, steps = block.search_rate(bench.perf, port, args.rate, args.seconds)
     print(f"Steps of {args.seconds:g} s {describe_setup(args, bench)}:\n\n{search.render_steps(steps)}\n")
     if bracket.held:
         print(search.render_step_cpu_time(bracket.held), end="\n\n")
@@ -95,19 +82,6 @@ def describe_setup(args: argparse.Namespace, bench: Bench) -> str:
     history = "the default history" if args.history_orders is None else f"--history-orders {args.history_orders}"
     deployment = "one host and one web gateway" if args.one_host else history
     return f"on {bench.cores} cores ({read_cpu_name()}{stolen}), with {deployment}"
-
-
-def generator_in(directory: str) -> Path:
-    program = Path(directory, GENERATOR).resolve()
-    if not os.access(program, os.X_OK):
-        raise argparse.ArgumentTypeError(f"{directory} has no program {GENERATOR}")
-    return program
-
-
-def existing_file(text: str) -> Path:
-    if not Path(text).is_file():
-        raise argparse.ArgumentTypeError(f"{text} is not a file")
-    return Path(text).resolve()
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -125,14 +99,10 @@ def parse_arguments() -> argparse.Namespace:
     add("--steal", metavar="SHARE", type=within(float, 0, SHARE_MAX), default=0, help=text)
     add("--log", metavar="FILE", type=argparse.FileType("w"), help="save the output of all servers")
     add_bin(parser)
-    text = f"take {GENERATOR} from DIR, to measure an earlier release"
-    add("--generator", metavar="DIR", type=generator_in, help=text)
-    text = "use this copy of docs/examples/haproxy.cfg, such as that of another release"
-    add("--haproxy", metavar="FILE", type=existing_file, help=text)
     args = parser.parse_args()
     args.highest_rate |= args.one_host
-    if args.one_host and (args.haproxy or args.history_orders):
-        parser.error("--one-host starts neither haproxy nor a database: leave out --haproxy and --history-orders")
+    if args.one_host and args.history_orders:
+        parser.error("--one-host starts no database: leave out --history-orders")
     if args.rate is None:
         args.rate = block.ONE_HOST_RATE if args.one_host else block.RATE
     if args.seconds is None:

@@ -156,7 +156,7 @@ BLOCKS = {
     "instructions": Block(0, lambda *_: instructions.generate()),
     realistic.BLOCK: Block(205, lambda bench, args: realistic.generate(bench, cores(bench, args))),
     threads.BLOCK: Block(165, lambda bench, _: threads.generate_block(bench)),
-    "records": Block(170, lambda bench, _: records.generate(bench, seconds=4, mixes=["realistic"])),
+    "records": Block(170, lambda bench, _: records.generate(bench, seconds=4)),
     stores.BLOCK: Block(120, lambda bench, _: stores.generate(bench)),
     "web": Block(160, lambda bench, _: web.generate(bench)),
     fan_out.BLOCK: Block(160, lambda bench, _: fan_out.generate(bench)),

@@ -24,7 +24,6 @@ from ..fan_out.report import Comparison
 from ..fan_out.search import PRECISION_PERCENT
 from ..fan_out.trial import KINDS, Case
 from ..fan_out.venue import SUBSCRIBERS_MAX, Options
-from ..processes import require
 
 PARTS = ["rows", "search", "unfollowed"]
 RATE_MIN = 100
@@ -32,11 +31,9 @@ RATE_MIN = 100
 
 def main() -> None:
     args = parse_arguments()
-    if args.profile:
-        require("perf", "linux-perf")
     with open_bench(args) as bench, reserved_core(bench) as core:
         builds = dict(zip(string.ascii_uppercase, [bench.programs, *args.against], strict=False))
-        options = Options(bench.perf, core, args.seconds, args.warmup, args.book, args.snapshot_kib_per_s, args.profile)
+        options = Options(bench.perf, core, args.seconds, args.warmup, args.book, args.snapshot_kib_per_s)
         for name, programs in builds.items():
             print(f"{name}: {programs}")
         print(f"{bench.method()} of {args.seconds:g} s with the generator of A, and {args.book} open orders.")
@@ -74,7 +71,6 @@ def parse_arguments() -> argparse.Namespace:
     ]:
         add(name, metavar=metavar, type=kind, default=default, help=f"{text} (default: {default})")
     add_rounds(parser)
-    add("--profile", metavar="FILE", type=absolute, help="`perf record` the serving thread; keeps the last trial")
     args = parser.parse_args()
     if max(args.subscribers) > SUBSCRIBERS_MAX:
         parser.error(f"--subscribers is at most {SUBSCRIBERS_MAX}")

@@ -45,7 +45,7 @@ def generate(bench: Bench) -> str:
     book = bench.scaled(100_000, 10_000)
     outcomes: dict[str, list[Outcome]] = {kind: [] for kind in TITLES}
     with reserved_core(bench) as core:
-        options = Options(bench.perf, core, seconds, warm_up_s=2, book=book, snapshot_kib_per_s=500, profile=None)
+        options = Options(bench.perf, core, seconds, warm_up_s=2, book=book, snapshot_kib_per_s=500)
         for _ in bench.each_round(BLOCK):
             for kind, rounds in outcomes.items():
                 case = Case(kind, SUBSCRIBERS, rate)

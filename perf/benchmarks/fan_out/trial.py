@@ -2,8 +2,7 @@
 
 import signal
 import time
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -71,16 +70,15 @@ def measure(programs: Path, options: Options, case: Case) -> Outcome:
             subscribers.subscribe()
         subscribers.read_for(options.warm_up_s)
 
-        with profile(thread):
-            start = thread.read_counters()
-            first_sequence = read_next_sequence()
-            subscribers.read_for(options.seconds)
-            sequences = range(first_sequence, read_next_sequence())
-            end = thread.read_counters()
-            resident_mib = thread.venue.process.resident_mib()
-            load.require_no_exit()
-            # A disconnect would cancel the whole book in a burst, while the subscribers still read their backlog.
-            load.send_signal(signal.SIGSTOP)
+        start = thread.read_counters()
+        first_sequence = read_next_sequence()
+        subscribers.read_for(options.seconds)
+        sequences = range(first_sequence, read_next_sequence())
+        end = thread.read_counters()
+        resident_mib = thread.venue.process.resident_mib()
+        load.require_no_exit()
+        # A disconnect would cancel the whole book in a burst, while the subscribers still read their backlog.
+        load.send_signal(signal.SIGSTOP)
         drain(thread, subscribers)
         subscribers.check_buffers()
         published = Published(range(0) if is_fix else sequences, read_trades(thread.venue, sequences, symbols))
@@ -110,10 +108,9 @@ def measure_unfollowed_us(programs: Path, options: Options) -> float:
 
         load = thread.start_load(f"--mix order-cancel --symbols ACME --rate {UNFOLLOWED_RATE}")
         clients.read_for(options.warm_up_s)
-        with profile(thread):
-            start = thread.read_counters()
-            clients.read_for(options.seconds)
-            end = thread.read_counters()
+        start = thread.read_counters()
+        clients.read_for(options.seconds)
+        end = thread.read_counters()
         load.require_no_exit()
         if clients.disconnects:
             fail(f"the venue disconnected {clients.disconnects} clients", "see its messages below")
@@ -149,15 +146,3 @@ def read_trades(venue: Venue, sequences: range, symbols: Sequence[str]) -> dict[
     if not trades:
         fail("nothing traded in the measured time", "raise --rate or --seconds")
     return trades
-
-
-@contextmanager
-def profile(thread: ServingThread) -> Iterator[None]:
-    if thread.options.profile is None:
-        yield
-        return
-    words = f"perf record -e cpu-clock -g --no-buildid-cache --tid {thread.thread_id} --output"
-    recorder = thread.servers.start(*words.split(), thread.options.profile)
-    yield
-    recorder.require_no_exit()
-    recorder.stop(gracefully=True)

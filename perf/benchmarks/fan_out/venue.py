@@ -45,7 +45,6 @@ class Options:
     warm_up_s: float
     book: int
     snapshot_kib_per_s: int
-    profile: Path | None
 
 
 @dataclass(frozen=True)
