@@ -130,8 +130,8 @@ class Bench:
 
     def new_venue(self, durability: str) -> Command:
         """Options with which the load generator starts its own venue."""
-        if durability == "disk" and is_in_memory(self.scratch):
-            fail(f"{self.scratch.parent} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
+        if durability == "disk":
+            require_disk(self.scratch)
         return ["--start", "--data", self.scratch, "--durability", durability]
 
     def method(self) -> str:
@@ -184,6 +184,11 @@ def install(*what: str | Path) -> Path:
 
 def is_in_memory(directory: Path) -> bool:
     return run(["stat", "-f", "-c", "%T", directory]).strip() in ("tmpfs", "ramfs")
+
+
+def require_disk(scratch: Path) -> None:
+    if is_in_memory(scratch):
+        fail(f"{scratch.parent} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
 
 
 def build(programs: Collection[str]) -> Path:

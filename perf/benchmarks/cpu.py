@@ -27,10 +27,9 @@ def with_note(block: str, name: str) -> str:
 
 def of_block(main: Path, block: str) -> str:
     """The CPU that `with_note` has named in a block of either page."""
-    for file in main, main.with_name(page.SERVICES):
-        if page.has(file, block) and (found := re.search(r"^CPU: (.+)\.$", page.content(file, block), re.MULTILINE)):
-            return found[1]
-    return UNKNOWN
+    file = page.find(main, block)
+    found = file and re.search(r"^CPU: (.+)\.$", page.content(file, block), re.MULTILINE)
+    return found[1] if found else UNKNOWN
 
 
 def derived_table(header: Sequence[str], rows: Sequence[tuple[Sequence[str], str | None]]) -> str:

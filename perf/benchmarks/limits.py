@@ -87,11 +87,10 @@ def parts(main: Path) -> Iterator[tuple[str, Limit | None, str]]:
 
 def find_row(main: Path, block: str, heading: str, *labels: str) -> dict[str, str] | None:
     """The block's last row that has this column, and that begins with these cells."""
-    for file in main, main.with_name(page.SERVICES):
-        if page.has(file, block):
-            for row in reversed([row for table in page.all_tables(file, block) for row in table]):
-                if heading in row and tuple(row.values())[: len(labels)] == labels:
-                    return row
+    if file := page.find(main, block):
+        for row in reversed([row for table in page.all_tables(file, block) for row in table]):
+            if heading in row and tuple(row.values())[: len(labels)] == labels:
+                return row
     return None
 
 

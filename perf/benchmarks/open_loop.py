@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from scripts.rig.programs import Command
 
-from . import estimate, shadow, tables
+from . import shadow, tables
 from .bench import Bench, Cores, Result
 from .processes import fail
 
@@ -122,7 +122,7 @@ class Point:
     def ratio_cell(self, reference: "Point", percentile: str, measure: str) -> str:
         """`reference` was measured in the same rounds."""
         own, other = (tables.latencies_us(point.rounds, percentile, measure) for point in (self, reference))
-        return estimate.of_ratio(own, other).cell(tables.hundredths)
+        return tables.ratio_interval(own, other)
 
     def cells(self) -> list[str]:
         """For HEADER."""

@@ -21,12 +21,13 @@ def has(page: Path, name: str) -> bool:
     return page.exists() and f"<!-- generated: {name} -->" in read(page)
 
 
+def find(main: Path, name: str) -> Path | None:
+    """The one of both pages that has the block."""
+    return next((page for page in (main, main.with_name(SERVICES)) if has(page, name)), None)
+
+
 def has_table(page: Path, name: str) -> bool:
-    if not has(page, name):
-        return False
-    text = read(page)
-    start, end = locate(page, text, name)
-    return "\n|" in text[start:end]
+    return has(page, name) and "\n|" in content(page, name)
 
 
 def content(page: Path, name: str) -> str:
@@ -44,10 +45,9 @@ def replace(page: Path, name: str, content: str) -> None:
 
 def add_note(page: Path, name: str, note: str) -> None:
     """Appends a paragraph to a block, unless the block has it."""
-    text = read(page)
-    start, end = locate(page, text, name)
-    if note not in text[start:end]:
-        replace(page, name, f"{text[start:end].strip()}\n\n{note}")
+    block = content(page, name)
+    if note not in block:
+        replace(page, name, f"{block.strip()}\n\n{note}")
 
 
 def rows(page: Path, name: str) -> list[dict[str, str]]:
@@ -58,10 +58,8 @@ def rows(page: Path, name: str) -> list[dict[str, str]]:
 
 
 def all_tables(page: Path, name: str) -> list[list[dict[str, str]]]:
-    text = read(page)
-    start, end = locate(page, text, name)
     tables = []
-    for found in re.finditer(r"(^\|.*\n)+", text[start:end], re.MULTILINE):
+    for found in re.finditer(r"(^\|.*\n)+", content(page, name), re.MULTILINE):
         header, _, *body = ([cell.strip() for cell in line.split("|")[1:-1]] for line in found[0].splitlines())
         tables.append([dict(zip(header, row, strict=True)) for row in body])
     return tables

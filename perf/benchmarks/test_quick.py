@@ -15,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from unittest.mock import patch
 
-from . import network, page, readme, realistic
+from . import network, readme, realistic
 from .bench import BASIC_PROGRAMS, ROOT, Bench, Result
 from .commands import quick
 from .test_rules import BENCH, CORES, Planted, responder, venue
@@ -91,10 +91,8 @@ class RealisticLatency(Planted):
         return realistic.generate(replace(BENCH, has_feed_routes=True, omitted_floors=[]), CORES)
 
     def test_the_table_has_the_undisturbed_latency_and_its_ratio_to_the_floor(self) -> None:
-        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
-        file.write_text((ROOT / "docs/performance.md").read_text())
         self.plant(measured(steal_percent=5), measured())
-        page.replace(file, realistic.BLOCK, self.generate())
+        file = self.page_with(realistic.BLOCK, self.generate())
         for heading, expected in ((realistic.WIRE_P50, ["40", "3.33"]), (realistic.WIRE_P99, ["900", "15.79"])):
             cells = readme.column(file, realistic.BLOCK, heading)
             self.assertEqual([readme.median(cells[row]) for row in ("portcullis", realistic.RATIO_ROW)], expected)

@@ -57,6 +57,7 @@ from .rate_search import report
 from .rate_search.lag import Sample
 from .rate_search.search import Bracket, Plan, repeat_search, search
 from .rate_search.verdict import MARKET_DATA_BEHIND, SHADOW_BEHIND, Trial
+from .venue import Venue
 
 CORES = Cores(client=1, server=0)
 BENCH = Bench(Path("bin"), Path("scratch"), rounds=1, seconds=2, attempts=2, taskset=[], allowed_cores=[0, 1])
@@ -112,11 +113,19 @@ class Planted(unittest.TestCase):
         self.load.side_effect = results
 
     def plant_closed_loop(self, its_floor: Result, run: Result, idle: str = waiting.POLLING) -> None:
-        started = running_venue.Venue([], venue(idle=idle)["venue"], ["venue"], [])
+        started = Venue([], venue(idle=idle)["venue"], ["venue"], [])
         self.start_venue = self.enterContext(patch.object(running_venue, "running", return_value=nullcontext(started)))
-        self.catch_up = self.enterContext(patch.object(running_venue.Venue, "catch_up_s", return_value=0))
+        self.catch_up = self.enterContext(patch.object(Venue, "catch_up_s", return_value=0))
         self.enterContext(patch("os.kill"))
         self.load.side_effect = lambda options, **_: run if "venue" in options else its_floor
+
+    def page_with(self, block: str, text: str) -> Path:
+        """A copy of both pages, with this text in a block of the first."""
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
+        file.write_text((ROOT / "docs/performance.md").read_text())
+        file.with_name(page.SERVICES).write_text((ROOT / "docs" / page.SERVICES).read_text())
+        page.replace(file, block, cpu.with_note(text, cpu.of_block(file, block)))
+        return file
 
     def assert_rejected(self, benchmark: Callable[[], object], *evidence: str) -> None:
         with self.assertRaises(SystemExit) as ended:
@@ -301,12 +310,12 @@ class OpenLoopServers(Planted):
         self.enterContext(patch.object(xdp, "veth", lambda **_: nullcontext(self.VETH)))
         self.enterContext(patch.object(running_venue, "running", self.start_venue))
         self.enterContext(patch.object(fix_servers, "running", self.start_rival))
-        self.enterContext(patch.object(running_venue.Venue, "wait_until_idle"))
+        self.enterContext(patch.object(Venue, "wait_until_idle"))
         self.enterContext(patch("os.kill"))
 
-    def start_venue(self, bench: Bench, setup: running_venue.Setup) -> nullcontext[running_venue.Venue]:
+    def start_venue(self, bench: Bench, setup: running_venue.Setup) -> nullcontext[Venue]:
         name = f"{bench.programs.name} {setup.transport}".removesuffix(" auto")
-        return nullcontext(running_venue.Venue([], [f"placement   fused · {self.idle_strategy}"], [name], []))
+        return nullcontext(Venue([], [f"placement   fused · {self.idle_strategy}"], [name], []))
 
     def start_rival(self, _: Bench, __: Cores, server: fix_servers.Server, *___: object) -> nullcontext[object]:
         return nullcontext(fix_servers.Rival(0, [server.name]))
@@ -535,9 +544,7 @@ class SustainedSearch(Planted):
             self.assertEqual("ticks of 1 ms" in report.notes(BENCH, plan).replace("\n", " "), has_ticks)
 
     def test_the_headline_is_the_median_run_of_the_realistic_flow_once_it_is_measured(self) -> None:
-        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
-        file.write_text((ROOT / "docs/performance.md").read_text())
-        page.replace(file, "realistic-rate", "Not measured yet.")
+        file = self.page_with("realistic-rate", "Not measured yet.")
         self.assertNotIn("Highest FIX rate", readme.headline(file))
 
         brackets = [Bracket(trial(rate)) for rate in (90_000, 60_000, 70_000)]
@@ -641,13 +648,6 @@ class Page(Planted):
     def test_a_median_that_no_other_round_repeats_is_left_out(self) -> None:
         self.assertEqual(tables.with_range([90, 100, 900]), "100 (90 to 900)")
         self.assertEqual(tables.with_range([50, 100, 900]), "50 to 900")
-
-    def page_with(self, block: str, text: str) -> Path:
-        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
-        file.write_text((ROOT / "docs/performance.md").read_text())
-        file.with_name(page.SERVICES).write_text((ROOT / "docs" / page.SERVICES).read_text())
-        page.replace(file, block, cpu.with_note(text, cpu.of_block(file, block)))
-        return file
 
     def page_with_open_loop(self, *rows: str) -> Path:
         header = ["| server | requests/s | wire p50 µs | wire p99 µs |", "| --- | --- | --- | --- |"]

@@ -44,9 +44,9 @@ def obstacle() -> str | None:
     for program, package in (("ip", "iproute2"), ("ethtool", "ethtool")):
         if shutil.which(program) is None:
             return f"the package {package} is not installed"
-    probe = subprocess.run(["unshare", "--net", "true"], capture_output=True, text=True, check=False)
+    probe = subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True, text=True, check=False)
     if probe.returncode != 0:
-        return f"root may not create network namespaces here ({probe.stderr.strip()})"
+        return f"root may not create namespaces here ({probe.stderr.strip()})"
     return None
 
 

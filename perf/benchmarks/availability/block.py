@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .. import http_floor, rest_load, tables
-from ..bench import Bench, is_in_memory
+from ..bench import Bench, require_disk
 from ..bisection import Bracket
 from ..processes import Servers, allow_all_files, fail, timed_progress
 from . import audit, one_host, report, search
@@ -37,11 +37,6 @@ class KilledRun:
     cpu_s_by_group: dict[str, float]
 
 
-def require_disk(servers: Servers) -> None:
-    if is_in_memory(servers.directory):
-        fail(f"{servers.directory.parent} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
-
-
 def play_with_kills(generator: Path, deployment: Deployment, rate: int, seconds: float) -> KilledRun:
     meter = CpuMeter()
     faults = [meter.sample_before(deployment.kill_leader), meter.sample_before(deployment.kill_gateway)]
@@ -69,7 +64,7 @@ def measure_kills(bench: Bench, history_orders: int | None, seconds: int) -> lis
     """The cells for the p99, its ratio to the floor and the CPU time. A run with a failed request is not published."""
     floor_p99_ms = measure_floor_p99_ms(bench.perf, bench.scaled(FLOOR_S, 2))
     with Servers() as servers:
-        require_disk(servers)
+        require_disk(servers.directory)
         deployment = Deployment(servers, bench.programs, history_orders)
         killed = play_with_kills(bench.perf, deployment, RATE, seconds)
         outcomes = killed.run.outcomes

@@ -5,7 +5,6 @@ backends. Kernel threads, such as those that write back to the disk, are left ou
 """
 
 import os
-import platform
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -90,10 +89,3 @@ def parse_stat(line: str) -> ProcessTime:
     fields = rest.split()
     ticks = sum(map(int, fields[11:15]))  # utime, stime, cutime and cstime
     return ProcessTime(int(pid), int(fields[1]), name, ticks / os.sysconf("SC_CLK_TCK"))
-
-
-def read_cpu_name() -> str:
-    for line in Path("/proc/cpuinfo").read_text().splitlines():
-        if line.startswith("model name"):
-            return line.partition(":")[2].strip()
-    return platform.machine()  # Linux names no model on ARM.

@@ -13,11 +13,11 @@ two minutes, and prints the CPU time for a request at that rate. The exit status
 import argparse
 import sys
 
+from .. import cpu
 from ..availability import audit, block, one_host, report, search
-from ..availability.cpu_time import read_cpu_name
 from ..availability.deployment import Deployment
 from ..availability.steal import SHARE_MAX, steal_cores
-from ..bench import BASIC_PROGRAMS, PACKAGES, Bench, add_bin, open_bench, plain_parser, within
+from ..bench import BASIC_PROGRAMS, PACKAGES, Bench, add_bin, open_bench, plain_parser, require_disk, within
 from ..processes import Servers, allow_all_files
 from ..rest_load import TIMEOUT_S
 
@@ -41,7 +41,7 @@ def measure(args: argparse.Namespace, bench: Bench, servers: Servers) -> bool:
     """Returns whether the benchmark has passed."""
     if args.one_host:
         return find_highest_rate(args, bench, one_host.start(servers, bench.programs).http)
-    block.require_disk(servers)
+    require_disk(servers.directory)
     deployment = Deployment(servers, bench.programs, args.history_orders)
     if args.highest_rate:
         return find_highest_rate(args, bench, deployment.proxy.http)
@@ -81,7 +81,7 @@ def describe_setup(args: argparse.Namespace, bench: Bench) -> str:
     stolen = f", {100 * args.steal:g} % of each taken" if args.steal else ""
     history = "the default history" if args.history_orders is None else f"--history-orders {args.history_orders}"
     deployment = "one host and one web gateway" if args.one_host else history
-    return f"on {bench.cores} cores ({read_cpu_name()}{stolen}), with {deployment}"
+    return f"on {bench.cores} cores ({cpu.model()}{stolen}), with {deployment}"
 
 
 def parse_arguments() -> argparse.Namespace:

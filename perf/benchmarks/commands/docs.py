@@ -193,10 +193,7 @@ OUTSIDE_SITTING = {*UNPUBLISHED, availability.BLOCK, bypass.BLOCK}
 
 def page_of(name: str, main: Path) -> Path | None:
     """None: the block is printed."""
-    for file in main, main.with_name(page.SERVICES):
-        if page.has(file, name):
-            return file
-    return None if name in UNPUBLISHED else main
+    return page.find(main, name) or (None if name in UNPUBLISHED else main)
 
 
 def parse() -> Namespace:

@@ -4,19 +4,17 @@ The deployment is that of `availability`, with a network namespace for each host
 table after about nine minutes. The exit status is 1 if an order is lost, doubled, or refused but executed, if a
 client does not recover, or if a healthy host exits.
 
-Needs root, loop devices, the Debian packages haproxy, pgbouncer, postgresql, iproute2, nftables and e2fsprogs, and for
-the slow disk the cgroup controller `io` or `blkio`; without them, the exit status is 75. Writes to $TMPDIR.
+Needs root, loop devices, the Debian packages haproxy, pgbouncer, postgresql, iproute2, ethtool, nftables and e2fsprogs,
+and for the slow disk the cgroup controller `io` or `blkio`; without them, the exit status is 75. Writes to $TMPDIR.
 docs/performance-services.md has the method.
 """
 
 import argparse
 import os
 import sys
-import tempfile
-from pathlib import Path
 
-from ..availability.cpu_time import read_cpu_name
-from ..bench import PACKAGES, add_bin, is_in_memory, open_bench, plain_parser, subset_of, within
+from .. import cpu
+from ..bench import PACKAGES, add_bin, open_bench, plain_parser, require_disk, subset_of, within
 from ..faults import report
 from ..faults.disk import isolate_mounts
 from ..faults.requirements import find_obstacle
@@ -32,14 +30,13 @@ def main() -> None:
     if obstacle := find_obstacle(throttles_disk=any(ROWS[name].throttles_disk for name in args.only)):
         warn(f"cannot run here: {obstacle}")
         sys.exit(os.EX_TEMPFAIL)
-    if is_in_memory(Path(tempfile.gettempdir())):
-        fail(f"{tempfile.gettempdir()} is in memory, so `disk` would wait for no device", "set TMPDIR to a disk")
     allow_all_files()
 
     results: dict[str, Result] = {}
     with open_bench(args, needed=PACKAGES) as bench:
         if not bench.has_feed_routes:
             fail("the script has no network namespace of its own", "run it where root may create one")
+        require_disk(bench.scratch)
         isolate_mounts()
         for name in args.only:
             row = ROWS[name]
@@ -47,7 +44,7 @@ def main() -> None:
                 results[row.title] = run_row(row, Settings(bench.programs, args.rate, args.log))
             print_details(name, results[row.title])
 
-    machine = f"{bench.cores} cores ({read_cpu_name()})"
+    machine = f"{bench.cores} cores ({cpu.model()})"
     print(f"The longest pause in seconds, at {args.rate} REST requests a second on {machine}:\n")
     print(report.render_table(results), flush=True)
     for title, result in results.items():

@@ -1,40 +1,34 @@
 """What the benchmark needs from its machine."""
 
-import os
 import shutil
-import subprocess
 from pathlib import Path
 
 from scripts.rig.postgres import installed_programs
 
+from .. import xdp
 from .throttle import find_controller
 
 # The Debian package of each program.
 PACKAGES = {
-    "ip": "iproute2",
     "tc": "iproute2",
     "ss": "iproute2",
     "nft": "nftables",
     "mkfs.ext4": "e2fsprogs",
     "mount": "mount",
     "fsfreeze": "util-linux",
-    "unshare": "util-linux",
     "haproxy": "haproxy",
     "pgbouncer": "pgbouncer",
 }
 
 
 def find_obstacle(*, throttles_disk: bool) -> str | None:
-    if os.geteuid() != 0:
-        return "network namespaces, loop devices and fsfreeze need root"
+    if obstacle := xdp.obstacle():
+        return obstacle
     missing = {package for program, package in PACKAGES.items() if shutil.which(program) is None}
     if not installed_programs():
         missing.add("postgresql")
     if missing:
         return f"these packages are not installed, or not in PATH: {' '.join(sorted(missing))}"
-    probe = subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True, text=True, check=False)
-    if probe.returncode != 0:
-        return f"root may not create namespaces here ({probe.stderr.strip()})"
     if not Path("/dev/loop-control").exists():
         return "there are no loop devices here"
     if throttles_disk and not find_controller():

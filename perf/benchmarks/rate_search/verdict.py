@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from .. import shadow, tables
 from ..bench import WARM_UP_S, Result
 from ..open_loop import SUSTAINED_SHARE
+from ..venue import SHADOW_THREAD
 from .lag import Sample
 
 # The end-to-end p99 of the whole run, at a rate that holds.
@@ -23,7 +24,6 @@ END_MARGIN_S = 0.1
 UTILISATION_LIMIT = 0.85
 # A thread that fell behind lacked a core if it waited for this share of the time.
 WAITING_LIMIT = 1 - UTILISATION_LIMIT
-SHADOW_THREAD = "shadow engine"
 HOT_THREAD_PREFIXES = ("portcullis", "engine", "gateway", "publisher")
 SHADOW_BEHIND = "the shadow engine fell behind"
 MARKET_DATA_BEHIND = "FIX market data fell behind"

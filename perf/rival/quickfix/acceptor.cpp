@@ -11,23 +11,15 @@
 #include <quickfix/SessionSettings.h>
 #include <quickfix/ThreadedSocketAcceptor.h>
 #include <quickfix/fix44/ExecutionReport.h>
+#include <unistd.h>
 
 #include <atomic>
-#include <csignal>
 #include <cstdio>
 #include <memory>
 #include <sstream>
 
-class Venue : public FIX::Application {
+class Venue : public FIX::NullApplication {
   public:
-    void onCreate(const FIX::SessionID&) override {}
-    void onLogon(const FIX::SessionID&) override {}
-    void onLogout(const FIX::SessionID&) override {}
-    void toAdmin(FIX::Message&, const FIX::SessionID&) override {}
-    void toApp(FIX::Message&, const FIX::SessionID&) throw(FIX::DoNotSend) override {}
-    void fromAdmin(const FIX::Message&, const FIX::SessionID&)
-        throw(FIX::FieldNotFound, FIX::IncorrectDataFormat, FIX::IncorrectTagValue, FIX::RejectLogon) override {}
-
     void fromApp(const FIX::Message& message, const FIX::SessionID& session)
         throw(FIX::FieldNotFound, FIX::IncorrectDataFormat, FIX::IncorrectTagValue,
                FIX::UnsupportedMessageType) override {
@@ -89,11 +81,6 @@ int main(int argc, char** argv) {
          << "SocketAcceptPort=" << port << "\n";
     if (store_in != nullptr) text << "FileStorePath=" << store_in << "\n";
     for (int n = 1; n <= 8; ++n) text << "[SESSION]\nTargetCompID=CLIENT" << n << "\n";
-    sigset_t ends;
-    sigemptyset(&ends);
-    sigaddset(&ends, SIGTERM);
-    sigaddset(&ends, SIGINT);
-    pthread_sigmask(SIG_BLOCK, &ends, nullptr);
     try {
         std::istringstream stream(text.str());
         FIX::SessionSettings settings(stream);
@@ -105,9 +92,7 @@ int main(int argc, char** argv) {
         acceptor.start();
         std::printf("ready\n");
         std::fflush(stdout);
-        int signal = 0;
-        sigwait(&ends, &signal);
-        acceptor.stop(true);
+        pause(); // Until the script kills it.
     } catch (const std::exception& error) {
         std::fprintf(stderr, "acceptor: %s\n", error.what());
         return 1;
