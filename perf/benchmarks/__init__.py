@@ -7,7 +7,6 @@ rounds.py         compares running servers in short shuffled rounds
 estimate.py       the median of such rounds or of their ratios, with its confidence interval
 bisection.py      the search for the highest rate that holds, with any kind of trial
 venue.py          starts a venue of one or more hosts; its ports, journal and background work
-running_venue.py  the configuration of a venue that runs through all rounds of a comparison
 floor.py          repeats and rejects rounds whose floor is disturbed
 shadow.py         whether the shadow engine kept up with a load
 waiting.py        the same idle strategy and cores for all servers of a comparison

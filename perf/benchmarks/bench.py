@@ -5,6 +5,7 @@ import json
 import math
 import os
 import re
+import shutil
 import signal
 import sys
 import tempfile
@@ -133,6 +134,13 @@ class Bench:
         if durability == "disk":
             require_disk(self.scratch)
         return ["--start", "--data", self.scratch, "--durability", durability]
+
+    def with_server(self, server: Path) -> "Bench":
+        """The same generator with another server. A generator starts the server in its own directory."""
+        programs = Path(tempfile.mkdtemp(prefix="against-", dir=self.scratch))
+        shutil.copy(self.perf, programs)
+        (programs / "portcullis").symlink_to(server.resolve())
+        return replace(self, programs=programs)
 
     def method(self) -> str:
         return f"Medians and ranges of {self.rounds} rounds" if self.rounds > 1 else "One round"

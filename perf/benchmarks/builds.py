@@ -14,12 +14,11 @@ from functools import partial
 
 from scripts.rig.programs import Command
 
-from . import estimate, open_loop, rounds, running_venue, tables
+from . import estimate, open_loop, rounds, tables
 from .bench import Bench, Cores, Result, shows_only_saturation
 from .open_loop import Point, checked
 from .processes import cpu_ns_by_thread, fail, spawn, warn
-from .running_venue import Setup
-from .venue import Venue
+from .venue import Setup, Venue
 
 # Gets a venue, the generator's options, and the seconds before the measured time.
 Measure = Callable[[Venue, Command, float], Result]
@@ -88,7 +87,7 @@ class Comparison:
             venues: dict[str, Venue] = {}
             trials_s = []
             for build, bench in (("new", self.new), ("old", self.old)):
-                venue = stack.enter_context(running_venue.running(bench, setup))
+                venue = stack.enter_context(Venue.running(bench, setup))
                 # The first trial warms the venue up.
                 trials_s.append(min(self.time_trial(venue, options(venue)) for _ in range(2)))
                 rounds.suspend(suspended_pids(venue))

@@ -10,11 +10,10 @@ from functools import partial
 
 from scripts.rig.programs import Command
 
-from . import cluster, rivals, rounds, running_venue, tables, waiting
+from . import cluster, rivals, rounds, tables, waiting
 from .bench import Bench, Result
 from .open_loop import Point
-from .running_venue import Setup
-from .venue import Venue
+from .venue import Setup, Venue
 
 RATES = (1000, 10_000)
 OWN = "portcullis, SBE"
@@ -35,7 +34,7 @@ def generate(bench: Bench, rates: Sequence[int], old: Bench | None = None) -> st
     with ExitStack() as stack:
         aeron = stack.enter_context(cluster.suspended_aeron(bench, f"{max(rates)}/s"))
         venues = {
-            name: stack.enter_context(running_venue.running(build, Setup(FLOW, hosts=cluster.MEMBERS, protocol=it)))
+            name: stack.enter_context(Venue.running(build, Setup(FLOW, hosts=cluster.MEMBERS, protocol=it)))
             for name, (build, it) in builds.items()
         }
         results = {rate: measure(bench, rate, venues, aeron) for rate in rates}

@@ -14,11 +14,12 @@ from pathlib import Path
 
 from scripts.rig.programs import Command
 
-from . import curves, fix_servers, floor, open_loop, rounds, running_venue, tables, waiting, xdp
+from . import curves, fix_servers, floor, open_loop, rounds, tables, waiting, xdp
 from .bench import Bench, Result
 from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
 from .processes import fail, progress
+from .venue import Setup, Venue
 
 RATES = [10_000, 25_000]
 ROUND_S = 0.2
@@ -143,14 +144,14 @@ def running(bench: Bench, loop: OpenLoop, entrant: Entrant, warm_up_rate: int, *
             yield Started([rival.pid], partial(load, rival.target))
             return
 
-        setup = running_venue.Setup(
+        setup = Setup(
             flow=[*FLOW, "--sessions", str(open_loop.SESSIONS)],
             settings=[waiting.POLL_SETTING, *loop.settings],
             cores=loop.cores,
             transport=entrant.transport,
             network=network,
         )
-        venue = stack.enter_context(running_venue.running(bench, setup))
+        venue = stack.enter_context(Venue.running(bench, setup))
         waiting.require_polling(venue.banner)
         warm_up(venue.target)
         venue.wait_until_idle()

@@ -11,9 +11,10 @@ from tempfile import TemporaryDirectory
 from scripts.rig.ports import free_port
 from scripts.rig.programs import Command
 
-from . import floor, rivals, rounds, running_venue, tables, waiting, xdp
+from . import floor, rivals, rounds, tables, waiting, xdp
 from .bench import Bench, Cores, Result
 from .processes import fail, progress, spawn, warn
+from .venue import Setup, Venue
 
 # The result of each round, by server name.
 Results = dict[str, list[Result]]
@@ -170,8 +171,8 @@ def prepared_turn(bench: Bench, cores: Cores, server: Server, depth: int) -> Ite
             yield rounds.Turn([rival.pid], lambda _: load(rival.target))
         return
 
-    setup = running_venue.Setup(FLOW, [waiting.POLL_SETTING], cores, server.durability)
-    with running_venue.running(bench, setup) as venue:
+    setup = Setup(FLOW, [waiting.POLL_SETTING], cores, server.durability)
+    with Venue.running(bench, setup) as venue:
 
         def load_venue() -> Result:
             """Orders do not wait for the shadow engine, so the time that it needs afterwards lowers the rate."""

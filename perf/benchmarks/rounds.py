@@ -3,7 +3,7 @@
 A shared machine changes its speed within seconds, by more than the differences that matter. So each server starts once,
 every round gives each of them a short turn in a random order, and `estimate.py` divides within the rounds. A server is
 suspended between its turns, because one that polls would take a core from the others. No server's metrics are scraped.
-Next: `running_venue.py` starts portcullis for this.
+Next: `Venue.running` starts portcullis for this.
 """
 
 import os

@@ -35,7 +35,6 @@ from . import (
     readme,
     records,
     rounds,
-    running_venue,
     shadow,
     standing,
     stores,
@@ -57,7 +56,7 @@ from .rate_search import report
 from .rate_search.lag import Sample
 from .rate_search.search import Bracket, Plan, repeat_search, search
 from .rate_search.verdict import MARKET_DATA_BEHIND, SHADOW_BEHIND, Trial
-from .venue import Venue
+from .venue import Setup, Venue
 
 CORES = Cores(client=1, server=0)
 BENCH = Bench(Path("bin"), Path("scratch"), rounds=1, seconds=2, attempts=2, taskset=[], allowed_cores=[0, 1])
@@ -114,7 +113,7 @@ class Planted(unittest.TestCase):
 
     def plant_closed_loop(self, its_floor: Result, run: Result, idle: str = waiting.POLLING) -> None:
         started = Venue([], venue(idle=idle)["venue"], ["venue"], [])
-        self.start_venue = self.enterContext(patch.object(running_venue, "running", return_value=nullcontext(started)))
+        self.start_venue = self.enterContext(patch.object(Venue, "running", return_value=nullcontext(started)))
         self.catch_up = self.enterContext(patch.object(Venue, "catch_up_s", return_value=0))
         self.enterContext(patch("os.kill"))
         self.load.side_effect = lambda options, **_: run if "venue" in options else its_floor
@@ -308,12 +307,12 @@ class OpenLoopServers(Planted):
         self.load.side_effect = lambda options, prefix, **_: self.results[" ".join([*prefix, options[0]])]
         self.obstacle = self.enterContext(patch.object(xdp, "obstacle", return_value=None))
         self.enterContext(patch.object(xdp, "veth", lambda **_: nullcontext(self.VETH)))
-        self.enterContext(patch.object(running_venue, "running", self.start_venue))
+        self.enterContext(patch.object(Venue, "running", self.start_venue))
         self.enterContext(patch.object(fix_servers, "running", self.start_rival))
         self.enterContext(patch.object(Venue, "wait_until_idle"))
         self.enterContext(patch("os.kill"))
 
-    def start_venue(self, bench: Bench, setup: running_venue.Setup) -> nullcontext[Venue]:
+    def start_venue(self, bench: Bench, setup: Setup) -> nullcontext[Venue]:
         name = f"{bench.programs.name} {setup.transport}".removesuffix(" auto")
         return nullcontext(Venue([], [f"placement   fused · {self.idle_strategy}"], [name], []))
 

@@ -1,21 +1,28 @@
 """A running venue of one or more hosts on this machine: its start, its ports, its journal and its background work.
 
-It writes no configuration. Those come from demo.py, running_venue.py, accounts.py and fan_out/venue.py.
+`Venue.start` takes its configurations from demo.py, accounts.py or fan_out/venue.py. `Venue.running` takes those of
+`portcullis-perf load --start`, which would itself start a venue for each round, and scrape its metrics.
 """
 
 import json
 import time
 import tomllib
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 from scripts.rig import venue as rig
 from scripts.rig.cluster import count_voters
+from scripts.rig.configuration import as_toml
+from scripts.rig.ports import free_ports
 from scripts.rig.programs import Command
 
-from .processes import LOG_NAME, WAIT_TIMEOUT_S, Servers, cpu_ns_by_thread, run, wait_for, warn
+from . import xdp
+from .bench import Bench, Cores, shows_only_saturation
+from .hosts import config
+from .processes import LOG_NAME, WAIT_TIMEOUT_S, Servers, cpu_ns_by_thread, fail, run, spawn, wait_for, warn
 
 # Of the first host, and of its data directory.
 NAME = "venue"
@@ -25,6 +32,32 @@ BACKGROUND_THREADS = (SHADOW_THREAD, "feed", "market-data", "snapshots")
 IDLE_SHARE_MAX = 0.2
 IDLE_INTERVAL_S = 0.02
 IDLE_TIMEOUT_S = 10
+# Otherwise a venue would take its suspension for an outage, or for a stalled device.
+SUSPENSION_SETTINGS = ["venue.outage_ms=86400000", "host.stall_ms=60000"]
+# The shortest load after which the generator has written its configuration.
+TRIAL_LOAD = "--rate 1000 --warmup 0.05 --seconds 0.05 --json".split()
+POLL_INTERVAL_S = 0.01
+
+
+@dataclass(frozen=True)
+class Setup:
+    # The generator's options that determine the sessions and instruments.
+    flow: Command
+    # KEY=VALUE, for the configuration.
+    settings: Sequence[str] = ()
+    # None: no thread is pinned.
+    cores: Cores | None = None
+    durability: str = "process"
+    placement: str = "auto"
+    transport: str = "auto"
+    hosts: int = 1
+    protocol: str = "fix"
+    network: xdp.Network = xdp.LOOPBACK
+
+    @property
+    def serve_options(self) -> list[str]:
+        placement = "fused" if self.cores else self.placement
+        return ["--placement", placement, "--transport", self.transport, "--durability", self.durability]
 
 
 @dataclass(frozen=True)
@@ -70,6 +103,25 @@ class Venue:
             wait_for(lambda: count_voters(hosts[0].operate("cluster")) == len(hosts), *hosts)
         banner = [line.strip() for line in hosts[0].output().splitlines()]
         return cls(hosts, banner, configuration=tomllib.loads(texts[0]))
+
+    @classmethod
+    @contextmanager
+    def running(cls, bench: Bench, setup: Setup) -> Iterator["Venue"]:
+        """For all rounds of a comparison. It tolerates being suspended, and has its data in the scratch directory."""
+        configurations = generated_configurations(bench, setup)
+        leader = configurations[0]
+        # AF_XDP needs fixed ports, and both on one address.
+        fix_port, sbe_port, market_data_port = free_ports(3)
+        leader["fix"]["listen"] = f"{setup.network.address}:{fix_port}"
+        leader["sbe"]["listen"] = f"{setup.network.address}:{sbe_port}"
+        leader["fix_market_data"]["listen"] = f"{xdp.LOOPBACK.address}:{market_data_port}"
+        prefix = [*setup.network.server_prefix, *taskset(bench, setup.cores)]
+        with Servers(bench.scratch) as servers:
+            texts = map(as_toml, configurations)
+            venue = cls.start(servers, bench.portcullis, *texts, options=setup.serve_options, prefix=prefix)
+            target = ["--connect", leader[setup.protocol]["listen"], "--protocol", setup.protocol]
+            target += ["--prefix", config.SESSION, "--pid", str(venue.process.pid)]
+            yield replace(venue, target=target, subscriber=["--market-data", leader["fix_market_data"]["listen"]])
 
     @property
     def process(self) -> rig.Venue:
@@ -120,3 +172,32 @@ class Venue:
     def background_demand_ns(self) -> int:
         hosts = [cpu_ns_by_thread(pid, with_waiting=True) for pid in self.pids]
         return sum(threads.get(name, 0) for threads in hosts for name in BACKGROUND_THREADS)
+
+
+def generated_configurations(bench: Bench, setup: Setup) -> list[config.Table]:
+    """The file of each host, as `load --start` writes it. Its passwords are cheap to check: every round logs on."""
+    settings = [word for setting in [*SUSPENSION_SETTINGS, *setup.settings] for word in ("--set", setting)]
+    pinning = setup.cores.options if setup.cores else []
+    shape = ["--hosts", str(setup.hosts), "--protocol", setup.protocol]
+    options = [*bench.new_venue(setup.durability), *shape, *setup.flow, *pinning, *settings]
+    texts: list[str] = []
+    with spawn("the generator", [*bench.taskset, bench.perf, "load", *options, *TRIAL_LOAD]) as generator:
+        directory = bench.scratch / f"portcullis-perf-{generator.pid}"
+        # The generator starts a smaller venue first, and removes all files at its end.
+        while generator.process.poll() is None:
+            with suppress(FileNotFoundError):
+                texts = [(directory / f"host{number + 1}.toml").read_text() for number in range(setup.hosts)]
+            time.sleep(POLL_INTERVAL_S)
+        output, _ = generator.process.communicate()
+    if not texts or (generator.process.returncode and not shows_only_saturation(output)):
+        fail(f"the generator could not start {bench.portcullis.resolve()}", "see its messages above")
+    return [tomllib.loads(text) for text in texts]
+
+
+def taskset(bench: Bench, cores: Cores | None) -> Command:
+    """A pinned venue reserves a core for its hot thread. Its other threads share the client's only if they must."""
+    if cores is None:
+        return bench.taskset
+    remaining = set(bench.allowed_cores) - {cores.client, cores.server}
+    allowed = {cores.server, *(remaining or {cores.client})}
+    return ["taskset", "-c", ",".join(map(str, allowed))]

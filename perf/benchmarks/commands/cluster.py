@@ -3,7 +3,7 @@
 Prints the block `cluster-latency` of `benchmark docs`. Without a JDK and Maven, Aeron Cluster is left out.
 """
 
-from .. import cluster, cluster_latency, running_venue
+from .. import cluster, cluster_latency
 from ..bench import add_against, new_parser, open_bench, rates
 
 
@@ -15,5 +15,5 @@ def main() -> None:
     parser.add_argument("--rates", metavar="R,...", type=rates, default=cluster_latency.RATES, help=text)
     args = parser.parse_args()
     with open_bench(args, downloads=True) as bench:
-        old = running_venue.with_server(bench, args.against) if args.against else None
+        old = bench.with_server(args.against) if args.against else None
         print(cluster_latency.generate(bench, args.rates, old))

@@ -52,7 +52,6 @@ from .. import (
     realistic,
     records,
     records_age,
-    running_venue,
     standing,
     stores,
     sustained,
@@ -118,7 +117,7 @@ def machine(bench: Bench, old_server: Path | None = None) -> str:
 
 
 def old_build(bench: Bench, args: Namespace) -> Bench | None:
-    return running_venue.with_server(bench, args.against) if args.against else None
+    return bench.with_server(args.against) if args.against else None
 
 
 def cores(bench: Bench, args: Namespace) -> Cores:

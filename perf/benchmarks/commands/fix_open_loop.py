@@ -11,7 +11,7 @@ measures only the old venue beside a rival. The rivals need a JDK and Maven, or 
 
 from dataclasses import replace
 
-from .. import fix_open_loop, running_venue
+from .. import fix_open_loop
 from ..bench import add_against, add_bin, add_data, core_pair, open_bench, plain_parser, rates, subset_of, within
 from ..fix_open_loop import AFAR, LOOPBACK
 from ..open_loop import OpenLoop
@@ -42,6 +42,6 @@ def main() -> None:
     with open_bench(args, downloads=any(comparison.entrants[key].server.java for key in keys)) as opened:
         # A disturbed floor loses its row, but does not end the script.
         bench = replace(opened, omitted_floors=[])
-        old = running_venue.with_server(bench, args.against) if args.against else None
+        old = bench.with_server(args.against) if args.against else None
         loop = OpenLoop(args.cores or bench.default_cores, args.rates, args.set)
         print(fix_open_loop.generate(bench, loop, comparison, keys, old=old))

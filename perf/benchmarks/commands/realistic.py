@@ -7,7 +7,7 @@ The load is over FIX with durability `process`, and both builds face the generat
 A difference is resolved if the confidence interval of its ratio excludes 1; four times the rounds halve the interval.
 """
 
-from .. import realistic, running_venue
+from .. import realistic
 from ..bench import add_against, add_bin, add_data, add_rounds, core_pair, open_bench, plain_parser, within
 from ..builds import Comparison
 from ..rate_search.options import DEFAULT
@@ -33,6 +33,6 @@ def main() -> None:
     cases = [args.only] if args.only else CASES
     with open_bench(args) as new:
         cores = args.cores or new.default_cores
-        comparison = Comparison(new, running_venue.with_server(new, args.against), args.rate, args.book, args.set)
+        comparison = Comparison(new, new.with_server(args.against), args.rate, args.book, args.set)
         for case in cases:
             print(comparison.latency(cores if case == "pinned" else None), end="\n\n", flush=True)

@@ -9,7 +9,7 @@ medians leave out its cost; `benchmark docs --only threads` includes it.
 The times include the spinning of idle hot threads, which long ticks keep small.
 """
 
-from .. import builds, running_venue
+from .. import builds
 from ..bench import add_against, add_bin, add_data, add_rounds, open_bench, plain_parser, within
 from ..rate_search.options import DEFAULT
 
@@ -31,7 +31,7 @@ def main() -> None:
     add_data(parser)
     args = parser.parse_args()
     with open_bench(args) as new:
-        old = running_venue.with_server(new, args.against)
+        old = new.with_server(args.against)
         comparison = builds.Comparison(new, old, args.rate, args.book, args.set)
         for case in [args.only] if args.only else builds.HOSTS:
             print(comparison.cpu_times(case, args.tick_us), end="\n\n", flush=True)
