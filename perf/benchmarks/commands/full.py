@@ -4,39 +4,16 @@ They are those of `goals` with more rounds; 1 to 1000 sessions; the highest rate
 the engine and the feed in isolation; and the comparisons of `rival`. told.txt has all output.
 """
 
-import json
 import subprocess
 import time
 from contextlib import redirect_stdout
 from io import StringIO
 from pathlib import Path
 
-from .. import components, network, rivals, shadow, tables
+from .. import components, network, rivals
 from ..bench import ROOT, Bench, add_bin, add_data, open_bench, plain_parser
 from ..processes import run
 from . import goals
-
-
-def sessions(bench: Bench, out: Path) -> str:
-    rows = []
-    for count in (1, 10, 100, 1000):
-        options = f"--sessions {count} --rate 20000 --mix trade"
-        result = bench.measure("load", *bench.new_venue("process"), *options.split())
-        (out / f"sessions-{count}.json").write_text(json.dumps(result))
-        session_bytes = (result["memory"] or {}).get("session_bytes") or ""
-        rows.append([str(count), *goals.times_us(result["latency"]), tables.cpu_us([result]), str(session_bytes)])
-    return tables.table(["sessions", "p50 µs", "p99 µs", "CPU µs per request", "bytes per session"], rows)
-
-
-def highest_rate(bench: Bench, durability: str, out: Path) -> str:
-    options = "--sessions 8 --mix order-cancel --find-max --p99-us 1000"
-    result = bench.load([*bench.new_venue(durability), *options.split()])
-    (out / f"highest-rate-{durability}.json").write_text(json.dumps(result))
-    rate = result["search"]["highest_rate"]
-    if rate is None:
-        return "no rate holds"
-    row = [tables.whole(rate) + shadow.mark([result]), *goals.times_us(result["latency"]), tables.cpu_us([result])]
-    return shadow.with_note(tables.table(["requests/s", "p50 µs", "p99 µs", "CPU µs per request"], [row]))
 
 
 def measure(bench: Bench, out: Path) -> list[str]:
@@ -59,11 +36,13 @@ def measure(bench: Bench, out: Path) -> list[str]:
     with redirect_stdout(StringIO()) as printed:
         disturbed = goals.report(bench, bench.default_cores, out)
     show("latency and throughput", printed.getvalue())
-    show("sessions, in an open loop of 20 000 requests/s", sessions(bench, out))
+    for count in (1, 10, 100, 1000):
+        end_to_end(f"sessions: {count}", "process", f"load --sessions {count} --rate 20000 --mix trade")
     end_to_end("500 requests/s with disk", "disk", "load --mix order-cancel --rate 500 --seconds 10")
     end_to_end("the workload of AWS's trading-latency-benchmark", "disk", "load --mix limit-cancel --depth 1 --watch")
     for durability in ("process", "disk"):
-        show(f"the highest rate with a p99 of 1 ms, {durability}", highest_rate(bench, durability, out))
+        search = "load --sessions 8 --mix order-cancel --find-max --p99-us 1000 --seconds 2"
+        end_to_end(f"the highest rate with a p99 of 1 ms, {durability}", durability, search)
     for protocol in ("fix", "sbe"):
         feed = f"latency --feed --protocol {protocol} --cores 1,0 --with-floor"
         end_to_end(f"order to feed and tick to trade, {protocol}", "process", feed)
