@@ -136,7 +136,6 @@ class ModelHost(Planted):
         self.assertIn("| FIX, process | 10 ms | 60 000 | 1500 | 7500 | 30 | 1 | 62 800 | tail latency |", block)
         self.assertIn("| FIX, process | 1 ms | 20 000 | 134 | 670 | 10 | 0 | 22 100 | tail latency |", block)
         self.assertIn("runs of 10 s and no snapshots", " ".join(block.split()))
-        self.assertNotIn("Computed", block)
         limits = page.content(self.page, "limits")
         self.assertRegex(limits, r"within 10 ms \(Model 9\) \| 60 000 \| Tail latency: the p99 is 7.5 ms ")
         self.assertIn(cpu.NOT_COMPARABLE, limits)

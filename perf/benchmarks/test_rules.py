@@ -525,11 +525,10 @@ class SustainedSearch(Planted):
             self.assertTrue(found.held.rate <= 222_000 < found.failed.rate <= 1.05 * found.held.rate)
             self.assertLessEqual(self.runs, runs_max)
 
-    def test_the_tables_have_the_limit_and_the_computed_rate(self) -> None:
+    def test_the_tables_have_the_limit_and_the_cpu_times(self) -> None:
         text = self.publish(self.search(222_000))
         self.assertIn("| FIX, disk | 10 ms | 219 000 | 12 | 57 | 30 | 4 | 229 000 | shadow engine |", text)
         self.assertIn("| `snapshots` | 0.10 |", text)
-        self.assertRegex(text, r"Computed: .* 400 000 \(`shadow engine`\)")
 
     def test_a_search_that_agrees_with_the_first_takes_two_runs(self) -> None:
         first = self.search(222_000, snapshot_s=45)

@@ -23,7 +23,7 @@ def generate(bench: Bench, plan: Plan, page: Path) -> str:
     searches = search.measure(bench, replace(plan, first_rate=plan.first_rate or highest))
 
     low_row = report.rate_row(case, curve.LOW_P99_NS_MAX, [low], bench.cores)
-    text = f"{report.render(bench, plan, searches, [low_row], is_published=True)}\n{notes(plan)}"
+    text = f"{report.render(bench, plan, searches, [low_row])}\n{notes(plan)}"
     report.require_confirmed(searches, evidence=f"\n\n{text}\n")
 
     long_trials = (trial for bracket in searches[case] for trial in bracket.trials)

@@ -20,10 +20,8 @@ HEADER = [
     "failed at",
     "limited by",
 ]
-# Threads that stay below this CPU time per request share one row.
-LISTED_NS_MIN = 5
-# The manual leaves out the threads below this time.
-PUBLISHED_NS_MIN = 100
+# Threads that stay below this CPU time per request have no row.
+LISTED_NS_MIN = 100
 
 
 def require_confirmed(searches: dict[Case, list[Bracket]], evidence: str = "") -> None:
@@ -37,17 +35,10 @@ def require_confirmed(searches: dict[Case, list[Bracket]], evidence: str = "") -
             fail(cause, "run longer, or --set a lower host.snapshot_commands")
 
 
-def render(
-    bench: Bench,
-    plan: Plan,
-    searches: dict[Case, list[Bracket]],
-    more_rows: Sequence[list[str]] = (),
-    *,
-    is_published: bool = False,
-) -> str:
+def render(bench: Bench, plan: Plan, searches: dict[Case, list[Bracket]], more_rows: Sequence[list[str]] = ()) -> str:
     rows = [*(rate_row(case, P99_NS_MAX, brackets, bench.cores) for case, brackets in searches.items()), *more_rows]
     held = {", ".join(case): trial for case, brackets in searches.items() if (trial := median(brackets).held)}
-    threads = [thread_table(held, is_published=is_published)] if held else []
+    threads = [thread_table(held)] if held else []
     return "\n\n".join([tables.table(HEADER, rows), *threads, notes(bench, plan)])
 
 
@@ -82,30 +73,18 @@ def rate_cells(brackets: list[Bracket], cores: int) -> list[str]:
     return [rate, *times, f"{held.seconds:g}", str(held.snapshots), *limit]
 
 
-def thread_table(trials: dict[str, Trial], *, is_published: bool) -> str:
-    """The manual gets no computed rate from here: its table of limits has one, from full batches."""
+def thread_table(trials: dict[str, Trial]) -> str:
+    """It computes no rate: the manual's table of limits has one, from full batches."""
 
     def row(title: str, times_ns: list[int]) -> list[str]:
         return [title, *(tables.hundredths(ns / 1000) for ns in times_ns)]
 
     cases = [trial.cpu_ns_by_thread for trial in trials.values()]
-    ns_min = PUBLISHED_NS_MIN if is_published else LISTED_NS_MIN
-    listed = {name for threads in cases for name, ns in threads.items() if ns >= ns_min}
+    listed = {name for threads in cases for name, ns in threads.items() if ns >= LISTED_NS_MIN}
     by_thread = {name: [threads.get(name, 0) for threads in cases] for name in sorted(listed)}
     rows = [row(f"`{name}`", by_thread[name]) for name in sorted(by_thread, key=lambda name: -sum(by_thread[name]))]
-    totals = [
+    rows += [
         row("Whole venue", [sum(threads.values()) for threads in cases]),
         row("Generator", [trial.generator_cpu_ns for trial in trials.values()]),
     ]
-    if is_published:
-        rows += totals
-    else:
-        others = row("Other threads", [sum(threads[name] for name in threads.keys() - listed) for threads in cases])
-        computed = ["Computed: requests/s of the busiest thread on its own core", *map(computed_rate, cases)]
-        rows += [others, *totals, computed]
     return tables.table(["CPU µs per request", *trials], rows)
-
-
-def computed_rate(threads: dict[str, int]) -> str:
-    busiest = max(threads, key=lambda name: threads[name])
-    return f"{tables.figure(1e9 / threads[busiest])} (`{busiest}`)"
