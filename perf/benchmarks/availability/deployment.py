@@ -76,6 +76,7 @@ class Deployment:
         *,
         machines: Machines | None = None,
         founder: str = HOST_NAMES[0],
+        transport: str = "auto",
     ) -> None:
         haproxy = require_daemon("haproxy")
         pgbouncer = require_daemon("pgbouncer")
@@ -84,6 +85,7 @@ class Deployment:
         self.history_orders = history_orders
         self.machines = machines or Loopback()
         self.founder = founder
+        self.transport = transport
         # Once, because all hosts must have the same reference data.
         self.password_hash = hash_password(programs / "portcullis", SECRET).strip()
         self.services_address = self.machines.address(SERVICES)
@@ -160,7 +162,8 @@ class Deployment:
 
     def start_host(self, host: Host) -> Server:
         text = demo.configuration(self.programs, host.fix, host.stream, {"durability": '"disk"'})
-        text = with_settings(text, {"password_hash": f'"{self.password_hash}"'})
+        text = with_settings(text, {"password_hash": f'"{self.password_hash}"', "transport": f'"{self.transport}"'})
+        text = text.replace("127.0.0.1:0", f"127.0.0.1:{free_port()}", 1)  # SBE: AF_XDP needs a fixed port.
         text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{host.http}"')
         text = text.replace('"127.0.0.1', f'"{host.address}')
         if host.address != self.services_address:

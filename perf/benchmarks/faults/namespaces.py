@@ -45,6 +45,10 @@ class Namespaces:
         finally:
             call_libc("setns", self.descriptors[SERVICES], CLONE_NEWNET)
 
+    def complete_checksums(self, machine: str) -> None:
+        """With offload, veth delivers incomplete checksums, and AF_XDP would drop every segment."""
+        run(["ethtool", "-K", bridge_port(machine), "tx", "off"])
+
     def cut_link(self, machine: str) -> None:
         """Drops all packets in both directions. No interface goes down, and no sender gets an error."""
         run_batch("ip", f"link set {bridge_port(machine)} nomaster")

@@ -44,6 +44,8 @@ class Row:
     history_orders: int | None = None
     # A disturbance that ends before the fault. A hand-over follows, and the pauses of both are not measured.
     prelude: Callable[[Testbed], None] | None = None
+    # The `host.transport` of every host.
+    transport: str = "auto"
 
     @property
     def leader(self) -> str:
@@ -105,6 +107,7 @@ def lose_database(testbed: Testbed, leader: Server) -> None:
 ROWS = {
     "none": Row("No fault", Victim.LEADER, do_nothing),
     "leader-kill": Row("Leader: killed", Victim.LEADER, Testbed.kill),
+    "bypass-kill": Row("Leader: killed, with kernel bypass", Victim.LEADER, Testbed.kill, transport="xdp"),
     "kill-after-pauses": Row("Leader: killed after pauses", Victim.LEADER, Testbed.kill, prelude=pause_leader_briefly),
     "kill-after-loss": Row(
         "Leader: killed after packet loss", Victim.LEADER, Testbed.kill, prelude=lose_packets_briefly

@@ -11,7 +11,7 @@ from ..availability.machines import SERVICES
 from ..processes import Servers, fail, run
 from .disk import Disk
 from .followed import find_followed_host
-from .namespaces import Namespaces
+from .namespaces import INTERFACE, Namespaces
 from .throttle import throttled
 
 # The link of a slow follower, for each REST request. Replication needs about 280 bytes without headers.
@@ -28,11 +28,17 @@ WATCHER_PORT = "SELECT client_port FROM pg_stat_activity WHERE application_name 
 class Testbed:
     """A host with a fault leaves `deployment.hosts`, so the audit reads only the journals of the others."""
 
-    def __init__(self, servers: Servers, programs: Path, founder: str, rate: int, history_orders: int | None) -> None:
+    def __init__(
+        self, servers: Servers, programs: Path, founder: str, rate: int, history_orders: int | None, transport: str
+    ) -> None:
         self.rate = rate
         self.network = Namespaces(servers, [*HOST_NAMES, *GATEWAY_NAMES])
         self.disks = {name: Disk(servers, servers.directory / name) for name in HOST_NAMES}
-        self.deployment = Deployment(servers, programs, history_orders, machines=self.network, founder=founder)
+        for name in HOST_NAMES if transport == "xdp" else ():
+            self.network.complete_checksums(name)
+        self.deployment = Deployment(
+            servers, programs, history_orders, machines=self.network, founder=founder, transport=transport
+        )
         # It ends before the servers are stopped, because a process on a frozen disk cannot end.
         self.repairs = servers.enter_context(ExitStack())
 
@@ -55,6 +61,16 @@ class Testbed:
         followed = {it.name: find_followed_host(deployment, it, it.name) for it in deployment.gateways}
         followed[deployment.recorder.name] = find_followed_host(deployment, deployment.recorder, SERVICES)
         return followed
+
+    def require_bypass(self) -> None:
+        """Asks the kernel while clients trade: each live host has an XDP program, and no TCP socket for FIX."""
+        for host in self.deployment.hosts:
+            [port] = [member.fix for member in self.deployment.members if member.name == host.name]
+            with self.network.enter(host.name):
+                has_program = "prog/xdp" in run(["ip", "link", "show", INTERFACE])
+                sockets = run(["ss", "--tcp", "--no-header", "state", "established", f"sport = :{port}"])
+            if sockets or not has_program:
+                fail(f"host {host.name} does not take its orders through AF_XDP", "--log shows its transport")
 
     def count_leaders(self) -> int:
         """The terms that have had a leader so far."""

@@ -60,7 +60,9 @@ def run_row(row: Row, settings: Settings) -> Result:
         with Servers() as servers:
             servers.callback(save_log, row, servers, settings.log)
             try:
-                testbed = Testbed(servers, settings.programs, row.leader, settings.rate, row.history_orders)
+                testbed = Testbed(
+                    servers, settings.programs, row.leader, settings.rate, row.history_orders, row.transport
+                )
                 return run_trial(row, testbed)
             except NotSteady as obstacle:
                 warn(f"{row.title}: before the fault, {obstacle}")
@@ -90,6 +92,8 @@ def run_trial(row: Row, testbed: Testbed) -> Result:
             new_leaders = testbed.count_leaders() - leaders_before
             testbed.end_faults()
             window = wait_for_recovery(row, clients, fault_s)
+        if row.transport == "xdp":
+            testbed.require_bypass()
         clients.rest.stop()
     pauses = clients.measure_pauses(window)
     slowdowns = clients.measure_slowdowns(window) if row.throttles_disk else {}
@@ -140,6 +144,8 @@ def change_leader(testbed: Testbed, clients: Clients) -> None:
 
 
 def check_roles(row: Row, testbed: Testbed) -> None:
+    if row.transport == "xdp":
+        testbed.require_bypass()
     if not testbed.find_host(row.leader).is_ready():
         raise NotSteady(f"host {row.leader} no longer leads")
     for consumer, host in testbed.find_followed_hosts().items():
