@@ -6,7 +6,7 @@ import socket
 import sqlite3
 import threading
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 from scripts.rig.configuration import hash_password
@@ -61,7 +61,7 @@ def start_venue(program: Path, servers: Servers) -> Venue:
     return Venue.start(servers, program, text)
 
 
-def import_rows(venue: Venue, kind: str, rows: Iterator[str], *options: str) -> float:
+def import_rows(venue: Venue, kind: str, rows: Sequence[str], *options: str) -> float:
     """Imports rows, and returns the seconds that this takes."""
     (venue.process.directory / "list.csv").write_text("\n".join(rows))
     begun = time.monotonic()
@@ -75,10 +75,10 @@ def load_exchange(venue: Venue, accounts: int) -> float:
     quotes = ("USDT", "BTC", "EUR")
     pairs = (f"A{n % BASES}{quotes[n // BASES]},A{n % BASES},{quotes[n // BASES]}" for n in range(PAIRS))
     steps = ("tick=0.01", "lot=0.001", "quantity_max=9000000", "price_max=900000000")
-    import_rows(venue, "instruments", iter(["symbol,base,quote", *pairs]), *steps)
+    import_rows(venue, "instruments", ["symbol,base,quote", *pairs], *steps)
     rows = (f"C{n},1000000,1000,1000000" for n in range(accounts))
     header = "name,deposit USDT,deposit BTC,deposit A0"
-    return import_rows(venue, "accounts", iter([header, *rows]), "firm=1", "shared=true")
+    return import_rows(venue, "accounts", [header, *rows], "firm=1", "shared=true")
 
 
 def log_on(venue: Venue) -> socket.socket | None:

@@ -5,7 +5,7 @@ from contextlib import contextmanager
 
 from scripts.rig.ports import free_port, is_listening
 
-from .processes import Servers, require_daemon, wait_for
+from .processes import Servers, require, wait_for
 
 # Without `maxconn`, haproxy allocates memory for the whole limit of open files.
 CONFIGURATION = """global
@@ -21,7 +21,7 @@ frontend floor
 @contextmanager
 def started() -> Iterator[int]:
     """Yields the port."""
-    haproxy = require_daemon("haproxy")
+    haproxy = require("haproxy")
     with Servers() as servers:
         port = free_port()
         file = servers.directory / "haproxy.cfg"

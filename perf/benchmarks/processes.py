@@ -6,7 +6,6 @@ No child outlives the script. scripts/rig starts the servers; its `Failure` beco
 import os
 import resource
 import shlex
-import shutil
 import signal
 import subprocess
 import sys
@@ -86,9 +85,11 @@ def timed_progress(title: str, estimate_s: float) -> Iterator[None]:
         progress("")
 
 
-def require(program: str, packages: str) -> None:
-    if shutil.which(program) is None:
-        fail(f"{program} is not installed", f"apt-get install {packages}")
+def require(program: str, packages: str = "") -> str:
+    """Returns its path. By default, its package has its name."""
+    if not (path := find_daemon(program)):
+        fail(f"{program} is not installed", f"apt-get install {packages or program}")
+    return path
 
 
 class Child:
@@ -190,12 +191,6 @@ class Servers(ExitStack):
         process.command = list(command)
         process.start()
         return process
-
-
-def require_daemon(name: str) -> str:
-    if not (program := find_daemon(name)):
-        fail(f"{name} is not installed", f"apt-get install {name}")
-    return program
 
 
 def wait_for(attempt: Callable[[], object], *needed: Process) -> None:

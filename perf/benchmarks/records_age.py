@@ -5,7 +5,6 @@ import re
 import shutil
 from contextlib import ExitStack
 from dataclasses import dataclass
-from http.client import HTTPResponse
 
 from . import demo, history, tables, web
 from .bench import ROOT, Bench
@@ -127,9 +126,6 @@ def request_pages(gateway: web.Web, limit: int, pages: int) -> None:
     """Requests the newest fills, and checks that each page is full."""
     with gateway.connect() as connection:
         for _ in range(pages):
-            connection.sendall(web.signed("GET", "myTrades", f"symbol=BTCUSD&limit={limit}"))
-            with HTTPResponse(connection) as response:
-                response.begin()
-                body = response.read()
-            if response.status != 200 or len(json.loads(body)) != limit:
+            body = web.send(connection, web.signed("GET", "myTrades", f"symbol=BTCUSD&limit={limit}"))
+            if len(json.loads(body)) != limit:
                 web.reject(body[:1000])

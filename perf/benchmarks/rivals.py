@@ -81,8 +81,8 @@ def is_jit_compiler(thread_name: str) -> bool:
     return "Compiler" in thread_name
 
 
-def warm_up(name: str, pids: Sequence[int], load: Callable[[], object]) -> float:
-    """Repeats `load` until the JIT compilers of all these JVMs are idle. Returns the seconds taken."""
+def warm_up(name: str, pids: Sequence[int], load: Callable[[], object]) -> None:
+    """Repeats `load` until the JIT compilers of all these JVMs are idle."""
 
     def compiler_s(pid: int) -> float:
         # A compiler that polling threads keep from the cores is not idle.
@@ -99,7 +99,6 @@ def warm_up(name: str, pids: Sequence[int], load: Callable[[], object]) -> float
         now = time.monotonic()
         if any(compiler_s(pid) - before[pid] > COMPILER_SHARE_MAX * (now - load_start) for pid in pids):
             quiet_since = now
-    return now - start
 
 
 @cache
@@ -129,7 +128,7 @@ def build_java(name: str) -> str:
 @cache
 def build_quickfix() -> Path:
     """Compiles the acceptor of QuickFIX C++."""
-    require("g++", "g++")
+    require("g++")
     built = BUILT / "quickfix/acceptor"
     built.parent.mkdir(parents=True, exist_ok=True)
     # Its headers have exception specifications, which C++17 does not allow.

@@ -57,7 +57,7 @@ def measure(
 
 
 def start_redis(servers: Servers) -> Destination:
-    require("redis-server", "redis-server")
+    require("redis-server")
     port = free_port()
     options = f"--port {port} --bind 127.0.0.1 --appendonly yes --appendfsync always"
     server = servers.start("redis-server", *options.split())

@@ -10,8 +10,10 @@ import statistics
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
+from http.client import HTTPResponse
 from typing import NoReturn
 
+from scripts.rig.failure import require
 from scripts.rig.http import http_get
 from scripts.rig.ports import free_port
 from scripts.rig.process import Process
@@ -19,7 +21,7 @@ from scripts.rig.programs import Command
 
 from . import demo, http_floor, realistic_log, shadow, tables
 from .bench import ROOT, Bench
-from .processes import Servers, allow_all_files, cpu_ns, fail, wait_for
+from .processes import RESPONSE_TIMEOUT_S, Servers, allow_all_files, cpu_ns, fail, wait_for
 from .venue import Venue
 
 RECV_WINDOW_MS_MAX = 60_000
@@ -84,6 +86,17 @@ def expect(connection: socket.socket, text: bytes) -> None:
     response = connection.recv(4096)
     if text not in response:
         reject(response)
+
+
+def send(connection: socket.socket, request: bytes, status: int = 200) -> bytes:
+    """Returns the body of the response, which must have this status."""
+    connection.settimeout(RESPONSE_TIMEOUT_S)
+    connection.sendall(request)
+    with HTTPResponse(connection) as response:
+        response.begin()
+        body = response.read()
+    require(response.status == status, f"status {response.status} for {request[:50]!r}: {body[:300]!r}")
+    return body
 
 
 @contextlib.contextmanager

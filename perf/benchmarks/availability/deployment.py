@@ -21,7 +21,7 @@ from scripts.rig.programs import Command
 
 from .. import demo
 from ..postgres import Postgres
-from ..processes import Servers, require_daemon, run, wait_for
+from ..processes import Servers, require, run, wait_for
 from ..rest_load import CONNECTIONS_MAX, KEYS, SECRET
 from .machines import SERVICES, Loopback, Machines
 
@@ -78,8 +78,8 @@ class Deployment:
         founder: str = HOST_NAMES[0],
         transport: str = "auto",
     ) -> None:
-        haproxy = require_daemon("haproxy")
-        pgbouncer = require_daemon("pgbouncer")
+        haproxy = require("haproxy")
+        pgbouncer = require("pgbouncer")
         self.servers = servers
         self.programs = programs
         self.history_orders = history_orders

@@ -10,7 +10,6 @@ A trial: scripts/benchmark clients --bin target/debug --rounds 1 --orders 100
 
 from pathlib import Path
 
-from scripts.rig.ports import free_ports
 from scripts.rig.programs import Command
 
 from .. import demo
@@ -18,7 +17,6 @@ from ..bench import ROOT, TARGET, Bench, add_bin, add_rounds, core_pair, open_be
 from ..client_programs import LIBRARY, RUST_CLIENT, compile_c_client
 from ..processes import Servers, fail, require, run
 from ..tables import paragraph, ratio_range, table, with_range
-from ..venue import Venue
 
 WARM_UP_ORDERS = 1000
 # No rate limit may reject an order.
@@ -76,9 +74,7 @@ def build() -> Path:
 
 def start_venue(bench: Bench, servers: Servers, core: int) -> str:
     """Returns the address of SBE order entry."""
-    fix, stream = free_ports(2)
-    configuration = demo.configuration(bench.programs, fix, stream, SETTINGS)
-    venue = Venue.start(servers, bench.portcullis, configuration).process
+    venue = demo.start_venue(bench.programs, servers, SETTINGS).process
     # The main thread runs the gateway and the engine.
     run(["taskset", "--pid", "--cpu-list", str(core), str(venue.pid)])
     return f"127.0.0.1:{venue.port('SBE')}"

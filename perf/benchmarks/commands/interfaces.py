@@ -24,8 +24,8 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-from ..bench import add_against, add_bin, add_rounds, open_bench, plain_parser, within
-from ..interfaces import catalog, report
+from ..bench import PACKAGES, add_against, add_bin, add_rounds, open_bench, plain_parser, within
+from ..interfaces import catalog, log, report
 from ..interfaces.build import Build
 from ..interfaces.comparison import NEW, OLD, Comparison
 from ..processes import allow_all_files, fail
@@ -60,8 +60,8 @@ def main() -> None:
         return
 
     allow_all_files()
-    needed = ["portcullis"] if args.bin else catalog.PROGRAMS
-    with open_bench(args, needed=needed, downloads=bool(args.only) and catalog.KAFKA in names) as opened:
+    needed = ["portcullis"] if args.bin else list(PACKAGES)
+    with open_bench(args, needed=needed, downloads=bool(args.only) and log.KAFKA in names) as opened:
         bench = replace(opened, scale_down=args.scale_down)
         builds = {NEW: Build(bench.programs)}
         if args.against:

@@ -49,9 +49,8 @@ class Testbed:
         """Waits for the end of an election."""
         deadline_s = time.monotonic() + ELECTION_S_MAX
         while time.monotonic() < deadline_s:
-            for host in self.deployment.hosts:
-                if host.is_ready():
-                    return host
+            if leader := self.deployment.find_leader():
+                return leader
             time.sleep(LEADER_POLL_S)
         fail(f"no host has led for {ELECTION_S_MAX} s", "--log shows why")
 

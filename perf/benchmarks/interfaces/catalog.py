@@ -5,14 +5,10 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
-from ..bench import PACKAGES
 from . import admin_api, clients, coverage, fix, idle, log, operate, rest, streams
 from .exchange import Exchange
 from .routes import Route
 from .row import Group, Row
-
-PROGRAMS = list(PACKAGES)
-KAFKA = log.KAFKA
 
 
 def rows_of(routes: Iterable[Route]) -> list[Row[Exchange]]:

@@ -1,15 +1,11 @@
 """Turns a route of the web gateway into a row. `rest.py` and `admin_api.py` list the routes."""
 
 import json
-import socket
 from collections.abc import Callable
 from dataclasses import dataclass
-from http.client import HTTPResponse
 from typing import Any
 
-from scripts.rig.failure import require
-
-from ..processes import RESPONSE_TIMEOUT_S
+from ..web import send
 from . import meter
 from .exchange import TOKEN, Exchange
 from .row import CALL_US, RECORDER, WEB, Figures, Row
@@ -73,17 +69,6 @@ def read_operations(exchange: Exchange) -> set[str]:
 
 def get(path: str, headers: str = "") -> bytes:
     return f"GET {path} HTTP/1.1\r\nHost: localhost\r\n{headers}\r\n".encode()
-
-
-def send(connection: socket.socket, request: bytes, status: int = 200) -> bytes:
-    """Returns the body of the response, which must have this status."""
-    connection.settimeout(RESPONSE_TIMEOUT_S)
-    connection.sendall(request)
-    with HTTPResponse(connection) as response:
-        response.begin()
-        body = response.read()
-    require(response.status == status, f"status {response.status} for {request[:50]!r}: {body[:300]!r}")
-    return body
 
 
 def call(exchange: Exchange, request: bytes, status: int = 200) -> Any:
