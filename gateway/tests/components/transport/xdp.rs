@@ -1,12 +1,13 @@
 //! The rigs of the AF_XDP transport on a veth pair, and the cases that only it has.
 
-use std::io::{ErrorKind, Write};
+use std::io::{ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::time::{Duration, Instant};
 use sys::interrupts::uninterrupted;
 
 use net::{StreamTransport, TransportKind, TransportLimits};
 use socket2::{Domain, Protocol, Socket, Type};
+use testkit::rig::hosts::Host;
 use testkit::{Veth, WAIT_TIMEOUT, allocations, patterned};
 
 use crate::transport::bench::Bench;
@@ -67,6 +68,52 @@ fn lost_segments_are_retransmitted_without_the_kernel() {
     (0..25).for_each(|n| bench.assert_echoes(&mut client, conn, &[n]));
     assert!(veth.lost_segments().iter().all(|lost| *lost > 2));
     assert_eq!(veth.kernel_segments(), 0);
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn a_first_burst_waits_for_no_acknowledgement() {
+    const BYTES: usize = 40_000;
+    let Some(veth) = Veth::new() else { return };
+    let mut bench = Bench::new(plain(&veth), TransportLimits::default());
+    let (mut client, conn) = bench.connect();
+    bench.transport().reserve(conn, BYTES).unwrap().fill(7);
+    bench.transport().commit(conn, BYTES);
+    bench.transport().flush();
+    client.set_nonblocking(false).unwrap();
+    client.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
+    client.read_exact(&mut [0; BYTES]).unwrap();
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn a_lost_segment_is_sent_again_when_the_next_one_is_acknowledged() {
+    let Some(veth) = Veth::new() else { return };
+    let mut bench = Bench::new(plain(&veth), limits(8));
+    let (mut client, conn) = bench.connect();
+    let mut send = |byte| {
+        bench.transport().reserve(conn, 1).unwrap().fill(byte);
+        bench.transport().commit(conn, 1);
+        bench.transport().flush();
+    };
+    let own = Host::current();
+    own.run(
+        "nft 'table ip first { chain in { type filter hook input priority 0; \
+         ip protocol tcp numgen inc mod 1000 == 0 drop; }; }'",
+    );
+    send(1);
+    send(2);
+    // The transport gets no turn after this time, and its timer needs 200 ms.
+    let started = Instant::now();
+    bench.transport().wait(Duration::ZERO);
+    while started.elapsed() < Duration::from_millis(100) {
+        bench.transport().wait(Duration::from_millis(1));
+    }
+    client.set_nonblocking(false).unwrap();
+    client.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
+    let mut both = [0; 2];
+    client.read_exact(&mut both).unwrap();
+    assert_eq!(both, [1, 2]);
 }
 
 #[test]

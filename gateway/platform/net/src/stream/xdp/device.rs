@@ -99,7 +99,8 @@ impl phy::Device for Device<'_> {
         Self: 'a;
 
     fn receive(&mut self, _: Instant) -> Option<(Received<'_>, &mut Self)> {
-        Some((Received(self.received.take()?), self))
+        let packet = self.received.take()?;
+        self.queue.has_room(0).then_some((Received(packet), self))
     }
 
     fn transmit(&mut self, _: Instant) -> Option<&mut Self> {

@@ -8,17 +8,16 @@ use std::collections::{HashMap, VecDeque};
 use std::net::Ipv4Addr;
 
 use smoltcp::iface::{SocketHandle, SocketSet};
-use smoltcp::socket::tcp::{CongestionControl, ConnectError, Socket, SocketBuffer};
+use smoltcp::socket::tcp::{ConnectError, Socket, SocketBuffer};
 use smoltcp::wire::TcpSeqNumber;
 
 use super::device::FlowKey;
 use super::path::{MTU_FIRST, Path};
+use super::window;
 use crate::multicast::frame::Mac;
 
 /// The largest receive window without scaling.
 const RECEIVE_BYTES: usize = 65_535;
-/// Limit of unacknowledged bytes.
-const SEND_BYTES: usize = 128 << 10;
 /// Time for a handshake, and for delivering the rest after a close.
 const UNOWNED_TIMEOUT_NS: u64 = 10_000_000_000;
 
@@ -71,7 +70,7 @@ pub(super) struct Flow {
 impl Flow {
     fn new() -> Self {
         let buffer = |bytes| SocketBuffer::new(vec![0; bytes]);
-        let mut socket = Socket::new(buffer(RECEIVE_BYTES), buffer(SEND_BYTES));
+        let mut socket = Socket::new(buffer(RECEIVE_BYTES), buffer(window::BYTES_MAX));
         socket.set_nagle_enabled(false);
         let mut sockets = SocketSet::new(Vec::with_capacity(1));
         let handle = sockets.add(socket);
@@ -147,9 +146,7 @@ impl Flows {
         let flow = self.at(id);
         flow.key = Some(key);
         flow.stage = Stage::Handshake { deadline_ns: now_ns + UNOWNED_TIMEOUT_NS };
-        let socket = flow.socket();
-        socket.abort();
-        socket.set_congestion_control(CongestionControl::Reno); // Forgets the previous window.
+        flow.socket().abort();
         Some(id)
     }
 

@@ -24,6 +24,7 @@ mod stack;
 pub mod status;
 mod streams;
 mod watch;
+mod window;
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};

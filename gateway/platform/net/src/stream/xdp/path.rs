@@ -11,6 +11,8 @@ use smoltcp::phy::{Device, DeviceCapabilities, Medium};
 use smoltcp::time::Instant;
 use smoltcp::wire::{HardwareAddress, IpCidr, TcpPacket, TcpSeqNumber};
 
+use super::window::Window;
+
 /// The MTU of a new path, unless the interface has less. Orders gain nothing from jumbo frames.
 pub(super) const MTU_FIRST: usize = 1500;
 const MTU_MIN: usize = 576;
@@ -59,8 +61,11 @@ pub(super) struct Sent {
     pub(super) oldest: TcpSeqNumber,
     /// Since the caller has last taken this count.
     pub(super) retransmissions: u64,
+    pub(super) congestion: Window,
     /// Of the segment at `oldest`.
     repeats: u8,
+    /// What `next` was at the last of them.
+    after_repeat: TcpSeqNumber,
     /// Size of a packet that has been lost twice.
     lost_bytes: Option<usize>,
 }
@@ -79,8 +84,10 @@ impl Sent {
         self.next = Some(next.max(first + length));
         if length > 0 && first < next {
             self.retransmissions += 1;
+            self.congestion.on_loss(next);
             if first == self.oldest {
                 self.repeats = self.repeats.saturating_add(1);
+                self.after_repeat = next;
                 self.lost_bytes = (self.repeats >= 2).then_some(HEADER_BYTES + length);
             }
         }
@@ -88,9 +95,22 @@ impl Sent {
 
     pub(super) fn on_acknowledged(&mut self, next: TcpSeqNumber) {
         if self.is_in_flight(next - 1) {
+            self.congestion.on_acknowledged(next - self.oldest, next);
             self.oldest = next;
             self.repeats = 0;
         }
+    }
+
+    /// Whether `ack` shows that the oldest segment is lost: bytes that were sent after its last copy
+    /// have arrived (RFC 2018).
+    pub(super) fn is_lost_by(&self, ack: &TcpPacket<&[u8]>) -> bool {
+        if ack.options().is_empty() || !ack.payload().is_empty() {
+            return false;
+        }
+        let ranges = ack.selective_ack_ranges().unwrap_or_default().into_iter().flatten();
+        let mut lasts = ranges.map(|(_, end)| TcpSeqNumber(end.cast_signed()) - 1);
+        lasts
+            .any(|last| self.is_in_flight(last) && (self.repeats == 0 || last >= self.after_repeat))
     }
 
     pub(super) fn is_in_flight(&self, seq: TcpSeqNumber) -> bool {

@@ -40,6 +40,8 @@ const NS_PER_STACK_MICROSECOND: u64 = 200;
 /// Segments further from the receive window are dropped: smoltcp's sequence arithmetic can panic at
 /// distances near 2^31.
 const SEQ_DISTANCE_MAX: u32 = 1 << 30;
+/// After so many, smoltcp retransmits without waiting for its timer.
+const DUPLICATE_ACKS: usize = 3;
 /// Delay after the interface has taken no more frames.
 const SEND_RETRY_NS: u64 = 1_000_000;
 
@@ -278,8 +280,13 @@ impl Tcp {
             self.fence.records[id].on_acknowledged(flow.path.sent.oldest);
         }
         let unread = flow.socket().recv_queue();
+        // smoltcp ignores selective acknowledgements, so it gets the duplicates that it waits for.
+        let duplicates = if flow.path.sent.is_lost_by(&segment.tcp) { DUPLICATE_ACKS } else { 0 };
         device.sent = Some(&mut flow.path.sent);
-        flow.path.ip.poll_ingress_single(now, &mut device, &mut flow.sockets);
+        for _ in 0..=duplicates {
+            device.received = Some(segment.packet);
+            flow.path.ip.poll_ingress_single(now, &mut device, &mut flow.sockets);
+        }
         if flow.socket().recv_queue() > unread {
             flow.previous_hop = segment.source;
             flow.peer_seq = seq;

@@ -42,15 +42,18 @@ pub(super) fn on_segment(streams: &mut Streams, slot: u16, flows: &mut Flows) {
 
 /// Processes a connection that has received a segment, or that the caller has used.
 pub(super) fn settle(streams: &mut Streams, slot: u16, flows: &mut Flows, id: FlowId, now_ns: u64) {
+    let window = flows.at(id).path.sent.congestion.bytes();
     let socket = flows.at(id).socket();
     match streams.at(slot).phase {
         Phase::Open => {
             if !streams.hold_send(slot) {
-                write(streams, slot, socket);
+                write(streams, slot, socket, window);
             }
             read(streams, slot, socket);
         }
-        Phase::Draining { .. } | Phase::Lingering { .. } => wind_down(streams, slot, socket),
+        Phase::Draining { .. } | Phase::Lingering { .. } => {
+            wind_down(streams, slot, socket, window)
+        }
         Phase::Free | Phase::Dying => {}
     }
     flows.schedule(id);
@@ -89,11 +92,13 @@ fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
     }
 }
 
-fn write(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
+/// Fills the socket up to `window` bytes.
+fn write(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>, window: usize) {
     while streams.at(slot).send.queued_bytes() > 0 {
         let buffer = &mut streams.at(slot).send;
         let offered = buffer.next().len();
-        let taken = match socket.send_slice(buffer.next()) {
+        let room = window.saturating_sub(socket.send_queue());
+        let taken = match socket.send_slice(&buffer.next()[..offered.min(room)]) {
             Ok(0) => return,
             Ok(taken) => taken,
             Err(_) => return buffer.break_off(), // `read` reports the reset.
@@ -107,8 +112,8 @@ fn write(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
 }
 
 /// One step of `Close::Flushed`: sends the rest and a FIN, and discards input until the peer's FIN.
-fn wind_down(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
-    write(streams, slot, socket);
+fn wind_down(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>, window: usize) {
+    write(streams, slot, socket, window);
     while socket.recv(|bytes| (bytes.len(), !bytes.is_empty())) == Ok(true) {}
     let conn = streams.at(slot);
     if let (Phase::Draining { deadline_ns }, 0) = (conn.phase, conn.send.queued_bytes()) {

@@ -31,6 +31,7 @@ use crate::next_hops::{NextHops, netlink_socket};
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Bounds the work in a network with constant changes.
 pub(super) const PAUSE: Duration = Duration::from_millis(20);
+const CARRIER_SETTLES: Duration = Duration::from_secs(3);
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 const GROUPS: i32 = libc::RTMGRP_LINK
     | libc::RTMGRP_NEIGH
@@ -85,6 +86,8 @@ struct Watch {
     to_stack: (Sender<Change>, Doorbell),
     /// What the log has last said is wrong.
     problem: Option<String>,
+    /// When the interface was last seen without one.
+    without_carrier: Option<Instant>,
     stray_segments: u64,
     warning_due: Instant,
 }
@@ -109,6 +112,7 @@ pub(super) fn start(
         card: None,
         to_stack: (to_stack, doorbell),
         problem: None,
+        without_carrier: None,
         stray_segments: 0,
         warning_due: Instant::now(),
     };
@@ -154,10 +158,16 @@ impl Watch {
         let interface = Interface::of(device).map_err(unusable_address)?;
         self.follow(fence, &interface)?;
         let name = &interface.name;
+        let is_stalled = fence.counters.is_send_stalled.load(Relaxed);
         if !has_carrier {
+            self.without_carrier = Some(Instant::now());
+        }
+        // Frames from the time without a carrier are still in flight.
+        let is_back = self.without_carrier.is_none_or(|then| then.elapsed() > CARRIER_SETTLES);
+        if !has_carrier || is_stalled && !is_back {
             return Err(io::Error::other(format!("{name} has no carrier")));
         }
-        if fence.counters.is_send_stalled.load(Relaxed) {
+        if is_stalled {
             return Err(io::Error::other(format!(
                 "{name} accepts frames, but does not transmit them\n  fix: see `dmesg`, and reset \
                  the interface, or use a transport other than xdp"
