@@ -97,6 +97,8 @@ pub struct Venue {
     addresses: [String; LABELS.len()],
     /// Where the output of the latest start begins in `stderr.txt`.
     log_start: usize,
+    /// What the latest launch has printed until it was ready.
+    pub banner: String,
     keep: bool,
 }
 
@@ -113,6 +115,7 @@ impl Venue {
             _groups_lock,
             addresses: Default::default(),
             log_start: 0,
+            banner: String::new(),
             keep: false,
         }
     }
@@ -276,8 +279,10 @@ impl Venue {
         let child = self.child.as_mut().expect("spawned");
         let (stdout, _deadline) = (child.stdout.take().unwrap(), Deadline::of(child));
         let mut lines = BufReader::new(stdout).lines();
+        self.banner.clear();
         for line in &mut lines {
             let line = line.unwrap();
+            self.banner += &format!("{line}\n");
             for (label, address) in LABELS.iter().zip(&mut self.addresses) {
                 if let Some(rest) = line.trim().strip_prefix(label) {
                     let first = rest.split_whitespace().next().unwrap_or_default();

@@ -210,7 +210,8 @@ fn orders_and_the_feed_share_the_interface() {
             .set("feed.own_thread", own_thread)
             .prepare();
         server.inside(|| venue.launch());
-        venue.await_log(&format!("lines by AF_XDP on v0, {sender}"));
+        let banner = &venue.banner;
+        assert!(banner.contains(&format!("lines by AF_XDP on v0, {sender}")), "{banner}");
         let mut trader = venue.log_on("CLIENT1");
         let (mut buffer, mut next) = ([0; 2048], None);
         let mut receive = || {
@@ -240,7 +241,7 @@ fn local_clients_trade_with_those_that_bypass_the_kernel() {
     let server = veth.on_server(Host::current);
     let mut venue = setup(XDP).set("sbe.listen", "127.0.0.1:9002").prepare();
     server.inside(|| venue.launch());
-    venue.await_log("127.0.0.1:9002 · through the kernel");
+    assert!(venue.banner.contains("127.0.0.1:9002 · through the kernel"), "{}", venue.banner);
     let mut remote = venue.log_on("CLIENT1");
     remote.order("bid", "1", "1", "10");
     remote.expect("35=8 150=0");
