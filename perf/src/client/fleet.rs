@@ -32,6 +32,7 @@ const YIELD_NS: u64 = 200_000;
 const PAUSE_NS: u64 = 15_000;
 /// The requests that queued during a pause delay others for about this long.
 const AFTER_PAUSE_NS: u64 = 200_000;
+const WITHOUT_CANCEL_ON_DISCONNECT: &str = "warning: the server rejects cancel on disconnect, so orders stay open if this program is killed";
 
 /// How the thread waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,6 +125,8 @@ impl Fleet {
                 self.seats.clear();
                 self.roster.identities.iter_mut().for_each(|it| it.cancels_on_disconnect = false);
                 std::thread::sleep(RETRY_PAUSE);
+                self.log_on(1)?;
+                eprintln!("{WITHOUT_CANCEL_ON_DISCONNECT}");
             }
         }
         while self.seats.len() < wanted {
@@ -167,6 +170,7 @@ impl Fleet {
                          logged on already"
                     );
                 }
+                ensure!(!interrupt::is_requested() || self.seats[n].has_orders(), "interrupted");
                 self.exchange(until)?;
             }
         }

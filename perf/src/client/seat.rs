@@ -99,6 +99,10 @@ impl Seat {
         self.broken.is_none() && self.speaker.state() == State::Ready
     }
 
+    pub(super) fn has_orders(&self) -> bool {
+        self.open.as_ref().is_some_and(|open| !open.is_empty())
+    }
+
     /// The requests whose response can still arrive.
     pub(crate) fn in_flight(&self) -> u64 {
         if self.broken.is_some() { 0 } else { (self.outstanding.len() - self.free.len()) as u64 }

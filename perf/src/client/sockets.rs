@@ -88,8 +88,11 @@ impl Network for Sockets {
             Err(error) if error.kind() == ErrorKind::Interrupted => return Ok(()),
             polled => polled?,
         }
-        let tokens = self.events.iter().map(mio::event::Event::token);
-        woken.extend(tokens.filter(|token| *token != ALARM).map(|token| token.0));
+        for event in self.events.iter().filter(|event| event.token() != ALARM) {
+            // The first turn ends at a short read, and the end of the stream is not announced again.
+            let turns = 1 + usize::from(event.is_read_closed());
+            woken.extend(std::iter::repeat_n(event.token().0, turns));
+        }
         Ok(())
     }
 

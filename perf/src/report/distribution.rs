@@ -123,7 +123,7 @@ impl Distribution {
     pub(crate) fn row(&self, name: &str) -> String {
         let mut row = format!("{name:<16}{:>10}", self.count());
         for ns in self.figures_ns() {
-            row += &format!("{:>10}", micros(ns));
+            row += &format!(" {:>9}", micros(ns));
         }
         row
     }

@@ -24,7 +24,10 @@ fn result(command_line: &str) -> Value {
     let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     // A busy machine can miss any rate.
     let mut problems = result["problems"].as_array().into_iter().flatten();
-    let is_late = |problem: &Value| problem.as_str().unwrap().starts_with("the rate was missed");
+    let is_late = |problem: &Value| {
+        let text = problem.as_str().unwrap();
+        text.starts_with("the rate was missed") || text.starts_with("no rate holds")
+    };
     let is_whole = result.is_object() && problems.all(is_late);
     assert!(is_whole, "{command_line}: {}", String::from_utf8_lossy(&output.stderr));
     assert_eq!(output.status.success(), result["problems"][0].is_null());
@@ -206,7 +209,9 @@ fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
     let highest = held.map(|step| number(step, "rate")).max();
     assert_eq!(found["search"]["highest_rate"].as_u64(), highest, "{found}");
     assert!(highest.is_none_or(|rate| found["rate"] == rate), "{found}");
-    let none = result("--seconds 0.1 --find-max --p99-us 1 --rate 1000");
+    let output = load("--seconds 0.1 --find-max --p99-us 1 --rate 1000");
+    assert_eq!(output.status.code(), Some(1));
+    let none: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(none["search"]["highest_rate"].is_null(), "{none}");
 }
 

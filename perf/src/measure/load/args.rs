@@ -85,7 +85,7 @@ pub(crate) struct LoadArgs {
     /// Warm-up duration in seconds.
     #[arg(long, value_name = "S", default_value_t = 1.0, value_parser = seconds)]
     pub(super) warmup: f64,
-    /// Find the highest rate with p99 below --p99-us and no lost requests.
+    /// Find the highest rate with p99 below --p99-us, 98 % answered in time and none lost.
     #[arg(long, conflicts_with = "depth")]
     pub(super) find_max: bool,
     /// The p99 limit for --find-max, in microseconds from scheduled send time to response. Default: 1000.

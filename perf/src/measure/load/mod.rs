@@ -55,7 +55,7 @@ const RATE_MAX: u64 = 10_000_000;
 /// Runs the command and returns its output.
 ///
 /// # Errors
-/// Nothing was measured: the server cannot be reached, or rejects a logon or the first requests.
+/// Nothing was measured: the server cannot be reached, rejects a logon, or never responds.
 pub(crate) fn run(args: &LoadArgs) -> anyhow::Result<Printed> {
     args.check()?;
     interrupt::catch()?;
@@ -99,7 +99,9 @@ fn load_venue(args: &LoadArgs) -> anyhow::Result<LoadReport<'_>> {
         true => find_max(&mut target)?,
         false => (vec![target.step(args.pace())?], None),
     };
-    steps[0].outcome.check_measured()?;
+    if steps[0].outcome.failure.is_none() {
+        steps[0].outcome.check_measured()?;
+    }
     let after_kib = pid.and_then(|pid| venue::resident_kib(pid).ok());
     Ok(LoadReport {
         args,

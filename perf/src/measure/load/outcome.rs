@@ -77,6 +77,8 @@ pub(crate) struct Outcome {
     pub(crate) unstamped: u64,
     /// The requests during which the generator was never paused.
     pub(crate) unpaused: Part,
+    /// Without polling, the generator notices no pause.
+    pub(crate) has_polled: bool,
     /// Open loop only: the requests that were due in each part of the measured time.
     pub(crate) windows: Vec<Part>,
     pub(crate) window_s: u64,
@@ -89,10 +91,12 @@ pub(crate) struct Outcome {
     last_response: u64,
     /// Requests that never got a response, with those of the warm-up and those that found no room.
     pub(crate) lost: u64,
+    /// The latter.
+    unsent: u64,
     pub(crate) rejected: u64,
     /// All requests that were sent.
     pub(crate) sent: u64,
-    /// Requests that had to wait because their session had too many outstanding ones.
+    /// Measured requests that had to wait because their session had too many outstanding ones.
     pub(crate) held_back: u64,
     /// Open loop: the time that the generator spent sending and receiving.
     pub(crate) busy_ns: u64,
@@ -153,6 +157,7 @@ impl Outcome {
     /// A request of an open loop that has never found room.
     pub(super) fn record_unsent(&mut self, due: u64, now: u64) {
         self.lost += 1;
+        self.unsent += 1;
         if self.measured.contains(&due) {
             self.due += 1;
             self.latency[ActKind::Day as usize].record_many(now - due, 1);
@@ -208,6 +213,7 @@ impl Outcome {
         self.due += other.due;
         self.completed += other.completed;
         self.lost += other.lost;
+        self.unsent += other.unsent;
         self.rejected += other.rejected;
         self.sent += other.sent;
         self.held_back += other.held_back;
@@ -236,7 +242,9 @@ impl Outcome {
 
     /// Why its figures are not those of a good run.
     pub(crate) fn problems(&self) -> Vec<String> {
-        let Self { lost, failure, .. } = self;
+        let Self { lost, unsent, failure, .. } = self;
+        let unsent = (*unsent > 0).then(|| format!("; {unsent} of them found no room to be sent"));
+        let unsent = unsent.unwrap_or_default();
         let seconds = self.length().as_secs_f64();
         let is_late = self.elapsed() > self.length() + STALL;
         let is_missed = !self.keeps_up() && (is_late || *lost > 0);
@@ -244,8 +252,9 @@ impl Outcome {
         [
             is_missed
                 .then(|| format!("the rate was missed: {answered} of {due} requests/s answered")),
-            (*lost > 0)
-                .then(|| format!("{lost} requests got no response, and count with their age")),
+            (*lost > 0).then(|| {
+                format!("{lost} requests got no response, and count with their age{unsent}")
+            }),
             failure.as_ref().map(|reason| format!("the run ended after {seconds:.1} s: {reason}")),
         ]
         .into_iter()

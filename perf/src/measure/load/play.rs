@@ -131,6 +131,7 @@ impl Play {
         }
         run.whole(plan.title)?;
         run.finish()?;
+        run.outcome.has_polled = run.fleet.has_run_since(u64::MAX);
         run.outcome.client_time = ThreadTime::own().since(time_before);
         Ok(run.outcome)
     }
@@ -384,8 +385,8 @@ impl<'a> Run<'a> {
                 return;
             }
             self.sources[n].schedule.advance();
-            self.outcome.held_back += u64::from(due < self.sources[n].blocked_until);
             let is_measured = self.outcome.measured.contains(&due);
+            self.outcome.held_back += u64::from(is_measured && due < self.sources[n].blocked_until);
             self.outcome.due += u64::from(is_measured);
             if let Some(market) = &mut self.play.market {
                 let number = self.fleet.seats[n].next_number();

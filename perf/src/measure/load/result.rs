@@ -118,6 +118,8 @@ impl Step {
         if let Some((Part { latency, wire }, share)) = self.unpaused() {
             rows.extend([latency.row("unpaused"), wire.row("unpaused wire")]);
             rows.push(format!("unpaused: {:.0} % of the requests", share * 100.0));
+        } else if self.outcome.has_polled && self.rate().is_some() {
+            rows.push("unpaused: none of the requests".into());
         }
         rows
     }
@@ -267,6 +269,9 @@ impl LoadReport<'_> {
         let failure = last.and_then(|last| last.rate().zip(last.outcome.failure.as_ref()));
         let ended = |(rate, reason)| format!("the search ended at {rate} requests/s: {reason}");
         record.problems.extend(failure.map(ended).into_iter().chain(self.problems.clone()));
+        if self.args.find_max && self.found.is_none() {
+            record.problems.push(format!("no rate holds a p99 of {} us", self.args.p99_us()));
+        }
 
         let all = outcome.all();
         let whole =
@@ -393,9 +398,6 @@ impl LoadReport<'_> {
                 step.outcome.lost,
                 if self.found == Some(n) { "  <- the highest that holds" } else { "" },
             ));
-        }
-        if self.found.is_none() {
-            lines.push(format!("no rate holds a p99 of {} us", self.args.p99_us()));
         }
         lines
     }
