@@ -5,6 +5,7 @@
 //! work. It holds only the reading end of a pipe, and exits when the writing end closes.
 //!
 //! A mapping keeps its file open, so sockets with requests in an io_uring gain nothing.
+//! The second process also ends the connections that the kernel does not know: see [`leave_will`].
 
 use rustix::io::Errno;
 use rustix::process::{Signal, WaitOptions, kill_process, wait};
@@ -12,11 +13,24 @@ use std::ffi::{CStr, c_int, c_uint, c_void};
 use std::io::{self, PipeWriter};
 use std::mem::MaybeUninit;
 use std::os::fd::{AsRawFd, BorrowedFd};
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The name of the second process in `ps`.
 pub(crate) const PROCESS_NAME: &CStr = c"portcullis-mem";
 
 const STACK_BYTES: usize = 64 << 10;
+
+static WILL: OnceLock<Box<dyn Fn() + Send + Sync>> = OnceLock::new();
+/// The pipe has closed although this program still runs.
+static IS_DISMISSED: AtomicBool = AtomicBool::new(false);
+
+/// Has the second process call `will` when this one is killed or replaced. Only the first call counts.
+///
+/// The threads have ended anywhere by then, so `will` must take no lock, and must not allocate.
+pub fn leave_will(will: impl Fn() + Send + Sync + 'static) {
+    let _ = WILL.set(Box::new(will));
+}
 
 /// The second process. Dropping this ends it. A process may have only one at a time.
 pub struct DeferredTeardown(Option<PipeWriter>);
@@ -29,6 +43,7 @@ impl DeferredTeardown {
     /// The kernel is older than 5.9, or rejects another process.
     pub fn start() -> io::Result<Self> {
         reap();
+        IS_DISMISSED.store(false, Ordering::Release);
         // The second process cannot report an error, so its one doubtful call is tried here.
         close_range(c_uint::MAX, c_uint::MAX)?;
         let (reader, writer) = io::pipe()?;
@@ -60,13 +75,14 @@ impl DeferredTeardown {
 
 impl Drop for DeferredTeardown {
     fn drop(&mut self) {
+        IS_DISMISSED.store(true, Ordering::Release);
         self.0 = None;
         reap();
     }
 }
 
-/// The second process. It shares the thread-local storage of its creator, so it must not allocate,
-/// panic or set `errno`: rustix does none of these, and `close_range` cannot fail here.
+/// The second process. It shares the thread-local storage of its creator, so while that runs it
+/// must not allocate, panic or set `errno`: rustix does none of these, and `close_range` cannot fail here.
 extern "C" fn hold_memory(pipe: *mut c_void) -> c_int {
     let pipe = pipe.addr() as c_uint;
     if let Some(below) = pipe.checked_sub(1) {
@@ -78,6 +94,9 @@ extern "C" fn hold_memory(pipe: *mut c_void) -> c_int {
     // SAFETY: it was open when this process was created, and is the one that it has not closed.
     let pipe = unsafe { BorrowedFd::borrow_raw(pipe as c_int) };
     while rustix::io::read(pipe, &mut [0_u8]) == Err(Errno::INTR) {}
+    if let Some(will) = WILL.get().filter(|_| !IS_DISMISSED.load(Ordering::Acquire)) {
+        will();
+    }
     0
 }
 

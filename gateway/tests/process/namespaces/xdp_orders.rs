@@ -29,7 +29,7 @@ fn setup(on: Transport) -> Setup {
 
 #[test]
 #[ignore = "full tier: root, network namespaces"]
-fn a_slow_reader_loses_nothing_and_a_restart_resets_old_connections() {
+fn a_slow_reader_loses_nothing_and_a_crash_resets_idle_connections() {
     const ORDERS: usize = 4000; // Their reports exceed all buffers on the way.
     let Some(veth) = Veth::new() else { return };
     let mut venue = setup(XDP).prepare();
@@ -48,10 +48,12 @@ fn a_slow_reader_loses_nothing_and_a_restart_resets_old_connections() {
     }
     assert_eq!(veth.kernel_segments(), 0);
 
+    // After its delayed ACK this client sends nothing, so only a reset can end its read.
+    std::thread::sleep(Duration::from_millis(300));
     venue.kill_9();
+    other.read_until_end();
     veth.on_server(|| venue.launch());
     let while_down = veth.kernel_segments();
-    slow.send_numbered("0", slow.next_out, "");
     slow.read_until_end();
     let mut again = venue.reconnect(&slow);
     again.send("F", "11=gone|41=resting|55=ACME|54=1|60=NOW|");

@@ -70,15 +70,22 @@ pub(super) struct Links {
 }
 
 /// In a cluster, lets the other hosts notice a crash without waiting until memory is freed.
+/// With AF_XDP, lets the clients notice it at all.
 pub(super) fn defer_teardown(config: &Config) -> Option<DeferredTeardown> {
     // A preloaded network stack replaces pipes and `close`, and keeps its state in the memory that
     // the two processes would share.
-    if config.cluster.is_none() || sys::preload::network_stack().is_some() {
+    let is_needed = config.cluster.is_some() || config.bypass_address().is_some();
+    if !is_needed || sys::preload::network_stack().is_some() {
         return None;
     }
     let warn = |error: &std::io::Error| {
-        ProblemKind::SetupIsLimited.raise("failover", format!("cluster: cannot start the process portcullis-mem ({error}). A failover after a crash \
-             takes about 100 ms longer per GiB of memory"));
+        ProblemKind::SetupIsLimited.raise(
+            "failover",
+            format!(
+                "cannot start the process portcullis-mem ({error}). A failover after a crash \
+             takes about 100 ms longer per GiB of memory, and clients over AF_XDP get no reset"
+            ),
+        );
     };
     DeferredTeardown::start().inspect_err(warn).ok()
 }

@@ -6,6 +6,7 @@
 //! segment.
 
 use std::io;
+use std::mem::ManuallyDrop;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
 use std::sync::atomic::{AtomicI32, AtomicU64};
@@ -124,6 +125,16 @@ impl Fence {
             if let Err(error) = self.close_link().and(self.reset_all()) {
                 tracing::warn!("cannot reset all AF_XDP connections ({error}): some will time out");
             }
+        });
+    }
+
+    /// Resets the connections also when this process is killed, as the kernel does with its own.
+    pub(super) fn reset_after_crash(self: &Arc<Self>) {
+        let fence = Arc::downgrade(self);
+        sys::teardown::leave_will(move || {
+            // Dropping it could free memory.
+            let fence = fence.upgrade().map(ManuallyDrop::new);
+            let _ = fence.as_ref().map(|fence| fence.reset_all());
         });
     }
 

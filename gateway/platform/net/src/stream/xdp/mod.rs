@@ -101,7 +101,9 @@ impl XdpTransport {
     /// The interface or its driver is unsuitable; the message names the remedy.
     pub fn attach(&mut self, address: Ipv4Addr, is_cancelled: impl Fn() -> bool) -> io::Result<()> {
         let had_carrier = watch::has_carrier(address);
-        let counters = &self.open_stack(address)?.tcp.fence.counters;
+        let fence = &self.open_stack(address)?.tcp.fence;
+        fence.reset_after_crash();
+        let counters = &fence.counters;
         if !had_carrier || counters.attachments.load(Relaxed) == 0 {
             return Ok(());
         }
