@@ -2,7 +2,6 @@
 //! of history and four public.
 
 use hmac::{Hmac, KeyInit, Mac};
-use serde::Deserialize;
 use sha2::Sha256;
 use std::collections::VecDeque;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -18,15 +17,13 @@ const RESTING_ORDERS: usize = 100;
 const RESTING_ORDERS_MAX: usize = 110;
 
 /// A request, ready to be sent.
-#[derive(Default, Deserialize)]
+#[derive(Default)]
 pub(super) struct Request {
     pub(super) kind: String,
     pub(super) message: String,
     /// Of the order that it enters or cancels.
-    #[serde(skip)]
     pub(super) cl_ord_id: String,
     /// The order that rests once it has succeeded.
-    #[serde(skip)]
     pub(super) resting: Option<Order>,
 }
 

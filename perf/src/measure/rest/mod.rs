@@ -10,10 +10,10 @@ use crate::client::interrupt;
 use anyhow::Context;
 use clap::{Args, value_parser};
 use client::{Client, Outcomes};
-use mix::{Mix, Request};
+use mix::Mix;
 use serde_json::json;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 use sys::threads::clock::{monotonic_ns, thread_cpu_ns};
 
@@ -28,8 +28,8 @@ pub(crate) struct RestArgs {
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8080")]
     connect: SocketAddr,
     /// The secret of the API keys CLIENT1 to CLIENT8, which trade BTCUSD
-    #[arg(long, required_unless_present = "requests")]
-    secret: Option<String>,
+    #[arg(long)]
+    secret: String,
     /// Requests per second
     #[arg(long, default_value_t = 500, value_parser = value_parser!(u32).range(1..=1_000_000))]
     rate: u32,
@@ -39,18 +39,9 @@ pub(crate) struct RestArgs {
     /// The recvWindow of signed requests; 0: the server's default
     #[arg(long, value_name = "MS", default_value_t = 60_000)]
     recv_window: u32,
-    /// Send these instead of the mix, each once: lines of JSON with `kind`, and the HTTP `message`
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["secret", "seconds", "recv_window"])]
-    requests: Option<PathBuf>,
     /// Write a line of JSON with the outcome of each request
     #[arg(long, value_name = "FILE")]
     outcomes: Option<PathBuf>,
-}
-
-fn read_requests(path: &Path) -> anyhow::Result<Vec<Request>> {
-    let text = std::fs::read_to_string(path);
-    let text = text.with_context(|| format!("cannot read {}", path.display()))?;
-    Ok(text.lines().map(serde_json::from_str).collect::<Result<_, _>>()?)
 }
 
 /// Returns the result as JSON.
@@ -58,11 +49,8 @@ pub(crate) fn run(args: &RestArgs) -> anyhow::Result<String> {
     // With fewer, the requests that find no connection fail and say why.
     let _ = sys::host::raise_open_files(OPEN_FILES);
     interrupt::catch()?;
-    let given = args.requests.as_deref().map(read_requests).transpose()?;
-    let usual = (f64::from(args.rate) * args.seconds).round() as u32;
-    let count = given.as_ref().map_or(usual, |given| given.len() as u32);
-    let mut given = given.into_iter().flatten();
-    let mix = Mix::new(args.secret.as_deref().unwrap_or_default(), args.recv_window);
+    let count = (f64::from(args.rate) * args.seconds).round() as u32;
+    let mix = Mix::new(&args.secret, args.recv_window);
     let mut client = Client::new(args.connect, mix)?;
     client.outcomes.lines = args.outcomes.as_ref().map(|_| String::new());
     let began = client.began;
@@ -73,7 +61,7 @@ pub(crate) fn run(args: &RestArgs) -> anyhow::Result<String> {
     while sent < count && !interrupt::is_requested() {
         let turn_end = count.min(sent + TURN_REQUESTS_MAX);
         while sent < turn_end && due(sent) <= Instant::now() {
-            let request = given.next().unwrap_or_else(|| client.mix.next_request());
+            let request = client.mix.next_request();
             client.submit(request, due(sent));
             sent += 1;
         }
