@@ -26,6 +26,9 @@ pub(super) struct HostSettings {
     /// The first address of order entry that can bypass the kernel.
     #[serde(skip)]
     pub(super) order_address: Option<Ipv4Addr>,
+    /// Of the file.
+    #[serde(skip)]
+    pub(super) path: String,
     /// Those of the cluster's hosts.
     #[serde(skip)]
     pub(super) cluster_addresses: Vec<Ipv4Addr>,

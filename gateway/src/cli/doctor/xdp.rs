@@ -5,6 +5,7 @@ use crate::cli::doctor::cards::value;
 use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::polling::{HostSettings, kernel};
 use crate::cli::doctor::system::{TUNE, limit, process_file};
+use admin::words::shell_word;
 use net::af_xdp::locked_bytes;
 use net::stream::xdp::{arp, bond};
 use std::collections::BTreeSet;
@@ -57,26 +58,23 @@ fn ethtool(facts: &impl Facts, option: &str, card: &str, names: &[&str]) -> [Opt
 
 pub(super) fn look(facts: &impl Facts, host: &HostSettings) -> Vec<Finding> {
     let mut findings = vec![kernel_version(facts)];
+    let tune = format!("{TUNE} --xdp {}", shell_word(&host.path));
     let mut locked = locked_bytes(0);
     findings.extend(host.order_address.map(|address| bond(facts, address)));
     match order_interface(facts, host) {
         Ok(card) => {
-            findings.push(separation(facts, &card, host));
-            findings.push(queues(facts, &card));
-            findings.push(mtu(facts, &card));
+            findings.push(interface(facts, &card, host));
+            findings.push(queues(facts, &card, &tune));
+            findings.push(mtu(facts, &card, &tune));
             let [_, ring] = ethtool(facts, "-g", &card.name, &["RX"]);
             let count = card.queues.map_or(1, |queues| queues.used);
             locked = locked_bytes(ring.unwrap_or(0)) * u64::from(count);
         }
         Err(finding) => findings.push(finding),
     }
-    findings.push(arp(facts));
+    findings.push(arp(facts, &tune));
     findings.extend(privileges(facts, locked));
     findings
-}
-
-fn tune() -> String {
-    format!("{TUNE} --xdp CONFIG")
 }
 
 fn kernel_version(facts: &impl Facts) -> Finding {
@@ -101,10 +99,13 @@ fn order_interface(facts: &impl Facts, host: &HostSettings) -> Result<Card, Find
     Ok(Card::read(facts, name))
 }
 
-fn separation(facts: &impl Facts, card: &Card, host: &HostSettings) -> Finding {
+fn interface(facts: &impl Facts, card: &Card, host: &HostSettings) -> Finding {
     const SUBJECT: &str = "xdp interface";
     let name = &card.name;
     let is_there = |address: &Ipv4Addr| facts.card_with(*address) == Ok(Some(name.clone()));
+    if facts.file(&format!("/sys/class/net/{name}/carrier")).as_deref() == Some("0") {
+        return Finding::warn(SUBJECT, format!("{name} has no carrier"), "check its link");
+    }
     if host.cluster_addresses.iter().any(is_there) {
         let seen = format!("{name} also carries replication, and may be reset at each start");
         return Finding::warn(SUBJECT, seen, "give order entry an interface of its own");
@@ -112,7 +113,7 @@ fn separation(facts: &impl Facts, card: &Card, host: &HostSettings) -> Finding {
     Finding::pass(SUBJECT, name.clone())
 }
 
-fn queues(facts: &impl Facts, card: &Card) -> Finding {
+fn queues(facts: &impl Facts, card: &Card, tune: &str) -> Finding {
     const SUBJECT: &str = "xdp queues";
     let Some(Queues { used, most }) = card.queues else {
         return Finding::unknown(SUBJECT, "ethtool reports no value");
@@ -120,11 +121,11 @@ fn queues(facts: &impl Facts, card: &Card) -> Finding {
     let seen = format!("{} uses {used} of {most} queues", card.name);
     if 2 * used > most && needs_spare_queues(facts, card) {
         let seen = format!("{seen}, and this ENA driver rejects XDP with more than half");
-        return Finding::warn(SUBJECT, seen, tune());
+        return Finding::warn(SUBJECT, seen, tune);
     }
     if receiving_queues(facts, card).unwrap_or(used as usize) > 1 {
         let seen = format!("{seen}, and orders have no time priority between them");
-        return Finding::warn(SUBJECT, seen, tune());
+        return Finding::warn(SUBJECT, seen, tune);
     }
     Finding::pass(SUBJECT, seen)
 }
@@ -147,13 +148,13 @@ fn receiving_queues(facts: &impl Facts, card: &Card) -> Option<usize> {
     (!queues.is_empty()).then_some(queues.len())
 }
 
-fn mtu(facts: &impl Facts, card: &Card) -> Finding {
+fn mtu(facts: &impl Facts, card: &Card, tune: &str) -> Finding {
     const SUBJECT: &str = "xdp mtu";
     let file = facts.file(&format!("/sys/class/net/{}/mtu", card.name));
     match file.and_then(|text| text.parse::<u32>().ok()) {
         None => Finding::unknown(SUBJECT, "the kernel reports no value"),
         Some(mtu @ MTU..=MTU_MAX) => Finding::pass(SUBJECT, mtu.to_string()),
-        Some(mtu) => Finding::warn(SUBJECT, format!("{mtu}, not {MTU}"), tune()),
+        Some(mtu) => Finding::warn(SUBJECT, format!("{mtu}, not {MTU}"), tune),
     }
 }
 
@@ -165,11 +166,11 @@ fn bond(facts: &impl Facts, address: Ipv4Addr) -> Finding {
     }
 }
 
-fn arp(facts: &impl Facts) -> Finding {
+fn arp(facts: &impl Facts, tune: &str) -> Finding {
     let mut names = facts.names("/proc/sys/net/ipv4/conf");
     names.retain(|name| !["all", "default", "lo"].contains(&name.as_str()));
     match arp::problem(&names, |path| facts.file(path)).filter(|_| names.len() > 1) {
-        Some(problem) => Finding::warn("xdp arp", problem, tune()),
+        Some(problem) => Finding::warn("xdp arp", problem, tune),
         None => Finding::pass("xdp arp", "no interface answers for another"),
     }
 }

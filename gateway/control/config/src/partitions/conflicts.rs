@@ -1,7 +1,7 @@
 //! Finds the addresses, groups, directories and cores that two partitions would share.
 
 use crate::{Config, ConfigError, Cores};
-use std::net::{SocketAddr, SocketAddrV4};
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::path::{Component, Path, PathBuf};
 
 /// What only one partition can have.
@@ -13,6 +13,8 @@ enum Resource {
     Group(SocketAddrV4),
     Directory(PathBuf),
     Core(usize),
+    /// It takes one XDP program.
+    Interface(Ipv4Addr),
 }
 
 impl Resource {
@@ -29,6 +31,7 @@ impl Resource {
             Self::Group(group) => format!("group {group}"),
             Self::Directory(path) => format!("directory {}", path.display()),
             Self::Core(core) => format!("core {core}"),
+            Self::Interface(address) => format!("the AF_XDP interface with {address}"),
         }
     }
 }
@@ -77,6 +80,7 @@ fn resources(config: &Config) -> Vec<(&'static str, Resource)> {
         .chain([("host.data", Resource::Directory(resolved(&host.data)))])
         .chain(gateway_cores.map(|core| ("host.gateway_core", Resource::Core(*core))))
         .chain(host.engine_core.map(|core| ("host.engine_core", Resource::Core(core))))
+        .chain(config.bypass_address().map(|address| ("fix.listen", Resource::Interface(address))))
         .collect()
 }
 

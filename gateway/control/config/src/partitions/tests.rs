@@ -59,6 +59,18 @@ fn everything_that_is_shared_is_named() {
 }
 
 #[test]
+fn partitions_cannot_share_an_interface_for_af_xdp() {
+    let with = |second: &str| {
+        let text = demo_with_partitions(2).replace("transport = \"auto\"", "transport = \"xdp\"");
+        let text = text.replacen("127.0.0.1:9001", "10.0.0.5:9001", 1);
+        let errors = check(text.replacen("127.0.0.1:9201", second, 1)).err().unwrap_or_default();
+        errors.iter().any(|error| error.contains("the AF_XDP interface with 10.0.0.5"))
+    };
+    assert!(with("10.0.0.5:9201"));
+    assert!(!with("10.0.1.5:9201"));
+}
+
+#[test]
 fn a_mistake_in_the_partitions_has_its_key() {
     for (old, new, expected) in [
         ("number = 2\nfix", "number = 3\nfix", "partition[0].number: expected 2"),
