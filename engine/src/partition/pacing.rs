@@ -22,7 +22,7 @@ pub enum PacketRule {
     Windows(u64),
     /// A batch with an odd time continues the packet. The leader appends one only if the packet is
     /// younger than so many nanoseconds, or the publisher is behind. Otherwise it ends the packet
-    /// as soon as no request waits. That needs no commit, so only a host without followers can
+    /// as soon as no request waits or is expected. That needs no commit, so only a host without followers can
     /// do it.
     WhileBusy(u64),
 }
@@ -34,6 +34,8 @@ pub(super) struct Pacing {
     pub(super) held_until: Option<u64>,
     /// The publisher's thread has not sent all earlier packets, so this one would only wait.
     is_publisher_behind: bool,
+    /// Further requests are likely before the packet's time is over.
+    pub(super) expects_requests: bool,
     /// The log's sequence number after the first batch of the packet that is held.
     held_after_seq: u64,
     /// Batches in flight up to the last one with an odd time; 0: there is none.
@@ -85,7 +87,7 @@ impl Pacing {
         is_idle: bool,
         sink: &mut dyn Sink,
     ) -> bool {
-        self.held_until.is_some_and(|end| is_idle || now >= end)
+        self.held_until.is_some_and(|end| is_idle && !self.expects_requests || now >= end)
             && matches!(self.rule, PacketRule::WhileBusy(_))
             && !self.is_publisher_behind
             && self.continuing_in_flight == 0

@@ -11,6 +11,7 @@ fn every_case_has_the_right_output_and_a_recorded_count() {
     let output = Command::new(PERF).args(["instructions", "--list"]).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let cases = String::from_utf8(output.stdout).unwrap();
-    let recorded: Vec<_> = RECORDED.lines().map(|line| line.split_once(' ').unwrap().0).collect();
+    let names = RECORDED.lines().map(|line| line.split_once(' ').unwrap().0);
+    let recorded: Vec<_> = names.filter(|name| !name.starts_with("host/")).collect();
     assert_eq!(cases.lines().collect::<Vec<_>>(), recorded);
 }

@@ -276,6 +276,18 @@ impl<L: Log> Partition<L> {
         self.pacing.set_publisher_behind(is_behind, self.engine.seq());
     }
 
+    /// Notes whether a packet should stay open for requests that have not come yet.
+    pub fn expect_requests(&mut self, expects: bool) {
+        self.pacing.expects_requests = expects;
+    }
+
+    /// Whether a packet is open for them. Only a turn ends it.
+    pub fn awaits_requests(&self) -> bool {
+        self.pacing.expects_requests
+            && self.pacing.held_until.is_some()
+            && matches!(self.pacing.rule, PacketRule::WhileBusy(_))
+    }
+
     /// The log time from which a batch ends the packet that is held.
     pub fn packet_held_until(&self) -> Option<u64> {
         self.pacing.held_until

@@ -5,19 +5,15 @@
 //! of the feed's transports, which use sockets (`burst.rs`) or AF_XDP (`xdp_sender.rs`). Both
 //! kinds share the AF_XDP sockets of `af_xdp/`.
 #![doc(hidden)]
-#![cfg_attr(counted, allow(dead_code, reason = "helpers of TLS and AF_XDP"))]
+#![cfg_attr(counted, allow(dead_code, reason = "helpers of TLS"))]
 
-#[cfg(not(counted))]
 pub mod af_xdp;
-#[cfg(not(counted))]
 mod links;
 pub mod multicast;
-#[cfg(not(counted))]
 mod next_hops;
 mod socket_option;
 pub mod stream;
 
-#[cfg(not(counted))]
 pub use links::card_with;
 use std::net::{IpAddr, Ipv4Addr};
 pub use stream::transport::{
@@ -67,9 +63,6 @@ pub fn open(
         // io_uring would bypass the stack, and miss the connections that it accepts.
         TransportKind::Auto if preloaded.is_some() => preloaded,
         TransportKind::Mio => None,
-        #[cfg(counted)]
-        TransportKind::Xdp => return Err(std::io::Error::other("this build has no AF_XDP")),
-        #[cfg(not(counted))]
         TransportKind::Xdp => return Ok((Box::new(stream::xdp::XdpTransport::new(limits)?), None)),
         TransportKind::Uring => return Ok((open_uring(limits)?, None)),
         TransportKind::Auto => match open_uring(limits) {

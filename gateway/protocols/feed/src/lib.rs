@@ -22,9 +22,9 @@ mod padding;
 pub mod publisher;
 pub mod relay;
 pub mod replay;
+pub mod request_rate;
 pub mod sending_thread;
 pub mod snapshot_sender;
 pub mod tap;
 pub mod unicast;
-#[cfg(not(counted))]
 pub mod unicast_port;

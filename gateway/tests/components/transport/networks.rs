@@ -4,9 +4,13 @@ use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 
+use net::multicast::datagram::{DatagramRoute, DatagramTransport};
+use net::multicast::xdp_sender::XdpSender;
 use net::stream::xdp::status::{XdpStatus, xdp_statuses};
 use net::{ConnId, TransportKind};
 use socket2::{Domain, SockRef, Socket, Type};
+use std::collections::BTreeSet;
+use std::net::{SocketAddrV4, UdpSocket};
 use testkit::rig::hosts::Host;
 use testkit::{Veth, patterned};
 
@@ -192,6 +196,38 @@ fn xdp_serves_every_client_of_a_card_with_more_receive_queues_than_send_queues()
     for mut connection in Vec::from_iter((0..32).map(|_| bench.connect())) {
         assert_delivers(&mut bench, &mut connection);
     }
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn a_burst_of_datagrams_that_exceeds_the_send_ring_of_a_slow_card_is_whole() {
+    const PACKETS: u32 = 6000;
+    let Some(veth) = Veth::new() else { return };
+    // A frame is completed when the kernel frees it, so the queue of a lower device holds it up.
+    veth.on_server(Host::current).run(&format!(
+        "ip addr flush dev v0; ip link add m0 link v0 up type macvlan; ip addr add {}/24 dev m0
+         tc qdisc add dev v0 root tbf rate 10mbit burst 4k limit 100m",
+        Veth::SERVER
+    ));
+    let group: SocketAddrV4 = "239.255.79.1:9101".parse().unwrap();
+    let line = UdpSocket::bind(group).unwrap();
+    line.join_multicast_v4(group.ip(), &Veth::CLIENT.parse().unwrap()).unwrap();
+    line.set_nonblocking(true).unwrap();
+    rustix::net::sockopt::set_socket_recv_buffer_size_force(&line, 64 << 20).unwrap();
+    let interface = Veth::SERVER.parse().unwrap();
+    let route = DatagramRoute { groups: vec![group], interface, ttl: 1, packet_bytes_max: 1472 };
+    let mut sender = veth.on_server(|| XdpSender::open(&route, 0)).unwrap();
+    (0..PACKETS).for_each(|n| sender.send(&n.to_be_bytes()));
+    // Two processors empty the lower queue, so the order is not kept.
+    let (mut arrived, mut packet) = (BTreeSet::new(), [0; 4]);
+    testkit::wait_until("all have arrived", || {
+        sender.flush();
+        assert_eq!(sender.dropped(), 0);
+        while line.recv(&mut packet).is_ok() {
+            assert!(arrived.insert(u32::from_be_bytes(packet)));
+        }
+        arrived.iter().copied().eq(0..PACKETS)
+    });
 }
 
 #[test]

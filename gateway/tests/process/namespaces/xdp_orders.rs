@@ -238,6 +238,19 @@ fn orders_and_the_feed_share_the_interface() {
 
 #[test]
 #[ignore = "full tier: root, network namespaces"]
+fn an_interface_that_returns_without_the_queue_of_the_feed_is_an_outage() {
+    let Some(veth) = Veth::new() else { return };
+    let server = veth.on_server(Host::current);
+    let mut venue = setup(XDP).edit(with_feed_on_card).set("feed.own_thread", true).prepare();
+    server.inside(|| venue.launch());
+    server.run("ip link del v0");
+    server.connect(&Host::current(), "v1");
+    server.run(&format!("ethtool -L v1 rx 1 tx 1; ip addr add {}/24 dev v1", Veth::SERVER));
+    venue.await_log("v1 no longer has queue 1, on which the feed is sent");
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
 fn local_clients_trade_with_those_that_bypass_the_kernel() {
     let Some(veth) = Veth::new() else { return };
     let server = veth.on_server(Host::current);

@@ -6,9 +6,10 @@
 //! - `decode.rs`: FIX requests to commands
 //! - `encode.rs`: events to FIX reports
 //! - `traffic.rs`: the orders that both are about
-//! - `path.rs`: a lone order from receive to send
+//! - `path.rs`: a lone order from receive to send, and an idle pass
 //! - `matching/counted.rs`: the order book, the engine and a subscriber
 
+mod cable;
 mod decode;
 mod encode;
 mod path;
@@ -21,13 +22,17 @@ use clap::builder::PossibleValuesParser;
 /// The name by which callgrind finds [`counted`].
 const COUNTED: &str = concat!(module_path!(), "::counted");
 
-const GROUPS: [Group; 6] = [
+/// This group needs root, io_uring and AF_XDP.
+const HOST: &str = "host";
+
+const GROUPS: [Group; 7] = [
     Group { name: "book", collected: "*BookLayer*replay*", run: matching::counted::book },
     Group { name: "engine", collected: "*EngineLayer*apply*", run: matching::counted::engine },
     Group { name: "decode", collected: COUNTED, run: decode::run },
     Group { name: "encode", collected: COUNTED, run: encode::run },
     Group { name: "path", collected: "*FusedVenue*serve_request*", run: path::run },
     Group { name: "subscriber", collected: COUNTED, run: matching::counted::subscriber },
+    Group { name: HOST, collected: "*FusedVenue*serve_request*", run: path::run_on_host },
 ];
 
 /// Cases that share one run of valgrind.
@@ -41,7 +46,7 @@ struct Group {
 /// Options of `instructions`.
 #[derive(Args, Debug)]
 pub struct InstructionsArgs {
-    /// Count only these groups of cases. Default: all.
+    /// Count only these groups of cases. Default: all but `host`, which needs root.
     #[arg(value_name = "GROUP", value_parser = PossibleValuesParser::new(GROUPS.map(|group| group.name)))]
     groups: Vec<String>,
     /// Run the cases without valgrind, check their output and list them.
@@ -54,7 +59,8 @@ pub struct InstructionsArgs {
 /// # Errors
 /// A case has a wrong output, or valgrind fails.
 pub fn run(args: &InstructionsArgs) -> anyhow::Result<String> {
-    let is_chosen = |name| args.groups.is_empty() || args.groups.iter().any(|one| one == name);
+    let is_chosen =
+        |name| args.groups.is_empty() && name != HOST || args.groups.iter().any(|one| one == name);
     let mut lines = Vec::new();
     for group in GROUPS.iter().filter(|group| is_chosen(group.name)) {
         let mut cases = Cases::default();

@@ -1,10 +1,12 @@
 //! A lone FIX order from the receive to the send of its acknowledgement: transport, gateway,
 //! journal and engine, as on a fused thread with durability `process`.
 //!
-//! The transport is mio on loopback, whose count does not depend on the kernel. The clock stands
-//! still, so no timer runs. The feed is sent after the report, and is not counted.
+//! The group `path` uses mio on loopback, whose count does not depend on the kernel. The group
+//! `host` has each transport on a veth pair, with the reading of the clock, and an idle pass. The
+//! time of the turns stands still, so no timer runs. The feed follows the report, and is not counted.
 
 use super::Cases;
+use super::cable::{Cable, SERVER};
 use super::traffic::{CLIENT, VENUE, padded};
 use acceptors::admission::transport_limits;
 use acceptors::auth::{Checker, Secret, auth_way};
@@ -18,6 +20,7 @@ use codecs::fix::time::Precision;
 use codecs::fix::write::Writer;
 use engine::partition::pacing::PacketRule;
 use engine::{Event, FixedPartition, Limits, ReferenceData};
+use net::stream::timestamps::TimestampSource;
 use net::{TransportKind, TransportLimits};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -32,40 +35,64 @@ use storage::derived::shadow_engine::message_store_channel;
 use storage::journal::PagePreparer;
 use storage::journal::{self, Durability, Journal, SegmentAllocator};
 use sys::RealDisk;
+use sys::threads::clock::SteadyClock;
 use sys::threads::event_ring::event_ring;
+use sys::threads::stopwatch;
 use zerocopy::FromZeros;
 
 /// 2026-01-02 09:30 UTC.
 const NOW_NS: u64 = 1_767_346_200_000_000_000;
-const PASSWORD: &str = "client1";
+const PASSWORD: &str = "counted";
 /// The connection learns its shapes from these.
 const WARM_UP_ORDERS: u64 = 128;
 const ORDERS: u64 = 256;
 /// Orders in one turn of the page preparer, as at 1600 a second.
 const PREPARER_ORDERS: u64 = 16;
+const IDLE_PASSES: usize = 4096;
 /// More passes than a start or a logon needs.
 const SETTLING_PASSES: usize = 32;
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(super) fn run(cases: &mut Cases) -> anyhow::Result<()> {
-    let data = std::env::temp_dir().join(format!("portcullis-path-{}", std::process::id()));
-    std::fs::create_dir(&data).with_context(|| format!("cannot create {}", data.display()))?;
-    let counted = count_orders(cases, &data);
-    std::fs::remove_dir_all(&data)?;
-    counted
+    with_venue(TransportKind::Mio, None, |venue| {
+        venue.count_orders(cases, "path/lone-order".into())
+    })
 }
 
-fn count_orders(cases: &mut Cases, data: &Path) -> anyhow::Result<()> {
-    let mut venue = FusedVenue::open(data)?;
-    venue.settle();
-    venue.send(b"A", &[(98, "0"), (108, "30"), (554, PASSWORD)])?;
-    venue.settle();
-    venue.expect("35=A")?;
-    (0..WARM_UP_ORDERS).try_for_each(|_| venue.enter_order())?;
-    let mut result = Ok(());
-    cases.count("path/lone-order".into(), ORDERS as usize, || {
-        result = (0..ORDERS).try_for_each(|_| venue.enter_order());
+pub(super) fn run_on_host(cases: &mut Cases) -> anyhow::Result<()> {
+    let cable = Cable::enter()?;
+    stopwatch::calibrate();
+    for kind in [TransportKind::Mio, TransportKind::Uring, TransportKind::Xdp] {
+        with_venue(kind, Some(&cable), |venue| {
+            let name = venue.gateway.transport_mut().name();
+            venue.count_orders(cases, format!("host/lone-order/{name}"))?;
+            let mut done = 0;
+            cases.count(format!("host/idle-pass/{name}"), IDLE_PASSES, || {
+                done = (0..IDLE_PASSES).map(|_| venue.serve_request()).sum();
+            });
+            ensure!(done == 0, "an idle pass has found work");
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
+/// Calls `work` once the client is logged on.
+fn with_venue(
+    kind: TransportKind,
+    cable: Option<&Cable>,
+    work: impl FnOnce(&mut FusedVenue) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let data = std::env::temp_dir().join(format!("portcullis-path-{}", std::process::id()));
+    std::fs::create_dir(&data).with_context(|| format!("cannot create {}", data.display()))?;
+    let result = FusedVenue::open(&data, kind, cable).and_then(|mut venue| {
+        venue.settle();
+        venue.send(b"A", &[(98, "0"), (108, "30"), (554, PASSWORD)])?;
+        venue.settle();
+        venue.expect("35=A")?;
+        work(&mut venue)
     });
+    std::fs::remove_dir_all(&data)?;
     result
 }
 
@@ -78,11 +105,13 @@ struct FusedVenue {
     _segments: SegmentAllocator<RealDisk>,
     pages: PagePreparer<RealDisk>,
     client: TcpStream,
+    /// It is read, but its time is not used.
+    clock: Option<SteadyClock>,
     msg_seq_num: u64,
 }
 
 impl FusedVenue {
-    fn open(data: &Path) -> anyhow::Result<Self> {
+    fn open(data: &Path, kind: TransportKind, cable: Option<&Cable>) -> anyhow::Result<Self> {
         let settings = journal::Settings {
             segment_bytes: 1 << 20,
             ..journal::Settings::new(1, Durability::Process)
@@ -95,9 +124,17 @@ impl FusedVenue {
         let mut partition = FixedPartition::new(limits, journal, reference_data());
         partition.pace_feed(PacketRule::WhileBusy(100_000));
 
-        let (mut transport, _) =
-            net::open(TransportKind::Mio, transport_limits(1, TransportLimits::default()))?;
-        let client = TcpStream::connect(transport.listen(([127, 0, 0, 1], 0).into())?)?;
+        let (mut transport, _) = net::open(kind, transport_limits(1, TransportLimits::default()))?;
+        let client = match cable {
+            None => TcpStream::connect(transport.listen(([127, 0, 0, 1], 0).into())?)?,
+            Some(cable) => {
+                if kind != TransportKind::Xdp {
+                    transport.enable_timestamps(TimestampSource::Software)?;
+                }
+                let address = transport.listen((SERVER, 0).into())?;
+                cable.connect(address, || transport.wait(Duration::ZERO))?
+            }
+        };
         client.set_nodelay(true)?;
         client.set_read_timeout(Some(TIMEOUT))?;
         let (auth, checker) = auth_way(
@@ -133,6 +170,7 @@ impl FusedVenue {
             _segments: segments,
             pages,
             client,
+            clock: cable.map(|_| SteadyClock::default()),
             msg_seq_num: 0,
         })
     }
@@ -140,9 +178,22 @@ impl FusedVenue {
     /// The counted work, by the steps of `run_fused` in `gateway/src/server/threads.rs`.
     #[inline(never)]
     fn serve_request(&mut self) -> usize {
+        if let Some(clock) = &mut self.clock {
+            clock.now_ns();
+            self.gateway.follow_clock(clock);
+        }
         self.gateway.receive(NOW_NS)
             + self.partition.append_and_apply(NOW_NS, &mut self.rings, &mut self.events)
             + self.gateway.respond(NOW_NS)
+    }
+
+    fn count_orders(&mut self, cases: &mut Cases, name: String) -> anyhow::Result<()> {
+        (0..WARM_UP_ORDERS).try_for_each(|_| self.enter_order())?;
+        let mut result = Ok(());
+        cases.count(name, ORDERS as usize, || {
+            result = (0..ORDERS).try_for_each(|_| self.enter_order());
+        });
+        result
     }
 
     fn settle(&mut self) {

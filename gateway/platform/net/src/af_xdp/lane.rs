@@ -20,6 +20,11 @@ impl Lane {
         work(taken.as_mut().and_then(|sender| sender.as_mut()))
     }
 
+    /// Whether anybody has a clone.
+    pub(crate) fn is_lent(&self) -> bool {
+        Arc::strong_count(&self.0) > 1
+    }
+
     /// Waits until the users have finished their turn.
     pub(crate) fn replace(&self, sender: Option<Sender>) {
         let previous = loop {

@@ -41,7 +41,9 @@ const WAITING_FRAMES: u32 = 1024;
 const RECEIVE_FRAMES_MIN: u32 = 2048;
 /// The kernel frees a queue asynchronously after its previous process has exited.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(5);
-const RELEASE_RETRY: Duration = Duration::from_millis(20);
+/// A new leader has just closed its socket for line B. If the queue stays busy, it uses a UDP socket.
+const SENDER_RELEASE_TIMEOUT: Duration = Duration::from_millis(250);
+const RELEASE_RETRY: Duration = Duration::from_millis(5);
 
 /// What both halves use. The frames for sending come first in `frames`.
 pub(crate) struct Socket {
@@ -68,7 +70,7 @@ pub(crate) fn probe() -> io::Result<()> {
 /// Opens both halves, with zero-copy if the driver has it.
 pub(crate) fn open(interface: &Interface, queue: u32) -> io::Result<(Receiver, Sender)> {
     let frames = receive_frames(interface.receive_ring()?);
-    when_released(|| {
+    when_released(RELEASE_TIMEOUT, || {
         let socket = Socket::new(frames)?;
         let receiver = socket.receiver(frames)?;
         let sender = socket.sender(interface)?;
@@ -80,19 +82,21 @@ pub(crate) fn open(interface: &Interface, queue: u32) -> io::Result<(Receiver, S
 /// Opens the sending half alone. It copies, because zero-copy would take over the queue's receive
 /// buffers.
 pub(crate) fn open_sender(interface: &Interface, queue: u32) -> io::Result<Sender> {
-    let socket = Socket::new(0)?;
-    let sender = socket.sender(interface)?;
-    socket.bind(interface, queue, BindFlags::XDP_COPY | BindFlags::XDP_USE_NEED_WAKEUP)?;
-    Ok(sender)
+    when_released(SENDER_RELEASE_TIMEOUT, || {
+        let socket = Socket::new(0)?;
+        let sender = socket.sender(interface)?;
+        socket.bind(interface, queue, BindFlags::XDP_COPY | BindFlags::XDP_USE_NEED_WAKEUP)?;
+        Ok(sender)
+    })
 }
 
-fn when_released<T>(open: impl Fn() -> io::Result<T>) -> io::Result<T> {
+fn when_released<T>(timeout: Duration, open: impl Fn() -> io::Result<T>) -> io::Result<T> {
     let started = Instant::now();
     loop {
         match open() {
             Err(error)
                 if matches!(error.raw_os_error(), Some(libc::EBUSY | libc::ENOBUFS))
-                    && started.elapsed() < RELEASE_TIMEOUT =>
+                    && started.elapsed() < timeout =>
             {
                 std::thread::sleep(RELEASE_RETRY);
             }

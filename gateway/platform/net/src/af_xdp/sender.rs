@@ -95,10 +95,12 @@ impl Sender {
     }
 
     /// Has the kernel transmit the queued frames. Returns the number of system calls.
+    #[inline]
     pub(crate) fn transmit(&mut self) -> u64 {
-        if !self.has_unsent {
-            return 0;
-        }
+        if self.has_unsent { self.call_kernel() } else { 0 }
+    }
+
+    fn call_kernel(&mut self) -> u64 {
         let mut calls = 0;
         while self.queued.needs_wakeup() && calls < SYSTEM_CALLS_MAX {
             calls += 1;

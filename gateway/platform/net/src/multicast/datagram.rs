@@ -5,7 +5,6 @@
 //! cannot be sent are dropped and counted, as on the network.
 
 use crate::multicast::burst::SocketSender;
-#[cfg(not(counted))]
 use crate::multicast::xdp_sender::XdpSender;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::time::Duration;
@@ -78,9 +77,6 @@ pub fn open_datagrams(
     let rejected = match kind {
         DatagramKind::Socket => None,
         DatagramKind::Burst => return Ok((Box::new(SocketSender::open(route)?.in_bursts()), None)),
-        #[cfg(counted)]
-        DatagramKind::Xdp { .. } => Some("this build has no AF_XDP".into()),
-        #[cfg(not(counted))]
         DatagramKind::Xdp { queue } => match XdpSender::open(route, queue) {
             Ok(sender) => return Ok((Box::new(sender), None)),
             Err(rejected) => Some(rejected.to_string()),

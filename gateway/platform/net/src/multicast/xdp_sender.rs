@@ -10,6 +10,8 @@ use crate::af_xdp::sender::{FRAME_BYTES_MAX, Sender};
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
 use crate::multicast::frame::{HEADERS_BYTES, Headers, sum};
 use crate::multicast::interfaces::Interface;
+use crate::multicast::overflow::Overflow;
+use crate::multicast::udp::SEND_BUFFER_BYTES;
 use crate::stream::xdp::sharing;
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -20,7 +22,7 @@ const CALL_FRAMES: u32 = 32;
 /// Frames that only order entry may use, in the send ring that it shares.
 const RESERVED_FRAMES: usize = 128;
 /// How long dropping the sender waits for a slow card.
-const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
 const DRAIN_RETRY: Duration = Duration::from_millis(1);
 /// Length of the headers that count towards the interface's MTU.
 const IP_UDP_BYTES: usize = 28;
@@ -71,6 +73,7 @@ pub(super) fn kernel(subject: &'static str) -> impl Fn(&dyn fmt::Display) -> Xdp
 pub struct XdpSender {
     lane: Lane,
     reserved: usize,
+    overflow: Overflow,
     groups: Vec<Headers>,
     /// So many of them get packets.
     used: usize,
@@ -101,6 +104,7 @@ impl XdpSender {
         Ok(Self {
             lane: shared.map_or_else(|| own_lane(&interface, queue), Ok)?,
             reserved,
+            overflow: Overflow::new(SEND_BUFFER_BYTES),
             groups: route.groups.iter().copied().map(headers).collect(),
             used: route.groups.len(),
             queued: 0,
@@ -116,24 +120,32 @@ impl XdpSender {
     }
 
     fn enqueue(&mut self, headers: &[u8; HEADERS_BYTES], packet: &[u8]) {
-        let write = |sender: &mut Sender| {
-            let source = sender.mac; // The interface may have been replaced.
-            sender.has_room(self.reserved).then(|| {
-                sender.send(HEADERS_BYTES + packet.len(), |frame| {
-                    frame[..HEADERS_BYTES].copy_from_slice(headers);
-                    frame[6..12].copy_from_slice(&source);
-                    frame[HEADERS_BYTES..].copy_from_slice(packet);
-                });
-            })
-        };
-        let written = self.lane.with(|sender| sender.and_then(write));
-        self.dropped += u64::from(written.is_none());
+        let is_taken = self.lane.with(|sender| {
+            let Some(sender) = sender else { return false };
+            if !(self.overflow.is_empty() && sender.has_room(self.reserved)) {
+                return self.overflow.push(headers, packet);
+            }
+            send_frame(sender, HEADERS_BYTES + packet.len(), |frame| {
+                frame[..HEADERS_BYTES].copy_from_slice(headers);
+                frame[HEADERS_BYTES..].copy_from_slice(packet);
+            });
+            true
+        });
+        self.dropped += u64::from(!is_taken);
         self.has_waiting = true;
         self.queued += 1;
         if self.queued == CALL_FRAMES {
             self.flush();
         }
     }
+}
+
+fn send_frame(sender: &mut Sender, bytes: usize, write: impl FnOnce(&mut [u8])) {
+    let source = sender.mac; // The interface may have been replaced.
+    sender.send(bytes, |frame| {
+        write(frame);
+        frame[6..12].copy_from_slice(&source);
+    });
 }
 
 fn own_lane(interface: &Interface, queue: u32) -> Result<Lane, XdpUnavailable> {
@@ -165,9 +177,14 @@ impl DatagramTransport for XdpSender {
         self.queued = 0;
         self.lane.with(|sender| {
             let Some(sender) = sender else { return };
+            while let Some(bytes) = self.overflow.next_bytes()
+                && sender.has_room(self.reserved)
+            {
+                send_frame(sender, bytes, |frame| self.overflow.pop_into(frame));
+            }
             sender.transmit();
             self.dropped += std::mem::take(&mut sender.dropped_datagrams);
-            self.has_waiting = sender.has_unsent();
+            self.has_waiting = sender.has_unsent() || !self.overflow.is_empty();
         });
     }
 

@@ -56,7 +56,6 @@ pub(super) struct Io<B> {
     arrival_ns: Option<u64>,
 }
 
-#[cfg(not(counted))]
 impl<B: Default> Io<B> {
     pub(super) fn of(bypass: B) -> Self {
         Self { bypass, ..Self::default() }

@@ -14,5 +14,4 @@ pub mod timestamps;
 pub mod tls;
 pub mod transport;
 pub mod uring;
-#[cfg(not(counted))]
 pub mod xdp;

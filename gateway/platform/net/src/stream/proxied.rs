@@ -270,6 +270,10 @@ impl StreamTransport for Proxied {
         self.inner.take_reads(reads);
     }
 
+    fn begin_poll(&mut self, now_ns: u64) -> u64 {
+        self.inner.begin_poll(now_ns)
+    }
+
     fn read_clock(&self) -> ClockReading {
         self.inner.read_clock()
     }

@@ -75,6 +75,8 @@ impl ReadLog {
     }
 
     pub(super) fn move_to(&mut self, reads: &mut Vec<Read>) {
-        reads.append(&mut self.0);
+        if !self.0.is_empty() {
+            reads.append(&mut self.0);
+        }
     }
 }

@@ -281,6 +281,12 @@ pub trait StreamTransport {
     /// header or a TLS handshake. Only `received` says which bytes there are.
     fn take_reads(&mut self, _reads: &mut Vec<Read>) {}
 
+    /// Announces a poll at this time of the caller's steady clock. Returns [`Self::read_utc_ns`].
+    /// A transport without timestamps may use that time for everything, and read no clock.
+    fn begin_poll(&mut self, _now_ns: u64) -> u64 {
+        self.read_utc_ns()
+    }
+
     /// Reads the clock of the timestamps.
     fn read_clock(&self) -> ClockReading {
         ClockReading::of_host()

@@ -4,6 +4,8 @@
 //! The host's UTC clock can be stepped: by an operator, by time synchronisation, by a pause of the
 //! virtual machine. Timers and the log must not jump with it, so they use a [`SteadyClock`].
 
+use super::stopwatch::Stopwatch;
+
 /// A difference up to this is the ordinary correction of a synchronised clock, not a step.
 pub const STEP_NS: u64 = 100_000_000;
 /// After a step the steady clock runs faster or slower by this part until both clocks agree. The
@@ -11,6 +13,8 @@ pub const STEP_NS: u64 = 100_000_000;
 const SLEW_PART: u64 = 16;
 /// The longest time between two clock reads that count as simultaneous.
 const SKEW_NS_MAX: u64 = STEP_NS / 10;
+/// For so long after a reading of the host's clocks, the processor's counter stands in for them.
+const COUNTED_NS_MAX: u64 = 250_000;
 
 /// Nanoseconds since 1970-01-01 UTC: one read of the host's clock, without a system call. Can jump.
 #[inline]
@@ -64,25 +68,60 @@ pub struct SteadyClock {
     steady_ns: u64,
     boot_ns: u64,
     ahead_ns: i64,
+    /// The time that was returned last.
+    latest_ns: u64,
+    /// Started when `steady_ns` was read, and at `latest_ns`. `None`: the counter is not calibrated.
+    since_reading: Option<Stopwatch>,
+    since_latest: Option<Stopwatch>,
 }
 
 impl Default for SteadyClock {
     fn default() -> Self {
         let (steady_ns, boot_ns) = read_both(since_boot_ns(), utc_now_ns, since_boot_ns);
-        Self { steady_ns, boot_ns, ahead_ns: 0 }
+        Self::starting_at(steady_ns, boot_ns)
     }
 }
 
 impl SteadyClock {
-    /// The current time, two clock reads.
+    fn starting_at(steady_ns: u64, boot_ns: u64) -> Self {
+        let latest_ns = steady_ns;
+        Self { steady_ns, boot_ns, ahead_ns: 0, latest_ns, since_reading: None, since_latest: None }
+    }
+
+    /// The current time. On a busy thread that takes one reading of the processor's counter, and
+    /// otherwise two of the host's clocks.
+    #[inline]
     pub fn now_ns(&mut self) -> u64 {
+        match self.since_reading.and_then(Stopwatch::lap) {
+            Some((passed @ ..COUNTED_NS_MAX, since_now)) => {
+                self.since_latest = Some(since_now);
+                self.not_earlier(self.steady_ns + passed)
+            }
+            _ => self.read(),
+        }
+    }
+
+    fn read(&mut self) -> u64 {
+        // Started first, so that a pause between the readings leads to another one.
+        self.since_reading = Stopwatch::start();
+        self.since_latest = self.since_reading;
         let (utc_ns, boot_ns) = read_both(self.boot_ns, utc_now_ns, since_boot_ns);
-        self.at(utc_ns, boot_ns)
+        let steady_ns = self.at(utc_ns, boot_ns);
+        self.not_earlier(steady_ns)
+    }
+
+    #[inline]
+    fn not_earlier(&mut self, time: u64) -> u64 {
+        self.latest_ns = self.latest_ns.max(time);
+        self.latest_ns
     }
 
     /// The current time shortly after [`Self::now_ns`], one clock read. It leaves a step of the UTC
     /// clock to the next such call.
     pub fn advance(&mut self) -> u64 {
+        if self.since_reading.is_some() {
+            return self.now_ns();
+        }
         let boot_ns = since_boot_ns();
         let passed = boot_ns.saturating_sub(self.boot_ns);
         if passed > SKEW_NS_MAX || self.ahead_ns != 0 {
@@ -90,7 +129,13 @@ impl SteadyClock {
         }
         self.boot_ns = boot_ns;
         self.steady_ns += passed;
-        self.steady_ns
+        self.not_earlier(self.steady_ns)
+    }
+
+    /// A stopwatch that has run since the last [`Self::now_ns`], if the counter is calibrated.
+    #[inline]
+    pub fn stopwatch(&self) -> Option<Stopwatch> {
+        self.since_latest
     }
 
     /// How far this clock was ahead of the host's UTC clock when it was last read; below 0: behind
@@ -150,6 +195,21 @@ fn read_ns(clock: libc::clockid_t) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn by_the_counter_it_never_goes_back_and_stays_with_the_host() {
+        crate::threads::stopwatch::calibrate();
+        let mut clock = SteadyClock::default();
+        let mut last = 0;
+        for turn in 0..200_000 {
+            let before = utc_now_ns();
+            let now = if turn % 3 == 0 { clock.advance() } else { clock.now_ns() };
+            assert!(now >= last);
+            assert!((before - COUNTED_NS_MAX..=utc_now_ns() + COUNTED_NS_MAX).contains(&now));
+            last = now;
+        }
+        assert!(clock.stopwatch().is_some());
+    }
     use std::cell::Cell;
 
     #[test]
@@ -179,7 +239,7 @@ mod tests {
     fn a_step_of_the_clock_changes_an_interval_by_a_sixteenth_until_both_agree() {
         for (step, interval) in [(-3600, 60 * S - 60 * S / 16), (3600, 60 * S + 60 * S / 16)] {
             let mut utc_ns = 1_000_000 * S;
-            let mut clock = SteadyClock { steady_ns: utc_ns, boot_ns: 0, ahead_ns: 0 };
+            let mut clock = SteadyClock::starting_at(utc_ns, 0);
             assert_eq!((run(&mut clock, &mut utc_ns, 60), clock.ahead_ns()), (60 * S, 0));
             utc_ns = utc_ns.checked_add_signed(step * S.cast_signed()).unwrap();
             assert_eq!(run(&mut clock, &mut utc_ns, 60), interval, "a step of {step} s");
@@ -192,7 +252,7 @@ mod tests {
 
     #[test]
     fn a_small_correction_is_no_step() {
-        let mut clock = SteadyClock { steady_ns: S, boot_ns: 0, ahead_ns: 0 };
+        let mut clock = SteadyClock::starting_at(S, 0);
         assert_eq!(clock.at(S + 90_000_000, 1_000), S + 90_000_000, "forward at once");
         assert_eq!(clock.at(S, 17_000), S + 90_000_000 + 15_000, "backward never");
         assert_eq!(clock.ahead_ns(), 0);
@@ -210,7 +270,7 @@ mod tests {
                 time.set(time.get() + if is_paused { 2 * S } else { 20 });
                 time.get()
             };
-            let mut clock = SteadyClock { steady_ns: BOOT_NS, boot_ns: 0, ahead_ns: 0 };
+            let mut clock = SteadyClock::starting_at(BOOT_NS, 0);
             for _ in 0..4 {
                 let (utc_ns, boot_ns) = read_both(clock.boot_ns, || BOOT_NS + boot(), boot);
                 let now = clock.at(utc_ns, boot_ns);
@@ -222,7 +282,7 @@ mod tests {
 
     #[test]
     fn a_log_from_the_future_is_continued() {
-        let mut clock = SteadyClock { steady_ns: 5 * S, boot_ns: 0, ahead_ns: 0 };
+        let mut clock = SteadyClock::starting_at(5 * S, 0);
         clock.not_before(3605 * S);
         assert_eq!(clock.at(21 * S, 16 * S), 3620 * S);
         assert_eq!(clock.ahead_ns(), (3599 * S).cast_signed());

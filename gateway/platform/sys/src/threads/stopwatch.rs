@@ -1,7 +1,7 @@
 //! Short intervals on one thread, from the processor's counter (`quanta`).
 //!
-//! For measurements only. The counter can differ between cores and jump when a virtual machine
-//! migrates, so timers and the log use `clock.rs`.
+//! The counter can differ between cores, and jump when a virtual machine migrates. So `clock.rs`
+//! trusts it only for a fraction of a millisecond.
 
 use std::sync::OnceLock;
 
@@ -30,5 +30,13 @@ impl Stopwatch {
     #[inline]
     pub fn elapsed_ns(self) -> u64 {
         self.counter.delta_as_nanos(self.start_ticks, self.counter.raw())
+    }
+
+    /// The same, and a stopwatch that starts now. `None`: the counter has gone back.
+    #[inline]
+    pub fn lap(self) -> Option<(u64, Self)> {
+        let ticks = self.counter.raw();
+        let lap_ns = self.counter.delta_as_nanos(self.start_ticks, ticks);
+        (ticks >= self.start_ticks).then_some((lap_ns, Self { start_ticks: ticks, ..self }))
     }
 }

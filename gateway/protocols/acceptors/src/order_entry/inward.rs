@@ -10,6 +10,9 @@ use crate::order_entry::priority::read_queue::{Progress, Scope, Stop, Visit};
 use net::{Close, ConnId, NetEvent};
 use sbe_schemas::types::DisconnectReason;
 
+/// An idle gateway notices a step of the timestamps' clock within this time.
+const CLOCK_CHECK_NS: u64 = 100_000;
+
 /// The result of a visit to a connection.
 struct Decoded {
     conn: ConnId,
@@ -21,13 +24,18 @@ struct Decoded {
 
 impl Gateway {
     pub(super) fn take_net_events(&mut self, now: u64) -> usize {
-        self.arrivals.begin_poll(self.transport.read_utc_ns());
+        self.arrivals.begin_poll(self.transport.begin_poll(now));
         let events = self.transport.poll(&mut self.net_events);
+        self.reads.clear();
+        self.transport.take_reads(&mut self.reads);
+        let is_idle = events == 0 && self.reads.is_empty() && self.read_queue.is_empty();
+        if is_idle && now < self.clock_check_due {
+            return 0;
+        }
+        self.clock_check_due = now + CLOCK_CHECK_NS;
         let utc_ns = self.transport.read_utc_ns();
         let monotonic_ns = self.transport.read_monotonic_ns();
         self.arrivals.end_poll(utc_ns, monotonic_ns, || self.transport.read_clock());
-        self.reads.clear();
-        self.transport.take_reads(&mut self.reads);
         if !self.reads.is_empty() {
             self.queue_reads();
         } else if self.read_queue.is_empty() {

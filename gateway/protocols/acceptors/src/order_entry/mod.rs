@@ -57,6 +57,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use storage::derived::shadow_engine::MessageStoreClient;
+use sys::threads::clock::SteadyClock;
 use sys::threads::event_ring::EventReader;
 use zerocopy::little_endian::U64;
 
@@ -181,6 +182,8 @@ pub struct Gateway {
     slot: Slot,
     tickets: u64,
     next_tick: u64,
+    /// When even an idle poll compares the clocks.
+    clock_check_due: u64,
     last_turn: u64,
     /// How far the times of the turns are ahead of UTC.
     log_ahead_ns: i64,
@@ -257,6 +260,7 @@ impl Gateway {
             slot: Slot::EMPTY,
             tickets: 0,
             next_tick: 0,
+            clock_check_due: 0,
             last_turn: 0,
             log_ahead_ns: 0,
             stopping: Stopping::No,
@@ -310,15 +314,18 @@ impl Gateway {
         self.stages = Some(clock);
     }
 
-    /// The times of the next turns are so far ahead of UTC, because the host's clock was stepped.
-    /// Times that clients send and get follow UTC.
-    pub fn set_log_ahead(&mut self, ns: i64) {
-        if self.log_ahead_ns != ns {
-            self.log_ahead_ns = ns;
-            self.health.log_is_ahead(ns);
-            if let Some(stages) = &mut self.stages {
-                stages.log_ahead_ns = ns;
-            }
+    /// The next turn has the time that was last read from this clock. After a step of the host's
+    /// clock that is ahead of UTC, but times that clients send and get follow UTC.
+    #[inline]
+    pub fn follow_clock(&mut self, clock: &SteadyClock) {
+        let ahead_ns = clock.ahead_ns();
+        if self.log_ahead_ns != ahead_ns {
+            self.log_ahead_ns = ahead_ns;
+            self.health.log_is_ahead(ahead_ns);
+        }
+        if let Some(stages) = &mut self.stages {
+            stages.log_ahead_ns = ahead_ns;
+            stages.stopwatch = clock.stopwatch();
         }
     }
 

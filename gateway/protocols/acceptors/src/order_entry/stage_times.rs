@@ -222,7 +222,7 @@ pub struct StageClock {
     reports: u64,
     /// The time at which this turn began, and a stopwatch since then; `None`: `now_ns` is read.
     turn_ns: u64,
-    stopwatch: Option<Stopwatch>,
+    pub(super) stopwatch: Option<Stopwatch>,
     held_turns: Vec<HeldTurn>,
     /// Sends of reports up to the next one whose steps are timed; 0: they are timed now.
     untimed: u64,
@@ -266,7 +266,6 @@ impl StageClock {
     /// A turn begins at `now`, in the log's time.
     pub fn begin_turn(&mut self, now: u64) {
         self.turn_ns = now;
-        self.stopwatch = Stopwatch::start();
     }
 
     /// The gateway has read bytes. `arrival_ns` gives their receive timestamp, UTC.

@@ -223,7 +223,7 @@ pub(super) fn follower_core(config: &Config, placement: Placement) -> Option<usi
 
 /// Pinned gateways time stages with their core's counter. Startup does not await its calibration.
 pub(super) fn calibrate_stopwatch(config: &Config) {
-    if config.host.stage_times && config.host.gateway_core.is_some() {
+    if config.host.gateway_core.is_some() {
         let _ = thread::spawn("calibration", stopwatch::calibrate);
     }
 }

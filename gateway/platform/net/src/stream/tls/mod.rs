@@ -471,6 +471,10 @@ impl StreamTransport for TlsTransport {
         self.reads.move_to(reads);
     }
 
+    fn begin_poll(&mut self, now_ns: u64) -> u64 {
+        self.inner.begin_poll(now_ns)
+    }
+
     fn read_clock(&self) -> ClockReading {
         self.inner.read_clock()
     }

@@ -6,7 +6,9 @@ use std::net::SocketAddrV4;
 
 use smoltcp::phy::{self, DeviceCapabilities};
 use smoltcp::time::Instant;
-use smoltcp::wire::{Icmpv4Packet, IpProtocol, Ipv4Packet, TcpPacket, TcpSeqNumber};
+use smoltcp::wire::{
+    IPV4_HEADER_LEN, Icmpv4Packet, IpProtocol, Ipv4Packet, TcpPacket, TcpSeqNumber,
+};
 
 use super::path::{MTU_FIRST, Sent, capabilities};
 use crate::af_xdp::sender::Sender;
@@ -125,10 +127,9 @@ impl phy::TxToken for &mut Device<'_> {
             frame[6..12].copy_from_slice(&self.own);
             frame[12..14].copy_from_slice(&0x0800_u16.to_be_bytes());
             let result = write(&mut frame[ETHERNET_BYTES..]);
-            if let Some(sent) = &mut self.sent
-                && let Some(Segment { tcp, .. }) = Segment::parse(frame)
-            {
-                sent.on_sent(&tcp);
+            if let Some(sent) = &mut self.sent {
+                // A connection's socket sends only TCP, and smoltcp no IP options.
+                sent.on_sent(&TcpPacket::new_unchecked(&frame[ETHERNET_BYTES + IPV4_HEADER_LEN..]));
             }
             result
         })

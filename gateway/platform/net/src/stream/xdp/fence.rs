@@ -143,6 +143,9 @@ impl Fence {
     }
 
     fn reset_all(&self) -> io::Result<()> {
+        if self.records.iter().all(|record| record.key().is_none()) {
+            return Ok(());
+        }
         let socket = Socket::new(Domain::IPV4, Type::RAW, Some(Protocol::TCP))?;
         socket.bind(&SocketAddrV4::new(self.address, 0).into())?;
         socket.set_write_timeout(Some(SEND_TIMEOUT))?;

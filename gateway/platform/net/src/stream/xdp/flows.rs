@@ -4,15 +4,16 @@
 //! set of its own, a hash table finds it, and a socket starts listening when its SYN has arrived.
 //! Everything is allocated in `new`.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::net::Ipv4Addr;
 
+use foldhash::{HashMap, HashMapExt};
 use smoltcp::iface::{SocketHandle, SocketSet};
-use smoltcp::socket::tcp::{ConnectError, Socket, SocketBuffer};
+use smoltcp::socket::tcp::{ConnectError, Socket, SocketBuffer, State};
 use smoltcp::wire::TcpSeqNumber;
 
 use super::device::FlowKey;
-use super::path::{MTU_FIRST, Path};
+use super::path::{MTU_FIRST, Path, Sent};
 use super::window;
 use crate::multicast::frame::Mac;
 
@@ -91,6 +92,19 @@ impl Flow {
         self.sockets.get_mut(self.handle)
     }
 
+    /// After a segment: whether that has left nothing to send, and started no timer but that for
+    /// its retransmission.
+    pub(super) fn has_sent_all(&mut self) -> bool {
+        let Sent { next, oldest, retransmissions, .. } = self.path.sent;
+        let is_accepted = matches!(self.stage, Stage::Accepted { .. });
+        let socket = self.socket();
+        is_accepted
+            && retransmissions == 0
+            && socket.state() == State::Established
+            && socket.send_queue() > 0
+            && next == Some(oldest + socket.send_queue())
+    }
+
     /// Makes the SYN due.
     pub(super) fn connect(&mut self, key: FlowKey) -> Result<(), ConnectError> {
         let socket: &mut Socket<'_> = self.sockets.get_mut(self.handle);
@@ -100,6 +114,7 @@ impl Flow {
 
 pub(super) struct Flows {
     flows: Box<[Flow]>,
+    /// Its hash has a random seed. A peer that found collisions could only cost a scan of the table.
     by_key: HashMap<FlowKey, FlowId>,
     free: Vec<FlowId>,
     pub(super) accept_queue: VecDeque<FlowId>,
@@ -188,6 +203,11 @@ impl Flows {
     pub(super) fn set_timer(&mut self, id: FlowId, at_ns: u64) {
         self.timers_ns[id] = at_ns;
         self.next_timer_ns = self.next_timer_ns.min(at_ns);
+    }
+
+    /// Has the flow's timer expire at `at_ns` at the latest.
+    pub(super) fn limit_timer(&mut self, id: FlowId, at_ns: u64) {
+        self.set_timer(id, at_ns.min(self.timers_ns[id]));
     }
 
     pub(super) fn schedule_expired(&mut self, now_ns: u64) {

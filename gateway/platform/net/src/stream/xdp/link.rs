@@ -93,6 +93,11 @@ impl Link {
         self.lanes[queue].clone()
     }
 
+    /// A queue on which somebody sends, but that the interface does not have.
+    pub(super) fn missing_queue(&self) -> Option<usize> {
+        (self.sockets.len()..self.lanes.len()).find(|queue| self.lanes[*queue].is_lent())
+    }
+
     /// From now on the guards drop what arrives.
     pub(super) fn detach(&mut self) {
         self.attachment = None;

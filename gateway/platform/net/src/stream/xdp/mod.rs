@@ -23,6 +23,7 @@ pub mod sharing;
 mod stack;
 pub mod status;
 mod streams;
+mod time;
 mod watch;
 mod window;
 
@@ -33,13 +34,13 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use sys::threads::doorbell::{Doorbell, Sleeper};
-use sys::threads::{clock, poll};
+use sys::threads::poll;
 
 use crate::multicast::interfaces::Interface;
 use crate::stream::busy_poll;
 use crate::stream::connections::forward_to_connections;
 use crate::stream::mio::MioTransport;
-use crate::stream::reads::{Read, ReadLog};
+use crate::stream::reads::{ClockReading, Read, ReadLog};
 use crate::stream::transport::{
     Close, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
@@ -48,6 +49,7 @@ use error::unusable_address;
 pub use fence::disconnect_all;
 use flows::FlowId;
 use stack::Stack;
+use time::Time;
 
 /// How long dropping the transport waits for acknowledgements: enough for one retransmission.
 const DRAIN_TIMEOUT: Duration = Duration::from_millis(500);
@@ -67,6 +69,7 @@ pub struct XdpTransport {
     /// It has the table of all connections.
     sockets: MioTransport<Option<FlowId>>,
     sockets_due_ns: u64,
+    time: Time,
     busy_polls: bool,
     sleeper: Sleeper,
     /// What a wait polls; kept for its capacity.
@@ -87,6 +90,7 @@ impl XdpTransport {
             stack: None,
             sockets: MioTransport::new(limits)?,
             sockets_due_ns: 0,
+            time: Time::default(),
             busy_polls: false,
             sleeper: Sleeper::new()?,
             descriptors: Vec::new(),
@@ -127,11 +131,12 @@ impl XdpTransport {
         };
         let (own, next_hop) = next_hops::resolve(peer)?;
         Interface::with(own).map_err(unusable_address)?;
+        let now_ns = self.time.now_ns();
         let stack = self.open_stack(own)?;
         if stack.tcp.fence.address != own {
             return Err(unusable_address("another connection uses another interface"));
         }
-        stack.connect(peer, next_hop, clock::monotonic_ns())
+        stack.connect(peer, next_hop, now_ns)
     }
 
     /// The stack that exists, or a new one with this address.
@@ -150,7 +155,9 @@ impl XdpTransport {
 
     fn receive(&mut self, now_ns: u64) {
         let streams = &mut self.sockets.connections;
-        streams.expire(now_ns);
+        if streams.is_closing() {
+            streams.expire(now_ns);
+        }
         if let Some(stack) = &mut self.stack {
             stack.receive(now_ns, |slot, flows| streams::on_segment(streams, slot, flows));
             streams::accept(streams, &mut stack.tcp, now_ns);
@@ -164,7 +171,14 @@ impl XdpTransport {
     }
 
     /// Processes every connection that has news, or that the caller has used.
+    #[inline]
     fn settle(&mut self, now_ns: u64) {
+        if self.sockets.connections.touched() > 0 {
+            self.settle_touched(now_ns);
+        }
+    }
+
+    fn settle_touched(&mut self, now_ns: u64) {
         let count = self.sockets.connections.touched();
         for index in 0..count {
             let streams = &mut self.sockets.connections;
@@ -230,7 +244,7 @@ impl StreamTransport for XdpTransport {
 
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {
         events.clear();
-        let now_ns = clock::monotonic_ns();
+        let now_ns = self.time.now_ns();
         if self.is_send_due {
             self.send(now_ns); // The caller has not flushed.
         }
@@ -243,12 +257,12 @@ impl StreamTransport for XdpTransport {
 
     fn flush(&mut self) {
         if self.is_send_due || self.sockets.connections.touched() > 0 {
-            self.send(clock::monotonic_ns());
+            self.send(self.time.now_ns());
         }
     }
 
     fn close(&mut self, conn: ConnId, how: Close) {
-        self.sockets.connections.close(conn, how, clock::monotonic_ns());
+        self.sockets.connections.close(conn, how, self.time.now_ns());
     }
 
     fn stop_listening(&mut self) {
@@ -260,7 +274,7 @@ impl StreamTransport for XdpTransport {
     }
 
     fn wait(&mut self, timeout: Duration) {
-        let now_ns = clock::monotonic_ns();
+        let now_ns = self.time.now_ns();
         self.receive(now_ns);
         self.send(now_ns);
         let streams = &mut self.sockets.connections;
@@ -295,6 +309,24 @@ impl StreamTransport for XdpTransport {
         self.sockets.connections.reads = ReadLog::with_capacity(reads_max);
     }
 
+    fn begin_poll(&mut self, now_ns: u64) -> u64 {
+        self.time.follow_turn(now_ns);
+        self.time.now_ns()
+    }
+
+    fn read_clock(&self) -> ClockReading {
+        let now_ns = self.time.now_ns();
+        ClockReading { before_ns: now_ns, utc_ns: now_ns, after_ns: now_ns }
+    }
+
+    fn read_utc_ns(&self) -> u64 {
+        self.time.now_ns()
+    }
+
+    fn read_monotonic_ns(&self) -> u64 {
+        self.time.now_ns()
+    }
+
     fn doorbell(&self) -> Doorbell {
         self.sleeper.doorbell()
     }
@@ -309,6 +341,7 @@ impl StreamTransport for XdpTransport {
 impl Drop for XdpTransport {
     /// Delivers the last bytes and ends the connections, as the kernel does for closed sockets.
     fn drop(&mut self) {
+        self.time.follow_host();
         self.stop_listening();
         self.flush();
         let started = Instant::now();

@@ -7,7 +7,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::Ordering::{Acquire, Relaxed};
 use std::sync::mpsc;
 
 use smoltcp::iface::{PollResult, SocketSet};
@@ -37,6 +37,8 @@ const CHALLENGE_INTERVAL_NS: u64 = 100_000_000;
 /// smoltcp's timeouts are constants, so its clock runs five times as fast as real time. That makes
 /// the minimum retransmission timeout 200 ms, as in Linux, and the ACK delay 2 ms.
 const NS_PER_STACK_MICROSECOND: u64 = 200;
+/// No retransmission timeout is shorter.
+const TIMEOUT_NS_MIN: u64 = 200_000_000;
 /// Segments further from the receive window are dropped: smoltcp's sequence arithmetic can panic at
 /// distances near 2^31.
 const SEQ_DISTANCE_MAX: u32 = 1 << 30;
@@ -153,7 +155,9 @@ impl Stack {
         self.queues.len() as u64
     }
 
+    #[cold]
     fn follow_interface(&mut self) {
+        self.tcp.fence.counters.has_changes.swap(false, Acquire);
         while let Ok(change) = self.from_watch.try_recv() {
             match change {
                 Change::Detached => {
@@ -179,7 +183,9 @@ impl Stack {
 
     /// Processes received frames, and calls `on_change` after each with the slot it belongs to.
     pub(super) fn receive(&mut self, now_ns: u64, mut on_change: impl FnMut(u16, &mut Flows)) {
-        self.follow_interface();
+        if self.tcp.fence.counters.has_changes.load(Relaxed) {
+            self.follow_interface();
+        }
         for queue in self.queues.iter_mut().filter(|queue| queue.has_work()) {
             let tcp = &mut self.tcp;
             let frames = self.lane.with(|mut sender| {
@@ -396,6 +402,10 @@ impl Tcp {
             device.sent = Some(&mut flow.path.sent);
             let result = flow.path.ip.poll_egress(now, &mut device, &mut flow.sockets);
             record.on_sent(flow.path.sent.next.unwrap_or_default());
+            // Asking smoltcp for a further segment, and for its timers, takes as long as a segment.
+            if result != PollResult::None && flow.has_sent_all() {
+                return self.flows.limit_timer(id, now_ns + TIMEOUT_NS_MIN);
+            }
             if result == PollResult::None {
                 if !(must_reset && flow.socket().is_active()) {
                     break;

@@ -17,6 +17,8 @@ pub(super) struct Counters {
     pub(super) mtu_reductions: AtomicU64,
     pub(super) challenge_acks: AtomicU64,
     pub(super) attachments: AtomicU64,
+    /// The watch has sent the stack a change.
+    pub(super) has_changes: AtomicBool,
     pub(super) is_send_stalled: AtomicBool,
     /// 0: the link is up.
     down_since_ns: AtomicU64,

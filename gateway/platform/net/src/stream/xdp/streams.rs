@@ -1,7 +1,7 @@
 //! Connects the stack's flows to the transport's connections: accepts, copies bytes, raises events
 //! and closes. It sends no frames; `stack.rs` does that for the flows that are scheduled here.
 
-use smoltcp::socket::tcp::{RecvError, Socket};
+use smoltcp::socket::tcp::{RecvError, Socket, State};
 
 use super::flows::{FlowId, Flows, Stage};
 use super::stack::Tcp;
@@ -32,11 +32,15 @@ pub(super) fn accept(streams: &mut Streams, tcp: &mut Tcp, now_ns: u64) {
 
 /// Reads a segment before the next frame is processed, so that reads have the order of the frames.
 pub(super) fn on_segment(streams: &mut Streams, slot: u16, flows: &mut Flows) {
-    streams.touch(slot);
     let conn = streams.at(slot);
-    if let (Phase::Open, Some(id)) = (conn.phase, conn.io.bypass) {
-        let socket = flows.at(id).socket();
-        read(streams, slot, socket);
+    let is_open = conn.phase == Phase::Open;
+    // An acknowledgement may have made room.
+    let has_more = !is_open || conn.send.queued_bytes() > 0;
+    if let Some(id) = conn.io.bypass.filter(|_| is_open) {
+        read(streams, slot, flows.at(id).socket());
+    }
+    if has_more {
+        streams.touch(slot);
     }
 }
 
@@ -63,15 +67,25 @@ pub(super) fn settle(streams: &mut Streams, slot: u16, flows: &mut Flows, id: Fl
     }
 }
 
+#[inline]
 fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
-    let conn = streams.at(slot);
-    if conn.ended.is_some() {
-        return;
+    let has_news = socket.can_recv() || socket.state() != State::Established;
+    if has_news && streams.at(slot).ended.is_none() {
+        take_bytes(streams, slot, socket);
     }
+}
+
+fn take_bytes(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
+    let conn = streams.at(slot);
     let mut received = 0;
     while conn.ended.is_none() && !conn.receive.is_full() {
-        let waiting = socket.recv_queue();
-        match socket.recv_slice(conn.receive.room(waiting)) {
+        let room = conn.receive.room(socket.recv_queue());
+        let copy = |waiting: &mut [u8]| {
+            let bytes = waiting.len().min(room.len());
+            room[..bytes].copy_from_slice(&waiting[..bytes]);
+            (bytes, bytes)
+        };
+        match socket.recv(copy) {
             Ok(0) => break,
             Ok(bytes) => {
                 conn.receive.filled(bytes);
@@ -79,6 +93,9 @@ fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
             }
             Err(RecvError::Finished) => conn.ended = Some(CloseReason::Eof),
             Err(RecvError::InvalidState) => conn.ended = Some(CloseReason::Reset),
+        }
+        if !socket.can_recv() && socket.state() == State::Established {
+            break;
         }
     }
     let has_ended = conn.ended.is_some();

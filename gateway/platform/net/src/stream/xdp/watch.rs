@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::io;
 use std::net::Ipv4Addr;
 use std::os::fd::{AsRawFd, OwnedFd};
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::Ordering::{Relaxed, Release};
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
@@ -167,6 +167,12 @@ impl Watch {
         if !has_carrier || is_stalled && !is_back {
             return Err(io::Error::other(format!("{name} has no carrier")));
         }
+        if let Some(queue) = fence.link().missing_queue() {
+            return Err(io::Error::other(format!(
+                "{name} no longer has queue {queue}, on which the feed is sent\n  fix: add queues \
+                 with `ethtool -L`, or restart the server"
+            )));
+        }
         if is_stalled {
             return Err(io::Error::other(format!(
                 "{name} accepts frames, but does not transmit them\n  fix: see `dmesg`, and reset \
@@ -179,7 +185,7 @@ impl Watch {
     fn detach(&mut self, fence: &Fence) {
         self.card = None;
         fence.counters.set_down(true);
-        self.send(Change::Detached);
+        self.send(fence, Change::Detached);
         fence.link().detach();
     }
 
@@ -202,7 +208,7 @@ impl Watch {
             ProblemKind::SetupIsLimited.raise("ARP", text);
         }
         let mtu = card.mtu;
-        self.send(Change::Card { mac: *mac, mtu });
+        self.send(fence, Change::Card { mac: *mac, mtu });
         let bound = fence.link().sockets.len() as u32;
         for queue in bound..card.queues.receive {
             self.bind(fence, interface, queue)
@@ -221,12 +227,13 @@ impl Watch {
         let mut link = fence.link();
         link.add_socket(Arc::clone(&receiver.socket))?;
         link.lane(queue).replace(Some(sender));
-        self.send(Change::Queue(receiver));
+        self.send(fence, Change::Queue(receiver));
         Ok(())
     }
 
-    fn send(&self, change: Change) {
+    fn send(&self, fence: &Fence, change: Change) {
         if self.to_stack.0.send(change).is_ok() {
+            fence.counters.has_changes.store(true, Release);
             self.to_stack.1.ring();
         }
     }

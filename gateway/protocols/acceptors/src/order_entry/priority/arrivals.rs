@@ -67,7 +67,7 @@ impl Arrivals {
         self.poll_utc_ns = utc_ns;
     }
 
-    /// Call it just after each poll, with UTC and then the monotonic clock. If their difference has
+    /// Call it just after each poll that is not idle, with UTC and then the monotonic clock. If their difference has
     /// changed, a full reading tells a step of UTC from a pause between the two.
     pub(crate) fn end_poll(
         &mut self,
