@@ -165,6 +165,11 @@ fn a_dead_leader_is_replaced_at_once_whatever_came_before() {
 }
 
 #[test]
+fn the_lead_goes_to_the_host_with_an_order_interface_and_stays_if_none_has_one() {
+    run(|seed| quiet_with(Incident::OrderInterfacesDown, seed), cases(10));
+}
+
+#[test]
 fn a_leader_can_be_removed_while_commands_flow() {
     let delayed = Faults { delay_max: 4, ..Faults::default() };
     run(|seed| Plan { network: delayed, ..quiet_with(Incident::RemovedLeader, seed) }, cases(20));

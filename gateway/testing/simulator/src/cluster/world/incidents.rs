@@ -36,6 +36,9 @@ pub enum Incident {
     CrashAfterTrouble,
     /// The leader's writes take about 40 ms, and those of the others 3. Another host must lead within 4 s.
     SlightlySlowDisk,
+    /// The leader and a follower lose their order interfaces, and the third host must lead. Then that
+    /// one loses its own, and must stay.
+    OrderInterfacesDown,
     /// The operator removes the leader. It returns as a new member.
     RemovedLeader,
     /// One follower dies, and the operator removes the other. That must be rejected.
@@ -111,6 +114,7 @@ impl World {
             (Incident::PacketLossWithHostDown, 0) => self.take_down(follower, self.plan.steps),
             (Incident::PacketLoss | Incident::PacketLossWithHostDown, _) => self.stall_links(),
             (Incident::CrashAfterTrouble, _) => self.crash_after_trouble(step)?,
+            (Incident::OrderInterfacesDown, _) => self.lose_order_interfaces(step, other)?,
             (Incident::RemovedLeader, 0) => {
                 self.life(leader)
                     .shared
@@ -145,6 +149,19 @@ impl World {
                 self.fail_over_with_laggard(incident, step)?;
             }
             _ => {}
+        }
+        Ok(())
+    }
+
+    fn lose_order_interfaces(&mut self, step: u64, last: usize) -> Result<(), String> {
+        for (n, host) in self.hosts.iter().enumerate() {
+            let is_down = step < 2000 && (n != last || step >= 1000);
+            if let Some(life) = &host.life {
+                life.shared.is_order_interface_down.store(is_down, Ordering::Relaxed);
+            }
+        }
+        if (500..2000).contains(&step) && self.live_leader() != Some(last) {
+            return Err("the host that has kept its order interface longest does not lead".into());
         }
         Ok(())
     }
