@@ -22,6 +22,7 @@ const KERNEL_MIN: (u32, u32) = (5, 9);
 const MTU: u32 = 1500;
 /// That of i40e and ice with XDP, the lowest of the usual drivers.
 const MTU_MAX: u32 = 3046;
+const ENA_MTU_MAX: u32 = 3498;
 /// From this version on, Amazon's own driver accepts XDP with all queues. Source: amzn-drivers,
 /// RELEASENOTES.md. The driver in Linux has no version.
 const ENA_WITHOUT_LIMIT: (u32, u32) = (2, 17);
@@ -29,6 +30,7 @@ const ENA_WITHOUT_LIMIT: (u32, u32) = (2, 17);
 /// The order interface.
 struct Card {
     name: String,
+    is_ena: bool,
     /// Receive queues. `None`: ethtool does not report them.
     queues: Option<Queues>,
 }
@@ -42,7 +44,9 @@ struct Queues {
 impl Card {
     fn read(facts: &impl Facts, name: String) -> Self {
         let [most, used] = ethtool(facts, "-l", &name, &["RX", "Combined"]);
-        Self { name, queues: most.zip(used).map(|(most, used)| Queues { used, most }) }
+        let device = facts.file(&format!("/sys/class/net/{name}/device/uevent"));
+        let is_ena = device.is_some_and(|text| text.lines().any(|line| line == "DRIVER=ena"));
+        Self { name, is_ena, queues: most.zip(used).map(|(most, used)| Queues { used, most }) }
     }
 }
 
@@ -132,11 +136,9 @@ fn queues(facts: &impl Facts, card: &Card, tune: &str) -> Finding {
 
 /// ENA needs a second send queue for each queue. Source: Linux, `ena_xdp_legal_queue_count`.
 fn needs_spare_queues(facts: &impl Facts, card: &Card) -> bool {
-    let device = facts.file(&format!("/sys/class/net/{}/device/uevent", card.name));
-    let is_ena = device.is_some_and(|text| text.lines().any(|line| line == "DRIVER=ena"));
     let version = facts.file("/sys/module/ena/version").unwrap_or_default();
     let mut numbers = version.split('.').map_while(|part| part.parse::<u32>().ok());
-    is_ena && numbers.next().zip(numbers.next()) < Some(ENA_WITHOUT_LIMIT)
+    card.is_ena && numbers.next().zip(numbers.next()) < Some(ENA_WITHOUT_LIMIT)
 }
 
 /// The number of queues in the card's table for spreading connections, if it has one.
@@ -151,9 +153,10 @@ fn receiving_queues(facts: &impl Facts, card: &Card) -> Option<usize> {
 fn mtu(facts: &impl Facts, card: &Card, tune: &str) -> Finding {
     const SUBJECT: &str = "xdp mtu";
     let file = facts.file(&format!("/sys/class/net/{}/mtu", card.name));
+    let most = if card.is_ena { ENA_MTU_MAX } else { MTU_MAX };
     match file.and_then(|text| text.parse::<u32>().ok()) {
         None => Finding::unknown(SUBJECT, "the kernel reports no value"),
-        Some(mtu @ MTU..=MTU_MAX) => Finding::pass(SUBJECT, mtu.to_string()),
+        Some(mtu) if (MTU..=most).contains(&mtu) => Finding::pass(SUBJECT, mtu.to_string()),
         Some(mtu) => Finding::warn(SUBJECT, format!("{mtu}, not {MTU}"), tune),
     }
 }
