@@ -348,6 +348,9 @@ impl Floors {
     }
 }
 
+/// The floors of a round, and the ratios of all rounds.
+type Comparison = (Floors, Vec<f64>);
+
 /// Measures `rounds` rounds, each between two floors. Rounds whose floors disagree are repeated,
 /// [`ATTEMPTS`] - 1 times at most. Returns the round with the median ratio, and the ratios of all
 /// rounds: the round's median divided by its floor's. A round that has failed is returned at once.
@@ -359,7 +362,7 @@ pub(crate) fn around(
     load: &Load,
     rounds: u16,
     mut measure: impl FnMut() -> anyhow::Result<Measured>,
-) -> anyhow::Result<(Measured, Option<(Floors, Vec<f64>)>)> {
+) -> anyhow::Result<(Measured, Option<Comparison>)> {
     let mut good = Vec::new();
     let mut bad = None;
     let mut again = 0;

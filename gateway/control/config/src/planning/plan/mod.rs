@@ -183,9 +183,13 @@ impl Plan {
             plan.steps.insert(0, first);
             plan.steps.push(last);
         }
+        plan.without_repeated_problems()
+    }
+
+    fn without_repeated_problems(mut self) -> Self {
         let mut seen = BTreeSet::new();
-        plan.problems.retain(|problem| seen.insert(problem.to_string()));
-        plan
+        self.problems.retain(|problem| seen.insert(problem.to_string()));
+        self
     }
 }
 
