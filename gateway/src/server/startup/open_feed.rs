@@ -31,8 +31,8 @@ pub(super) struct Sending {
 impl Sending {
     pub(super) fn of(config: &Config, planned: Publisher) -> Self {
         let feed = &config.feed;
-        let shared = sharing::send_queues(feed.interface);
-        let shared = shared.filter(|_| feed.transport == FeedTransport::Xdp);
+        let uses_xdp = feed.transport == FeedTransport::Xdp;
+        let shared = uses_xdp.then(|| sharing::send_queues(feed.interface)).flatten();
         let sending = Self { publisher: planned, queue: feed.xdp_queue }.beside_orders(shared);
         if feed.own_thread == Some(true) && sending.publisher != planned {
             ProblemKind::SetupIsLimited.raise(
