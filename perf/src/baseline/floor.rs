@@ -26,7 +26,6 @@ use crate::client::target::Server;
 use crate::measure::closed_loop::Rounds;
 use crate::measure::load::outcome::Outcome;
 use crate::report::distribution::Distribution;
-use crate::report::latency::Measured;
 use crate::workload::mix::{Act, Prices};
 use anyhow::Context;
 use clap::Args;
@@ -272,9 +271,6 @@ pub(crate) struct Floors {
 /// during the measurement, and no ratio is reported.
 pub(crate) const FLOORS_APART_PERCENT_MAX: u64 = 15;
 
-/// Attempts to get two floors that agree.
-const ATTEMPTS: u32 = 3;
-
 impl Floors {
     /// Difference of the medians, in percent of the lower one, rounded up.
     pub(crate) fn apart_percent(&self) -> u64 {
@@ -346,61 +342,6 @@ impl Floors {
         reported["floors_apart_percent"] = self.apart_percent().into();
         reported["unreliable"] = self.at_ns(0.5).is_none().into();
     }
-}
-
-/// The floors of a round, and the ratios of all rounds.
-type Comparison = (Floors, Vec<f64>);
-
-/// Measures `rounds` rounds, each between two floors. Rounds whose floors disagree are repeated,
-/// [`ATTEMPTS`] - 1 times at most. Returns the round with the median ratio, and the ratios of all
-/// rounds: the round's median divided by its floor's. A round that has failed is returned at once.
-///
-/// # Errors
-/// The errors of `measure`; loopback connections fail on this machine.
-pub(crate) fn around(
-    under: &Under,
-    load: &Load,
-    rounds: u16,
-    mut measure: impl FnMut() -> anyhow::Result<Measured>,
-) -> anyhow::Result<(Measured, Option<Comparison>)> {
-    let mut good = Vec::new();
-    let mut bad = None;
-    let mut again = 0;
-    while good.len() < usize::from(rounds) {
-        let before = under.measure(load)?;
-        let mut subject = measure()?;
-        if !subject.record.problems.is_empty() {
-            return Ok((subject, None));
-        }
-        let floors = match under.measure(load) {
-            Ok(after) => Floors { under: under.clone(), before, after },
-            Err(error) => {
-                subject.record.problems.push(format!("{error:#}"));
-                return Ok((subject, None));
-            }
-        };
-        if let Some(floor) = floors.at_ns(0.5) {
-            good.push((subject.rows[0].times.p50_ns() as f64 / floor as f64, subject, floors));
-            continue;
-        }
-        again += 1;
-        eprintln!(
-            "the floors before and after are {} % apart: unreliable, attempt {again} of {ATTEMPTS}",
-            floors.apart_percent()
-        );
-        bad = Some((subject, floors));
-        if again == ATTEMPTS {
-            break;
-        }
-    }
-    good.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let ratios: Vec<f64> = good.iter().map(|round| round.0).collect();
-    if good.is_empty() {
-        let (subject, floors) = bad.context("no round was measured")?;
-        return Ok((subject, Some((floors, ratios))));
-    }
-    let (_, subject, floors) = good.swap_remove((ratios.len() - 1) / 2);
-    Ok((subject, Some((floors, ratios))))
 }
 
 #[cfg(test)]

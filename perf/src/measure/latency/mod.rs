@@ -1,8 +1,9 @@
 //! `portcullis-perf latency`: connects, logs on, sends orders and cancels, logs out, and reports.
 
+mod between_floors;
 mod routed;
 
-use crate::baseline::floor::{self, Kind, Under};
+use crate::baseline::floor::{Kind, Under};
 use crate::baseline::skeleton::Shape;
 use crate::client::config::Config;
 use crate::client::cores::Cores;
@@ -119,7 +120,7 @@ pub(crate) fn run(args: &LatencyArgs) -> anyhow::Result<Printed> {
         Some(kind) => {
             ensure!(server.is_local(), "--with-floor says nothing about a server on another host");
             let under = under(kind, started.as_ref())?;
-            floor::around(&under, &args.load, args.rounds, || args.measure(&server))?
+            between_floors::measure(&under, &args.load, args.rounds, || args.measure(&server))?
         }
         None => (args.measure(&server)?, None),
     };
