@@ -17,12 +17,13 @@ struct Calendar {
 }
 
 impl Calendar {
-    fn start() -> Option<Self> {
+    /// Begins so many seconds before 10:00 of day 1.
+    fn start(early_s: i64) -> Option<Self> {
         let mut venue = setup(MIO).set("fix.sending_time_tolerance_s", 1_000_000).prepare();
         let clock = ShiftedClock::install(&mut venue)?;
         let midnight = Timestamp::from_second(Timestamp::now().as_second() / 86_400 * 86_400);
         let mut calendar = Self { venue, clock, midnight: midnight.unwrap() };
-        calendar.set_clock(1, 10);
+        calendar.set_clock(calendar.time(1, 10) - SignedDuration::from_secs(early_s));
         calendar.venue.launch();
         Some(calendar)
     }
@@ -35,15 +36,15 @@ impl Calendar {
         self.time(day, 0).strftime("%F").to_string()
     }
 
-    fn set_clock(&self, day: i64, hour: i64) {
-        let offset_s = self.time(day, hour).as_second() - Timestamp::now().as_second() + 1;
+    fn set_clock(&self, time: Timestamp) {
+        let offset_s = time.as_second() - Timestamp::now().as_second() + 1;
         self.clock.set_offset(offset_s);
     }
 
     /// Restarts the venue at a later time.
     fn advance(&mut self, day: i64, hour: i64) -> Members {
         self.venue.kill_9();
-        self.set_clock(day, hour);
+        self.set_clock(self.time(day, hour));
         self.venue.launch();
         Members::with_reset(&self.venue)
     }
@@ -68,7 +69,7 @@ fn files(folder: &Path) -> BTreeMap<String, String> {
 }
 
 fn seal_days(store: &str, books: impl FnOnce(&Recorder) -> Books) {
-    let Some(mut calendar) = Calendar::start() else { return };
+    let Some(mut calendar) = Calendar::start(0) else { return };
     let mut recorder = Recorder::new(&calendar.venue, store);
     recorder.start();
     let report = |calendar: &Calendar, day, options: &str| {
@@ -147,12 +148,12 @@ fn each_trade_is_in_one_day_and_no_command_changes_an_ended_one() {
 #[test]
 #[ignore = "full tier: libfaketime"]
 fn a_close_at_the_end_of_the_day_is_in_the_statement_of_that_day() {
-    let Some(mut calendar) = Calendar::start() else { return };
+    let Some(mut calendar) = Calendar::start(30) else { return };
     let mut recorder = Recorder::new(&calendar.venue, "sqlite = \"records.db\"");
     recorder.start();
-    calendar.operate("set venue day_end=10:00:08");
+    calendar.operate("set venue day_end=10:00");
     calendar.operate("phase * closing-auction");
-    calendar.operate("set schedule lines=[{time='10:00:08',phase='closed'}]");
+    calendar.operate("set schedule lines=[{time='10:00',phase='closed'}]");
     let mut members = ["CLIENT1", "CLIENT2"].map(|name| calendar.venue.log_on(name));
     for (side, member) in (1..).zip(&mut members) {
         member.send("D", &format!("11=a|55=BTC-USD|54={side}|60=NOW|38=0.1|40=2|44=100|"));

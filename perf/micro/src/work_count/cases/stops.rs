@@ -47,5 +47,7 @@ pub(super) fn trailing(rig: &mut Rig, Roles { maker, taker, book, .. }: Roles) {
 
     rig.enter_many(maker, trailing);
     rig.enter(taker, buy(book, 1, 1));
-    rig.case("triggers trailing stops").enter(maker, sell(book, 1, 1)).expect::<Triggered>(orders);
+    // Each finds no bid, and is restated again when its rest enters the book.
+    rig.case("triggers trailing stops").enter(maker, sell(book, 1, 1));
+    rig.expect::<Triggered>(2 * orders);
 }
