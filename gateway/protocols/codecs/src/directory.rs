@@ -32,6 +32,8 @@ pub struct Directory {
     specifications: Specifications,
     /// By instrument: the base asset of its specification, which saves a fill hashing the symbol.
     bases: Vec<String>,
+    /// The same for its currency, and an order.
+    quotes: Vec<String>,
     /// By instrument.
     descriptions: Vec<Description>,
     /// `None`: the newest.
@@ -62,32 +64,46 @@ impl Directory {
         Self { currencies: currencies.into_iter().collect(), trading_day, ..Self::default() }
     }
 
-    /// Replaces the quote currencies and the trading day.
-    pub fn set_market(&mut self, currencies: BySymbol<String>, trading_day: TradingDay) {
+    /// Replaces the quote currencies and the trading day. `changed`: only the currencies of these
+    /// symbols differ.
+    pub fn set_market(
+        &mut self,
+        currencies: BySymbol<String>,
+        trading_day: TradingDay,
+        changed: Option<&[Vec<u8>]>,
+    ) {
         self.currencies = currencies;
         self.trading_day = trading_day;
-        self.revision += 1;
+        self.copy_changed_assets(changed);
     }
 
-    /// Replaces the specifications of all instruments.
-    pub fn set_specifications(&mut self, specifications: Specifications) {
+    /// Replaces the specifications. `changed`: only those of these symbols differ.
+    pub fn set_specifications(
+        &mut self,
+        specifications: Specifications,
+        changed: Option<&[Vec<u8>]>,
+    ) {
         self.specifications = specifications;
-        self.revision += 1;
-        for instrument in 0..self.symbols.len() as u32 {
-            self.copy_base(instrument);
-        }
+        self.copy_changed_assets(changed);
     }
 
-    /// The same, if only those of these symbols differ.
-    pub fn change_specifications(&mut self, specifications: Specifications, changed: &[Vec<u8>]) {
-        self.specifications = specifications;
+    fn copy_changed_assets(&mut self, changed: Option<&[Vec<u8>]>) {
         self.revision += 1;
+        let Some(changed) = changed else {
+            return (0..self.symbols.len() as u32).for_each(|it| self.copy_assets(it));
+        };
         for symbol in changed.iter().filter_map(|symbol| fill_text(symbol)) {
             match self.instrument_of(symbol) {
                 0 => {}
-                instrument => self.copy_base(instrument),
+                instrument => self.copy_assets(instrument),
             }
         }
+    }
+
+    /// The quote currency of an instrument; empty: unknown.
+    #[inline]
+    pub(crate) fn quote(&self, instrument: u32) -> &[u8] {
+        self.quotes.get(instrument as usize).map_or(&[], String::as_bytes)
     }
 
     /// The base asset of an instrument; empty: unknown.
@@ -96,11 +112,14 @@ impl Directory {
         self.bases.get(instrument as usize).map_or(&[], String::as_bytes)
     }
 
-    fn copy_base(&mut self, instrument: u32) {
+    fn copy_assets(&mut self, instrument: u32) {
         self.bases.resize_with(self.symbols.len(), String::new);
         let specification = self.specifications.get(name(&self.symbols, instrument));
         let base = specification.and_then(|it| it.base.as_deref()).unwrap_or_default();
         base.clone_into(&mut self.bases[instrument as usize]);
+        self.quotes.resize_with(self.symbols.len(), String::new);
+        let quote = self.currencies.get(name(&self.symbols, instrument));
+        quote.map_or("", String::as_str).clone_into(&mut self.quotes[instrument as usize]);
     }
 
     /// Changes with the instruments, their terms, the trading day and the rules. What was derived
@@ -180,7 +199,7 @@ impl Directory {
             self.revision += u64::from(!is_known);
             self.forget_symbol(instrument, definition.symbol);
             put(&mut self.symbols, instrument, definition.symbol);
-            self.copy_base(instrument);
+            self.copy_assets(instrument);
             self.instruments.set(definition.symbol, instrument);
         } else if let Some(terms) = event.get::<InstrumentDescription>() {
             self.description_mut(terms.instrument.get()).set_terms(terms);
@@ -321,7 +340,7 @@ mod tests {
                     Specification { base: Some(base.into()), has_zero_price: false, expires_at: 0 },
                 )
             });
-            directory.set_specifications(all.collect());
+            directory.set_specifications(all.collect(), None);
         };
         let d = &mut Directory::default();
         define(d, 1, b"A");

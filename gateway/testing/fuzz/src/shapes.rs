@@ -62,13 +62,14 @@ fn set_market(directory: &mut Directory, variant: usize) {
     let currencies = currencies.map(|(symbol, quote)| (symbol.as_bytes().into(), (*quote).into()));
     let end = ["00:00", "17:00"][variant].parse().expect("a time");
     let day = TradingDay::new(end, jiff::tz::TimeZone::UTC);
-    directory.set_market(currencies.collect(), day);
+    directory.set_market(currencies.collect(), day, None);
 }
 
 /// One of two instruments has a base asset, and 0 among its prices.
 fn set_specifications(directory: &mut Directory, variant: usize) {
     let special = Specification { base: Some("BTC".into()), has_zero_price: true, expires_at: 0 };
-    directory.set_specifications([(SYMBOLS[1 - variant].into(), special)].into_iter().collect());
+    directory
+        .set_specifications([(SYMBOLS[1 - variant].into(), special)].into_iter().collect(), None);
 }
 
 /// A logged-on client whose messages go through both decoders.

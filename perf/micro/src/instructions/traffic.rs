@@ -93,7 +93,7 @@ pub(super) fn directory() -> Directory {
     let specification =
         Specification { base: Some(BASE.into()), has_zero_price: false, expires_at: 0 };
     let specifications = INSTRUMENTS.map(|(symbol, ..)| (symbol.into(), specification.clone()));
-    directory.set_specifications(specifications.into_iter().collect());
+    directory.set_specifications(specifications.into_iter().collect(), None);
     directory
 }
 

@@ -6,7 +6,9 @@
 
 use crate::order_entry::Gateway;
 use crate::order_entry::connection::{Connection, Outcome, Shared, WireProtocol};
+use crate::order_entry::priority::arrivals::Arrival;
 use crate::order_entry::priority::read_queue::{Progress, Scope, Stop, Visit};
+use net::stream::reads::Read;
 use net::{Close, ConnId, NetEvent};
 use sbe_schemas::types::DisconnectReason;
 
@@ -56,12 +58,23 @@ impl Gateway {
     }
 
     fn queue_reads(&mut self) {
+        if let [read] = self.reads[..]
+            && self.read_queue.is_empty()
+        {
+            let arrival = self.arrivals.of_lone_read(&read);
+            return self.queue_read(read, arrival);
+        }
         self.arrivals.rank(&self.reads, &mut self.ranked_reads);
         self.read_queue.keep_cancels_ahead_of(&self.ranked_reads);
-        for (read, &arrival) in self.reads.iter().zip(&self.ranked_reads) {
-            if let Some(unqueued) = self.unqueued_bytes(read.conn) {
-                self.read_queue.add(read.conn.slot, read.bytes.min(unqueued), arrival);
-            }
+        for index in 0..self.reads.len() {
+            self.queue_read(self.reads[index], self.ranked_reads[index]);
+        }
+    }
+
+    #[inline(always)]
+    fn queue_read(&mut self, read: Read, arrival: Arrival) {
+        if let Some(unqueued) = self.unqueued_bytes(read.conn) {
+            self.read_queue.add(read.conn.slot, read.bytes.min(unqueued), arrival);
         }
     }
 

@@ -367,13 +367,9 @@ impl Gateway {
         }
         // The settings are updated after the poll, so that none is older than a message.
         if let Some(market) = self.market.update() {
-            self.directory.set_market(market.currencies, market.trading_day);
-            match market.changed {
-                Some(changed) => {
-                    self.directory.change_specifications(market.specifications, &changed)
-                }
-                None => self.directory.set_specifications(market.specifications),
-            }
+            let changed = market.changed.as_deref();
+            self.directory.set_market(market.currencies, market.trading_day, changed);
+            self.directory.set_specifications(market.specifications, changed);
         }
         self.message_log.update();
         done += self.take_check_results();

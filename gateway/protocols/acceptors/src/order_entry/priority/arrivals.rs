@@ -17,7 +17,7 @@ use net::stream::reads::{ClockReading, Read, ReadStart};
 const STEP_NS_MIN: i64 = 1000;
 
 /// When the bytes of a read count as received.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Arrival {
     pub(super) priority: Priority,
     /// For the cancels with which the read begins. Never after `priority`. `FIRST`: they wait only
@@ -28,6 +28,7 @@ pub(crate) struct Arrival {
 }
 
 /// See the top of this file.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Arrivals {
     poll: u64,
     next_read: u64,
@@ -99,23 +100,41 @@ impl Arrivals {
         let mut first_byte_ns = latest_ns;
         ranked.clear();
         for (index, read) in reads.iter().enumerate().rev() {
-            let number = self.next_read + index as u64;
-            let last_byte_ns = self.usable_timestamp(read).or(first_byte_ns);
-            let cancel_priority = match read.start {
-                ReadStart::Ready => {
-                    first_byte_ns = first_byte_ns.min(last_byte_ns);
-                    self.priority(first_byte_ns, number)
-                }
-                ReadStart::Continued => Priority::FIRST,
-            };
-            ranked.push(Arrival {
-                priority: self.priority(last_byte_ns, number),
-                cancel_priority,
-                since_ns: self.waiting_since_ns(read),
-            });
+            ranked.push(self.arrival_of(read, self.next_read + index as u64, &mut first_byte_ns));
         }
         ranked.reverse();
-        self.next_read += reads.len() as u64;
+        self.pass(reads.len(), latest_ns);
+    }
+
+    /// [`Self::rank`] for the only read of a poll.
+    #[inline]
+    pub(crate) fn of_lone_read(&mut self, read: &Read) -> Arrival {
+        let timestamp_ns = self.usable_timestamp(read);
+        let arrival = self.arrival_of(read, self.next_read, &mut { timestamp_ns });
+        self.pass(1, timestamp_ns);
+        arrival
+    }
+
+    /// `first_byte_ns` bounds the first byte of this read, and then of the one before.
+    #[inline(always)]
+    fn arrival_of(&self, read: &Read, number: u64, first_byte_ns: &mut Option<u64>) -> Arrival {
+        let last_byte_ns = self.usable_timestamp(read).or(*first_byte_ns);
+        let cancel_priority = match read.start {
+            ReadStart::Ready => {
+                *first_byte_ns = last_byte_ns.min(*first_byte_ns);
+                self.priority(*first_byte_ns, number)
+            }
+            ReadStart::Continued => Priority::FIRST,
+        };
+        Arrival {
+            priority: self.priority(last_byte_ns, number),
+            cancel_priority,
+            since_ns: self.waiting_since_ns(read),
+        }
+    }
+
+    fn pass(&mut self, reads: usize, latest_ns: Option<u64>) {
+        self.next_read += reads as u64;
         if let Some(latest_ns) = latest_ns {
             self.passed_ns = latest_ns.min(self.poll_utc_ns);
         }
@@ -197,7 +216,7 @@ impl Arrivals {
 
 /// Bounds of UTC minus the monotonic clock. Time synchronisation changes the speed of both clocks
 /// alike, so only a step changes their difference.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Offset {
     min_ns: i64,
     max_ns: i64,

@@ -10,6 +10,7 @@ pub(super) mod arrivals;
 pub(super) mod queue_watch;
 pub(super) mod read_queue;
 pub(super) mod turn_budget;
+mod waiting;
 
 /// A place in the queue of a gateway. The lowest is decoded first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

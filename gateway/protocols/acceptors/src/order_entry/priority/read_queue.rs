@@ -1,14 +1,14 @@
 //! The reads that wait to be decoded, lowest priority first.
 //!
-//! Each connection has a list of its reads, and is in one heap with the priority of the oldest. So
+//! Each connection has a list of its reads, and is in one line with the priority of the oldest. So
 //! its requests keep their order, and a later read never moves an earlier one back. The bytes stay
 //! in the transport. Everything is allocated in `new`.
 
 use super::Priority;
 use super::arrivals::{Arrival, Arrivals};
+use super::waiting::{Waiting, WaitingLine};
 use crate::command_ring::RING_COMMANDS_MAX;
-use std::cmp::Reverse;
-use std::collections::{BinaryHeap, VecDeque};
+use std::collections::VecDeque;
 
 /// Messages of one connection that are decoded before it yields: one batch of the log.
 pub(crate) const CONNECTION_MESSAGES_MAX: usize = RING_COMMANDS_MAX;
@@ -65,15 +65,9 @@ pub(crate) struct ReadQueue {
     /// One for each connection slot.
     lists: Box<[ReadList]>,
     /// The connections with a waiting read.
-    waiting: BinaryHeap<Reverse<Waiting>>,
+    waiting: WaitingLine,
     /// The highest priority that leading cancels were added with.
     last_cancel: Priority,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Waiting {
-    priority: Priority,
-    slot: u16,
 }
 
 impl ReadQueue {
@@ -81,13 +75,13 @@ impl ReadQueue {
         let list = |_| ReadList::new(VecDeque::with_capacity(LATER_READS_MAX));
         Self {
             lists: (0..slots).map(list).collect(),
-            waiting: BinaryHeap::with_capacity(slots),
+            waiting: WaitingLine::new(slots),
             last_cancel: Priority::FIRST,
         }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.waiting.is_empty()
+        self.waiting.first().is_none()
     }
 
     /// Whether the connection will be visited.
@@ -102,7 +96,7 @@ impl ReadQueue {
     }
 
     /// Adds a read. With no bytes, it causes another visit to the earlier ones.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn add(&mut self, slot: u16, bytes: usize, arrival: Arrival) {
         let list = &mut self.lists[usize::from(slot)];
         list.added_bytes += bytes as u64;
@@ -128,8 +122,7 @@ impl ReadQueue {
         if self.last_cancel < bound {
             return;
         }
-        let mut entries = std::mem::take(&mut self.waiting).into_vec();
-        for Reverse(waiting) in &mut entries {
+        self.waiting.retain_mut(|waiting| {
             let list = &mut self.lists[usize::from(waiting.slot)];
             let reads = list.later.iter_mut().rev().chain(&mut list.oldest);
             for read in reads.take_while(|read| read.arrival.priority > bound) {
@@ -138,14 +131,14 @@ impl ReadQueue {
                 }
             }
             waiting.priority = list.priority().expect("a waiting connection has a read");
-        }
-        self.waiting = entries.into();
+            true
+        });
     }
 
     /// Forgets a connection that has ended.
     pub(crate) fn remove(&mut self, slot: u16) {
         if self.has(slot) {
-            self.waiting.retain(|Reverse(waiting)| waiting.slot != slot);
+            self.waiting.retain_mut(|waiting| waiting.slot != slot);
         }
         let list = &mut self.lists[usize::from(slot)];
         list.later.clear();
@@ -154,18 +147,18 @@ impl ReadQueue {
 
     /// The slot of the next visit; `None`: nothing is due in this turn.
     pub(crate) fn next_slot(&self, arrivals: &Arrivals) -> Option<u16> {
-        let Reverse(next) = self.waiting.peek()?;
+        let next = self.waiting.first()?;
         arrivals.is_due(next.priority).then_some(next.slot)
     }
 
-    /// The slot of the next visit, then the two candidates for the one after it.
+    /// The slot of the next visit, then those that probably follow.
     pub(crate) fn upcoming_slots(&self) -> impl Iterator<Item = u16> {
-        self.waiting.as_slice().iter().take(3).map(|Reverse(waiting)| waiting.slot)
+        self.waiting.upcoming().map(|waiting| waiting.slot)
     }
 
     /// Begins the visit that [`Self::next_slot`] has announced.
     pub(crate) fn begin_visit(&mut self, arrivals: &Arrivals) -> Visit {
-        let Reverse(Waiting { priority, slot }) = self.waiting.pop().expect("a visit is due");
+        let Waiting { priority, slot } = self.waiting.pop().expect("a visit is due");
         let list = &mut self.lists[usize::from(slot)];
         let WaitingRead { end, arrival } = list.oldest.expect("a waiting connection has a read");
         if arrival.priority.read >= list.share.end_read {
@@ -205,7 +198,7 @@ impl ReadQueue {
     #[inline(always)]
     fn enqueue(&mut self, slot: u16) {
         if let Some(priority) = self.lists[usize::from(slot)].priority() {
-            self.waiting.push(Reverse(Waiting { priority, slot }));
+            self.waiting.push(Waiting { priority, slot });
         }
     }
 }

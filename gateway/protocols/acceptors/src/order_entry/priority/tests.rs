@@ -48,7 +48,11 @@ impl Rig {
         let mut ranked = Vec::new();
         self.arrivals.begin_poll(clock.utc_ns);
         self.arrivals.end_poll(clock.utc_ns, clock.after_ns, || clock);
+        let mut short_way = self.arrivals.clone();
         self.arrivals.rank(&reads, &mut ranked);
+        if let [read] = &reads[..] {
+            assert_eq!((short_way.of_lone_read(read), &short_way), (ranked[0], &self.arrivals));
+        }
         self.queue.keep_cancels_ahead_of(&ranked);
         for (read, arrival) in reads.iter().zip(ranked) {
             self.queue.add(read.conn.slot, read.bytes, arrival);

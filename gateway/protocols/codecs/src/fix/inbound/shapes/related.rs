@@ -123,9 +123,17 @@ impl Related {
     fn symbol_of(&self, values: &Values, directory: &Directory) -> Option<Symbol> {
         let symbol =
             self.security_id.map_or(Some(values.symbol), |id| id.symbol(values, directory))?;
-        let currency = text(values.currency.padded());
-        let has_currency =
-            |by_amount| is_currency_of(text(&symbol), currency, by_amount, directory);
+        let has_currency = |by_amount| {
+            let currency = text(values.currency.padded());
+            match directory.instrument_of(symbol) {
+                0 => is_currency_of(text(&symbol), currency, by_amount, directory),
+                instrument => {
+                    let quote = directory.quote(instrument);
+                    let is_base = || !by_amount && directory.base(instrument) == currency;
+                    quote.is_empty() || quote == currency || is_base()
+                }
+            }
+        };
         (self.symbol.is_none_or(|only| only == symbol) && self.currency.is_none_or(has_currency))
             .then_some(symbol)
     }

@@ -390,7 +390,7 @@ fn directory() -> Directory {
             Specification { base: Some(base.into()), has_zero_price: false, expires_at: 0 },
         )
     });
-    directory.set_specifications(bases.into_iter().collect());
+    directory.set_specifications(bases.into_iter().collect(), None);
     directory
 }
 
