@@ -2,9 +2,9 @@
 
 use crate::unicast::Datagrams;
 use marketdata::packet::PACKET_BYTES_MAX;
+use net::af_xdp::unavailable::XdpUnavailable;
 use net::multicast::udp::{SEND_BUFFER_BYTES, UnicastSocket};
 use net::multicast::unicast_batch::UnicastBatch;
-use net::multicast::xdp_sender::XdpUnavailable;
 use net::multicast::xdp_unicast::XdpUnicast;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, SocketAddrV4};

@@ -14,6 +14,7 @@ mod mapping;
 pub(crate) mod receiver;
 mod ring;
 pub(crate) mod sender;
+pub mod unavailable;
 
 use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};

@@ -6,9 +6,9 @@ use std::os::fd::AsRawFd;
 
 use socket2::{Domain, Socket, Type};
 
+use crate::af_xdp::unavailable::{XdpUnavailable, kernel};
 use crate::links::{self, Link};
 use crate::multicast::frame::Mac;
-use crate::multicast::xdp_sender::{XdpUnavailable, kernel};
 
 const ETHTOOL_GRINGPARAM: u32 = 0x10;
 const ETHTOOL_GCHANNELS: u32 = 0x3C;

@@ -7,14 +7,13 @@
 
 use crate::af_xdp::lane::Lane;
 use crate::af_xdp::sender::{FRAME_BYTES_MAX, Sender};
+use crate::af_xdp::unavailable::{XdpUnavailable, kernel};
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
 use crate::multicast::frame::{HEADERS_BYTES, Headers, sum};
 use crate::multicast::interfaces::Interface;
 use crate::multicast::overflow::Overflow;
 use crate::multicast::udp::SEND_BUFFER_BYTES;
 use crate::stream::xdp::sharing;
-use std::fmt;
-use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 /// A burst is transmitted in parts of this size, the most that the kernel copies in one call.
@@ -26,48 +25,6 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
 const DRAIN_RETRY: Duration = Duration::from_millis(1);
 /// Length of the headers that count towards the interface's MTU.
 const IP_UDP_BYTES: usize = 28;
-
-/// Why AF_XDP is not available. The caller falls back to sockets.
-#[derive(Debug)]
-pub enum XdpUnavailable {
-    /// No interface of this host has the address.
-    NoInterface(Ipv4Addr),
-    /// The interface is loopback or not Ethernet, so it cannot send frames.
-    NoEthernet(String),
-    /// Packets exceed the MTU of the interface.
-    Mtu {
-        /// Longest IP packet of the interface.
-        mtu: usize,
-        /// Longest packet of the feed.
-        needed: usize,
-    },
-    /// The kernel rejects a step.
-    Kernel {
-        /// The step.
-        what: &'static str,
-        /// The error.
-        error: String,
-    },
-}
-
-impl fmt::Display for XdpUnavailable {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NoInterface(address) => write!(f, "no interface that is up has {address}"),
-            Self::NoEthernet(name) => write!(f, "{name} is not an Ethernet interface"),
-            Self::Mtu { mtu, needed } => {
-                write!(f, "packets have {needed} bytes, the MTU of the interface is {mtu}")
-            }
-            Self::Kernel { what: subject, error } => write!(f, "{subject}: {error}"),
-        }
-    }
-}
-
-impl std::error::Error for XdpUnavailable {}
-
-pub(super) fn kernel(subject: &'static str) -> impl Fn(&dyn fmt::Display) -> XdpUnavailable {
-    move |error| XdpUnavailable::Kernel { what: subject, error: error.to_string() }
-}
 
 /// The sender; see the top of this file.
 pub struct XdpSender {

@@ -11,10 +11,11 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::time::{Duration, Instant};
 
+use crate::af_xdp::unavailable::XdpUnavailable;
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
 use crate::multicast::frame::{Headers, Mac};
 use crate::multicast::interfaces::Interface;
-use crate::multicast::xdp_sender::{XdpSender, XdpUnavailable};
+use crate::multicast::xdp_sender::XdpSender;
 use crate::next_hops::NextHops;
 
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
