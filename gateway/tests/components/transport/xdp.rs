@@ -87,7 +87,13 @@ fn a_first_burst_waits_for_no_acknowledgement() {
 
 #[test]
 #[ignore = "full tier: root, network namespaces"]
-fn a_lost_segment_is_sent_again_when_the_next_one_is_acknowledged() {
+fn a_segment_that_is_lost_once_or_twice_waits_for_no_timeout() {
+    // The first segment, and then also its first retransmission.
+    lose_and_repair("0");
+    lose_and_repair("{ 0, 2 }");
+}
+
+fn lose_and_repair(lost: &str) {
     let Some(veth) = Veth::new() else { return };
     let mut bench = Bench::new(plain(&veth), limits(8));
     let (mut client, conn) = bench.connect();
@@ -97,16 +103,15 @@ fn a_lost_segment_is_sent_again_when_the_next_one_is_acknowledged() {
         bench.transport().flush();
     };
     let own = Host::current();
-    own.run(
-        "nft 'table ip first { chain in { type filter hook input priority 0; \
-         ip protocol tcp numgen inc mod 1000 == 0 drop; }; }'",
-    );
+    own.run(&format!(
+        "nft 'table ip first {{ chain in {{ type filter hook input priority 0; \
+         ip protocol tcp numgen inc mod 1000 {lost} drop; }}; }}'"
+    ));
     send(1);
     send(2);
-    // The transport gets no turn after this time, and its timer needs 200 ms.
-    let started = Instant::now();
-    bench.transport().wait(Duration::ZERO);
-    while started.elapsed() < Duration::from_millis(100) {
+    // The transport gets no turn after these, and its timer needs 200 ms.
+    for turn_ms in 0..100 {
+        bench.transport().begin_poll(turn_ms * 1_000_000);
         bench.transport().wait(Duration::from_millis(1));
     }
     client.set_nonblocking(false).unwrap();

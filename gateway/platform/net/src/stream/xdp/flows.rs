@@ -7,13 +7,16 @@
 use std::collections::VecDeque;
 use std::net::Ipv4Addr;
 
+use crate::af_xdp::sender::Sender;
 use foldhash::{HashMap, HashMapExt};
 use smoltcp::iface::{SocketHandle, SocketSet};
 use smoltcp::socket::tcp::{ConnectError, Socket, SocketBuffer, State};
+use smoltcp::time::Instant;
 use smoltcp::wire::TcpSeqNumber;
 
-use super::device::FlowKey;
+use super::device::{Device, FlowKey};
 use super::path::{MTU_FIRST, Path, Sent};
+use super::repair::Repair;
 use super::window;
 use crate::multicast::frame::Mac;
 
@@ -63,6 +66,8 @@ pub(super) struct Flow {
     pub(super) challenge_due_ns: u64,
     /// Sequence number of the SYN, or of the latest segment with new bytes.
     pub(super) peer_seq: TcpSeqNumber,
+    /// Of the latest loss, until its probe is due.
+    pub(super) repair: Option<Repair>,
     pub(super) sockets: SocketSet<'static>,
     handle: SocketHandle,
     is_scheduled: bool,
@@ -82,6 +87,7 @@ impl Flow {
             previous_hop: [0; 6],
             challenge_due_ns: 0,
             peer_seq: TcpSeqNumber(0),
+            repair: None,
             sockets,
             handle,
             is_scheduled: false,
@@ -103,6 +109,23 @@ impl Flow {
             && socket.state() == State::Established
             && socket.send_queue() > 0
             && next == Some(oldest + socket.send_queue())
+    }
+
+    /// Makes the lost segment due.
+    #[cold]
+    pub(super) fn retransmit(
+        &mut self,
+        repair: &Repair,
+        own: Mac,
+        queue: &mut Sender,
+        now: Instant,
+    ) {
+        repair.play(|packet| {
+            let mut device = Device::new(own, self.previous_hop, queue);
+            device.received = Some(packet);
+            device.sent = Some(&mut self.path.sent);
+            self.path.ip.poll_ingress_single(now, &mut device, &mut self.sockets);
+        });
     }
 
     /// Makes the SYN due.
@@ -160,6 +183,7 @@ impl Flows {
         self.by_key.insert(key, id);
         let flow = self.at(id);
         flow.key = Some(key);
+        flow.repair = None;
         flow.stage = Stage::Handshake { deadline_ns: now_ns + UNOWNED_TIMEOUT_NS };
         flow.socket().abort();
         Some(id)

@@ -19,6 +19,7 @@ mod flows;
 mod link;
 mod path;
 mod program;
+mod repair;
 pub mod sharing;
 mod stack;
 pub mod status;

@@ -62,6 +62,8 @@ pub(super) struct Sent {
     /// Since the caller has last taken this count.
     pub(super) retransmissions: u64,
     pub(super) congestion: Window,
+    /// The next retransmission may be needless, and says nothing about the MTU.
+    pub(super) is_probing: bool,
     /// Of the segment at `oldest`.
     repeats: u8,
     /// What `next` was at the last of them.
@@ -85,7 +87,7 @@ impl Sent {
         if length > 0 && first < next {
             self.retransmissions += 1;
             self.congestion.on_loss(next);
-            if first == self.oldest {
+            if first == self.oldest && !std::mem::take(&mut self.is_probing) {
                 self.repeats = self.repeats.saturating_add(1);
                 self.after_repeat = next;
                 self.lost_bytes = (self.repeats >= 2).then_some(HEADER_BYTES + length);

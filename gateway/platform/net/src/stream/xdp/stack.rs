@@ -24,6 +24,7 @@ use super::fence::Fence;
 use super::flows::{FlowId, Flows, Stage};
 use super::link::Link;
 use super::path::{MTU_FIRST, Path};
+use super::repair::Repair;
 use super::watch::{self, Change};
 use crate::af_xdp::completions::Progress;
 use crate::af_xdp::{self, lane::Lane, receiver::Receiver, sender::Sender};
@@ -42,8 +43,6 @@ const TIMEOUT_NS_MIN: u64 = 200_000_000;
 /// Segments further from the receive window are dropped: smoltcp's sequence arithmetic can panic at
 /// distances near 2^31.
 const SEQ_DISTANCE_MAX: u32 = 1 << 30;
-/// After so many, smoltcp retransmits without waiting for its timer.
-const DUPLICATE_ACKS: usize = 3;
 /// Delay after the interface has taken no more frames.
 const SEND_RETRY_NS: u64 = 1_000_000;
 
@@ -286,12 +285,13 @@ impl Tcp {
             self.fence.records[id].on_acknowledged(flow.path.sent.oldest);
         }
         let unread = flow.socket().recv_queue();
-        // smoltcp ignores selective acknowledgements, so it gets the duplicates that it waits for.
-        let duplicates = if flow.path.sent.is_lost_by(&segment.tcp) { DUPLICATE_ACKS } else { 0 };
         device.sent = Some(&mut flow.path.sent);
-        for _ in 0..=duplicates {
-            device.received = Some(segment.packet);
-            flow.path.ip.poll_ingress_single(now, &mut device, &mut flow.sockets);
+        flow.path.ip.poll_ingress_single(now, &mut device, &mut flow.sockets);
+        if flow.path.sent.is_lost_by(&segment.tcp)
+            && let Some(repair) = Repair::of(segment, now_ns)
+        {
+            flow.retransmit(&repair, self.mac, queue, now);
+            flow.repair = Some(repair);
         }
         if flow.socket().recv_queue() > unread {
             flow.previous_hop = segment.source;
@@ -393,6 +393,13 @@ impl Tcp {
         // Like the kernel, reset a closed connection that has unread bytes.
         let is_unread = matches!(flow.stage, Stage::Orphan { .. }) && flow.socket().can_recv();
         let must_reset = is_unread || now_ns >= deadline_ns;
+        if let Some(repair) = flow.repair.take_if(|repair| now_ns >= repair.probe_due_ns)
+            && let Some(queue) = &mut queue
+            && repair.lost == flow.path.sent.oldest
+        {
+            flow.path.sent.is_probing = true;
+            flow.retransmit(&repair, self.mac, queue, now);
+        }
         loop {
             let Some(queue) = queue.as_mut().and_then(|it| it.has_room(0).then_some(it)) else {
                 return self.flows.set_timer(id, now_ns + SEND_RETRY_NS);
@@ -426,7 +433,8 @@ impl Tcp {
             return self.flows.on_ended(id);
         }
         let timer_ns = flow.path.ip.poll_at(now, &flow.sockets).map_or(u64::MAX, real_time_ns);
-        self.flows.set_timer(id, timer_ns.min(deadline_ns));
+        let probe_ns = flow.repair.as_ref().map_or(u64::MAX, |repair| repair.probe_due_ns);
+        self.flows.set_timer(id, timer_ns.min(deadline_ns).min(probe_ns));
     }
 }
 
