@@ -89,5 +89,6 @@ pub(super) fn expiry(rig: &mut Rig, Roles { maker, book, .. }: Roles) {
     rig.case("today").operate(command!(DayEndSet { time: now + 4 * SECOND }));
     rig.case("end of day").wait(1).expect::<Expired>(orders);
     rig.linear_in(Orders, "any order may be a day order");
+    rig.linear_in(Instruments, "any instrument may have a band that moves daily");
     rig.linear_in(Accounts, "every account gets a new fee tier");
 }
