@@ -8,6 +8,7 @@
 #![cfg_attr(counted, allow(dead_code, reason = "helpers of TLS"))]
 
 pub mod af_xdp;
+mod checksum;
 mod links;
 pub mod multicast;
 mod next_hops;

@@ -1,10 +1,11 @@
 //! Ethernet, IPv4 and UDP headers for datagrams that bypass the kernel's network stack.
 //!
 //! The constant part of the headers is built once per destination; each datagram adds only lengths
-//! and checksums. Sources: RFC 791, RFC 768, RFC 1071 (the checksum), RFC 1112 §6.4 (the Ethernet
-//! address of a group).
+//! and checksums. Sources: RFC 791, RFC 768, RFC 1112 §6.4 (the Ethernet address of a group).
 
 use std::net::{Ipv4Addr, SocketAddrV4};
+
+use crate::checksum::{checksum, sum};
 
 /// Length of the three headers.
 pub(super) const HEADERS_BYTES: usize = ETHERNET_BYTES + IP_BYTES + UDP_BYTES;
@@ -94,26 +95,9 @@ impl Headers {
         let ip = &mut headers.bytes[ETHERNET_BYTES..];
         ip[4..6].copy_from_slice(&identification.to_be_bytes());
         ip[6..8].fill(0);
-        headers.ip_sum = self.ip_sum - u64::from(DONT_FRAGMENT) + u64::from(identification);
+        headers.ip_sum = sum(&ip[..IP_BYTES]);
         headers.of(payload_bytes, payload_sum)
     }
-}
-
-/// The sum of big-endian 16-bit words, of at most 64 KiB. An odd last byte is the upper half of its
-/// word.
-pub(super) fn sum(bytes: &[u8]) -> u64 {
-    // Two words at a time: modulo 2^16 - 1, 2^16 and 1 are equal.
-    let (pairs, rest) = bytes.as_chunks::<4>();
-    let pairs: u64 = pairs.iter().map(|pair| u64::from(u32::from_be_bytes(*pair))).sum();
-    let word = |n: usize| u64::from(rest.get(n).copied().unwrap_or(0));
-    pairs + (word(0) << 24) + (word(1) << 16) + (word(2) << 8)
-}
-
-fn checksum(mut sum: u64) -> u16 {
-    while sum > 0xFFFF {
-        sum = (sum & 0xFFFF) + (sum >> 16);
-    }
-    !(sum as u16)
 }
 
 /// 01:00:5e and the lower 23 bits of the group.

@@ -8,8 +8,9 @@
 use crate::af_xdp::lane::Lane;
 use crate::af_xdp::sender::{FRAME_BYTES_MAX, Sender};
 use crate::af_xdp::unavailable::{XdpUnavailable, kernel};
+use crate::checksum::sum;
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
-use crate::multicast::frame::{HEADERS_BYTES, Headers, sum};
+use crate::multicast::frame::{HEADERS_BYTES, Headers};
 use crate::multicast::interfaces::Interface;
 use crate::multicast::overflow::Overflow;
 use crate::multicast::udp::SEND_BUFFER_BYTES;

@@ -12,6 +12,7 @@ use smoltcp::wire::{
 
 use super::path::{MTU_FIRST, Sent, capabilities};
 use crate::af_xdp::sender::Sender;
+use crate::checksum::{checksum, sum};
 use crate::multicast::frame::Mac;
 
 const ETHERNET_BYTES: usize = 14;
@@ -23,7 +24,7 @@ pub(super) struct FlowKey {
     pub(super) port: u16,
 }
 
-/// A frame that the XDP program has redirected. Its checksums are not verified yet.
+/// A frame that the XDP program has redirected. smoltcp verifies the checksum of its IP header.
 pub(super) struct Segment<'a> {
     pub(super) key: FlowKey,
     pub(super) source: Mac,
@@ -32,11 +33,11 @@ pub(super) struct Segment<'a> {
 }
 
 impl<'a> Segment<'a> {
-    /// `None`: it is truncated, or not TCP.
+    /// `None`: it is damaged, or not TCP.
     pub(super) fn parse(frame: &'a [u8]) -> Option<Self> {
         let (ethernet, packet) = frame.split_at_checked(ETHERNET_BYTES)?;
         let ip = Ipv4Packet::new_checked(packet).ok()?;
-        if ip.next_header() != IpProtocol::Tcp {
+        if ip.next_header() != IpProtocol::Tcp || tcp_checksum(&ip) != 0 {
             return None;
         }
         let tcp = TcpPacket::new_checked(ip.payload()).ok()?;
@@ -44,6 +45,16 @@ impl<'a> Segment<'a> {
         let key = FlowKey { peer, port: tcp.dst_port() };
         Some(Self { key, source: ethernet[6..12].try_into().ok()?, packet, tcp })
     }
+}
+
+/// The checksum over a segment and its pseudo header. smoltcp would verify it too late: the stack
+/// acts on a segment first.
+#[inline]
+fn tcp_checksum(ip: &Ipv4Packet<&[u8]>) -> u16 {
+    let segment = ip.payload();
+    let addresses = u64::from(ip.src_addr().to_bits()) + u64::from(ip.dst_addr().to_bits());
+    let protocol = u64::from(u8::from(IpProtocol::Tcp));
+    checksum(addresses + protocol + segment.len() as u64 + sum(segment))
 }
 
 /// ICMP's "fragmentation needed" about a segment that this stack may have sent.
@@ -126,12 +137,47 @@ impl phy::TxToken for &mut Device<'_> {
             frame[..6].copy_from_slice(&self.next_hop);
             frame[6..12].copy_from_slice(&self.own);
             frame[12..14].copy_from_slice(&0x0800_u16.to_be_bytes());
-            let result = write(&mut frame[ETHERNET_BYTES..]);
+            let packet = &mut frame[ETHERNET_BYTES..];
+            let result = write(packet);
+            // smoltcp sends only TCP, without IP options, and leaves zeros for the checksum.
+            let checksum = tcp_checksum(&Ipv4Packet::new_unchecked(packet));
+            let segment = &mut packet[IPV4_HEADER_LEN..];
+            TcpPacket::new_unchecked(&mut *segment).set_checksum(checksum);
             if let Some(sent) = &mut self.sent {
-                // A connection's socket sends only TCP, and smoltcp no IP options.
-                sent.on_sent(&TcpPacket::new_unchecked(&frame[ETHERNET_BYTES + IPV4_HEADER_LEN..]));
+                sent.on_sent(&TcpPacket::new_unchecked(segment));
             }
             result
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::net::Ipv4Addr;
+
+    #[test]
+    fn a_segment_with_any_wrong_bit_is_not_parsed() {
+        let [source, destination] =
+            [Ipv4Addr::new(255, 254, 253, 252), Ipv4Addr::new(192, 0, 2, 1)];
+        for payload_bytes in [0, 1, 7, 8, 201] {
+            let mut frame = vec![0xA7; ETHERNET_BYTES + 40 + payload_bytes];
+            let mut ip = Ipv4Packet::new_unchecked(&mut frame[ETHERNET_BYTES..]);
+            ip.set_header_len(20);
+            ip.set_total_len(40 + payload_bytes as u16);
+            ip.set_next_header(IpProtocol::Tcp);
+            ip.set_src_addr(source);
+            ip.set_dst_addr(destination);
+            let mut tcp = TcpPacket::new_unchecked(ip.payload_mut());
+            tcp.set_header_len(20);
+            tcp.fill_checksum(&source.into(), &destination.into());
+            assert!(Segment::parse(&frame).is_some());
+            // From the addresses on.
+            for bit in (ETHERNET_BYTES + 12) * 8..frame.len() * 8 {
+                let mut damaged = frame.clone();
+                damaged[bit / 8] ^= 1 << (bit % 8);
+                assert!(Segment::parse(&damaged).is_none(), "{payload_bytes} bytes, bit {bit}");
+            }
+        }
     }
 }

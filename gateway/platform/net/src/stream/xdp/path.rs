@@ -7,7 +7,7 @@
 use std::net::Ipv4Addr;
 
 use smoltcp::iface::{Config, Interface};
-use smoltcp::phy::{Device, DeviceCapabilities, Medium};
+use smoltcp::phy::{Checksum, Device, DeviceCapabilities, Medium};
 use smoltcp::time::Instant;
 use smoltcp::wire::{HardwareAddress, IpCidr, TcpPacket, TcpSeqNumber};
 
@@ -133,6 +133,7 @@ pub(super) fn capabilities(mtu: usize) -> DeviceCapabilities {
     let mut capabilities = DeviceCapabilities::default();
     capabilities.medium = Medium::Ip;
     capabilities.max_transmission_unit = mtu;
+    capabilities.checksum.tcp = Checksum::None; // See `device.rs`.
     capabilities
 }
 

@@ -24,13 +24,12 @@ pub(super) struct Repair {
 }
 
 impl Repair {
-    /// `None`: the segment is damaged.
+    /// `None`: the segment has data.
     pub(super) fn of(ack: &Segment<'_>, now_ns: u64) -> Option<Self> {
         let ip = Ipv4Packet::new_unchecked(ack.packet);
         let packet = ack.packet.get(..ip.total_len().into())?.try_into().ok()?;
-        let is_intact = ack.tcp.verify_checksum(&ip.src_addr().into(), &ip.dst_addr().into());
         let probe_due_ns = now_ns + PROBE_DELAY_NS;
-        is_intact.then(|| Self { packet, lost: ack.tcp.ack_number(), probe_due_ns })
+        Some(Self { packet, lost: ack.tcp.ack_number(), probe_due_ns })
     }
 
     /// Calls `receive` with the packets after which smoltcp retransmits.
@@ -38,10 +37,8 @@ impl Repair {
         // A change of the window restarts its count of duplicates.
         let mut changed = self.packet.clone();
         let mut ip = Ipv4Packet::new_unchecked(&mut changed[..]);
-        let [source, destination] = [ip.src_addr(), ip.dst_addr()].map(Into::into);
         let mut tcp = TcpPacket::new_unchecked(ip.payload_mut());
         tcp.set_window_len(tcp.window_len() ^ 1);
-        tcp.fill_checksum(&source, &destination);
         receive(&changed);
         (0..=DUPLICATES).for_each(|_| receive(&self.packet));
     }

@@ -337,8 +337,7 @@ impl Tcp {
         let flow = self.flows.at(id);
         let own = self.fence.address;
         let peer = *syn.key.peer.ip();
-        let is_intact = syn.tcp.verify_checksum(&peer.into(), &own.into());
-        let is_due = is_intact && now_ns >= flow.challenge_due_ns;
+        let is_due = now_ns >= flow.challenge_due_ns;
         let Some(next) = flow.path.sent.next.filter(|_| is_due) else { return self.count_drop() };
         flow.challenge_due_ns = now_ns + CHALLENGE_INTERVAL_NS;
         device.consume(IPV4_HEADER_LEN + TCP_HEADER_LEN, |packet| {
@@ -360,7 +359,6 @@ impl Tcp {
             ack.set_ack(true);
             ack.set_ack_number(flow.path.sent.acknowledgement);
             ack.set_window_len(flow.path.sent.window);
-            ack.fill_checksum(&own.into(), &peer.into());
         });
         self.fence.counters.challenge_acks.fetch_add(1, Relaxed);
     }
