@@ -153,6 +153,44 @@ impl CommandBuffer {
         true
     }
 
+    /// Appends the slot that `write` puts into `length` zeros. `false`: it does not fit, or `write`
+    /// has failed.
+    #[must_use]
+    #[inline]
+    pub fn push_in_place(
+        &mut self,
+        length: usize,
+        write: impl FnOnce(&mut [u8]) -> Option<()>,
+    ) -> bool {
+        if self.free() < length {
+            return false;
+        }
+        let start = self.bytes.len();
+        self.bytes.resize(start + length, 0);
+        if write(&mut self.bytes[start..]).is_none() {
+            self.bytes.truncate(start);
+            return false;
+        }
+        self.count += 1;
+        true
+    }
+
+    /// Appends all commands of `other`, and empties it. `false`: they do not fit.
+    #[must_use]
+    #[inline]
+    pub fn take_all_of(&mut self, other: &mut Self) -> bool {
+        if self.is_empty() {
+            std::mem::swap(self, other);
+            return true;
+        }
+        if self.free() < other.bytes.len() {
+            return false;
+        }
+        self.bytes.append(&mut other.bytes);
+        self.count += std::mem::take(&mut other.count);
+        true
+    }
+
     /// Free bytes.
     pub fn free(&self) -> usize {
         BATCH_BYTES_MAX - self.bytes.len()

@@ -14,6 +14,7 @@ mod fix_no_alloc;
 mod fuzz;
 mod guide;
 mod health;
+mod intake;
 mod layers;
 mod no_alloc;
 mod pages;

@@ -104,7 +104,7 @@ fn venue(kind: TransportKind, directory: PathBuf) -> (String, Arc<AtomicBool>, A
                     engine::Commands::new(&definitions).map(<[u8]>::to_vec).collect(),
                 );
             }
-            gateway.receive(now);
+            gateway.receive(now, rings.next_batch());
             (0..2).for_each(|_| _ = partition.turn(now, &mut rings, &mut events));
             gateway.respond(now);
             publisher.turn(now);

@@ -1,5 +1,6 @@
 //! The rings between gateways and partition: commands in, events out. Each gateway has its own ring
-//! of commands, in granules of 64 bytes; all of them read one ring of events.
+//! of commands, in granules of 64 bytes; all of them read one ring of events. The only gateway, on
+//! the partition's thread, needs its ring just for what cannot go into the next batch (`intake.rs`).
 
 use crate::back_pressure::GATEWAYS_MAX;
 use crate::links::Links;
@@ -39,7 +40,8 @@ impl CommandSender {
         self.partition = Some(partition);
     }
 
-    /// Bytes of commands that the partition has not taken.
+    /// Bytes of the commands in the ring.
+    #[inline]
     pub fn waiting_bytes(&self) -> usize {
         (RING_GRANULES - self.ring.slots()) * GRANULE_BYTES
     }
@@ -206,6 +208,8 @@ fn is_for_all(event: &Event) -> bool {
 /// The partition's end of all command rings.
 #[derive(Default)]
 pub struct CommandReceivers {
+    /// Older than the commands of the ring.
+    next_batch: CommandBuffer,
     rings: Vec<rtrb::Consumer<Granule>>,
     first: usize,
     links: Option<Box<Links>>,
@@ -219,10 +223,18 @@ impl CommandReceivers {
         CommandSender { ring: producer, partition: None, offered: false, granules: 0 }
     }
 
-    /// Whether commands wait in any ring.
+    /// For the gateway on this thread to decode into. `None`: there are further gateways, which must
+    /// take turns with it, or the last batch still waits.
+    #[inline]
+    pub fn next_batch(&mut self) -> Option<&mut CommandBuffer> {
+        (self.rings.len() == 1 && self.next_batch.is_empty()).then_some(&mut self.next_batch)
+    }
+
+    /// Whether any commands wait.
     #[inline]
     pub fn has_commands(&self) -> bool {
-        self.rings.iter().any(|ring| !ring.is_empty())
+        !self.next_batch.is_empty()
+            || self.rings.iter().any(|ring| !ring.is_empty())
             || self.links.as_deref().is_some_and(Links::has_commands)
     }
 
@@ -240,15 +252,19 @@ impl CommandReceivers {
 
 impl Inputs for CommandReceivers {
     fn take(&mut self, batch: &mut CommandBuffer) -> usize {
+        let mut taken = self.next_batch.count() as usize;
+        if taken > 0 && !batch.take_all_of(&mut self.next_batch) {
+            return 0;
+        }
+        let share = RING_COMMANDS_MAX - taken;
         let has_links = self.links.as_deref().is_some_and(Links::has_commands);
         if !has_links && let [ring] = &mut self.rings[..] {
-            return take_commands(ring, batch);
+            return taken + if ring.is_empty() { 0 } else { take_commands(ring, batch, share) };
         }
         let rings = self.rings.len() + usize::from(self.links.is_some());
-        let mut taken = 0;
         for turn in 0..rings {
             if let Some(ring) = self.rings.get_mut((self.first + turn) % rings) {
-                taken += take_commands(ring, batch);
+                taken += take_commands(ring, batch, share);
             } else if let Some(links) = &mut self.links {
                 taken += links.take(batch);
             }
@@ -258,9 +274,13 @@ impl Inputs for CommandReceivers {
     }
 }
 
-/// Moves whole commands from a ring to a batch. Returns their number.
-fn take_commands(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> usize {
-    for taken in 0..RING_COMMANDS_MAX {
+/// Moves up to `share` whole commands from a ring to a batch. Returns their number.
+fn take_commands(
+    ring: &mut rtrb::Consumer<Granule>,
+    batch: &mut CommandBuffer,
+    share: usize,
+) -> usize {
+    for taken in 0..share {
         let Ok(first) = ring.peek() else { return taken };
         let length = head(first.as_flattened()).map_or(0, |head| usize::from(head.length.get()));
         let granules = length / GRANULE_BYTES;
@@ -276,7 +296,7 @@ fn take_commands(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) 
         ));
         chunk.commit_all();
     }
-    RING_COMMANDS_MAX
+    share
 }
 
 /// Accepts commands for the partition.

@@ -8,6 +8,7 @@ pub mod auth;
 pub mod back_pressure;
 pub mod command_ring;
 pub mod fix_market_data;
+pub mod intake;
 pub mod limits;
 pub mod links;
 pub mod message_log;

@@ -553,7 +553,7 @@ fn connect_engine(
     let readers = host.transports.len() + 1;
     let (events, mut readers) = event_ring(config.limits.event_slots, readers, Event::new_zeroed());
     let feed_events = readers.pop().context("a reader for the feed")?;
-    let mut rings = CommandReceivers::default();
+    let mut rings = allocations_of(CommandReceivers::default);
     let is_split = host.placement == Placement::Split;
     let connect = |events| {
         let mut commands = rings.add();

@@ -182,7 +182,7 @@ impl FusedVenue {
             clock.now_ns();
             self.gateway.follow_clock(clock);
         }
-        self.gateway.receive(NOW_NS)
+        self.gateway.receive(NOW_NS, self.rings.next_batch())
             + self.partition.append_and_apply(NOW_NS, &mut self.rings, &mut self.events)
             + self.gateway.respond(NOW_NS)
     }

@@ -4,10 +4,12 @@
 //! transport's buffer and TCP pushes back. Next: `priority/` decides the order, and `connection/`
 //! turns bytes into commands.
 
+use crate::intake::Intake;
 use crate::order_entry::Gateway;
 use crate::order_entry::connection::{Connection, Outcome, Shared, WireProtocol};
 use crate::order_entry::priority::arrivals::Arrival;
 use crate::order_entry::priority::read_queue::{Progress, Scope, Stop, Visit};
+use engine::CommandBuffer;
 use net::stream::reads::Read;
 use net::{Close, ConnId, NetEvent};
 use sbe_schemas::types::DisconnectReason;
@@ -125,7 +127,7 @@ impl Gateway {
 
     /// Decodes the reads that are due, until the turn's budget is spent or the ring is full. What
     /// is left comes first in the next turn. Returns the bytes consumed.
-    pub(super) fn read_queued(&mut self, now: u64) -> usize {
+    pub(super) fn read_queued(&mut self, now: u64, mut batch: Option<&mut CommandBuffer>) -> usize {
         self.budget.begin_turn();
         if self.health.is_stalled() {
             self.blocked |= !self.read_queue.is_empty();
@@ -140,7 +142,7 @@ impl Gateway {
             if !self.read_queue.is_empty() {
                 self.prefetch_queued();
             }
-            let decoded = self.read_connection(now, &visit);
+            let decoded = self.read_connection(now, &visit, batch.as_deref_mut());
             let progress = decoded.progress;
             self.read_queue.end_visit(&visit, progress, &mut self.arrivals);
             if progress.messages > 0 {
@@ -179,7 +181,12 @@ impl Gateway {
     }
 
     /// Turns the bytes of one visit into commands.
-    fn read_connection(&mut self, now: u64, visit: &Visit) -> Decoded {
+    fn read_connection(
+        &mut self,
+        now: u64,
+        visit: &Visit,
+        batch: Option<&mut CommandBuffer>,
+    ) -> Decoded {
         let entry = self.clients[usize::from(visit.slot)].as_mut();
         let client = entry.expect("a client leaves the queue when it is removed");
         let conn = client.id;
@@ -202,8 +209,9 @@ impl Gateway {
             bytes = client.connection.leading_cancels(now, bytes, visit.messages_max, &mut shared);
         }
         let mut messages_left = visit.messages_max;
+        let mut intake = Intake { batch, ring: &mut self.ring };
         let (mut used, outcome) =
-            client.connection.decode(now, bytes, &mut messages_left, &mut shared, &mut self.ring);
+            client.connection.decode(now, bytes, &mut messages_left, &mut shared, &mut intake);
         if let Outcome::Close(_) = outcome {
             used = bytes.len(); // The rest is only logged.
         }

@@ -48,7 +48,7 @@ use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
 use codecs::trading_day::TradingDay;
-use engine::Event;
+use engine::{CommandBuffer, Event};
 use net::stream::reads::Read;
 use net::{BoxedTransport, ConnId, NetEvent, StreamTransport};
 use sbe_schemas::types::{CommandHead, DisconnectReason, DueWhat};
@@ -341,12 +341,12 @@ impl Gateway {
 
     /// Runs one turn at time `now`. Returns the amount of work done.
     pub fn turn(&mut self, now: u64) -> usize {
-        self.receive(now) + self.respond(now)
+        self.receive(now, None) + self.respond(now)
     }
 
     /// The first half of a turn: reads requests, and offers them as commands. An engine on this
-    /// thread runs between the halves.
-    pub fn receive(&mut self, now: u64) -> usize {
+    /// thread runs between the halves, and lends its next batch.
+    pub fn receive(&mut self, now: u64, batch: Option<&mut CommandBuffer>) -> usize {
         if let Some(stages) = &mut self.stages {
             stages.begin_turn(now);
         }
@@ -375,7 +375,7 @@ impl Gateway {
         done += self.take_check_results();
         // Obligations come first, because unread messages can wait in a socket but they cannot.
         done += self.offer_obligations();
-        done += self.read_queued(now);
+        done += self.read_queued(now, batch);
         self.is_whole_turn = polls && !self.budget.is_cut();
         self.evict_pending_logons();
         self.ring.ring_bell(); // An engine on another thread works while this one responds.

@@ -428,7 +428,7 @@ impl<S: Store> World<S> {
             }
         }
         // The order of `run_fused`.
-        life.gateway.receive(now);
+        life.gateway.receive(now, life.rings.next_batch());
         while life.checker.turn() {}
         let was_writing = life.partition.log().log.is_writing();
         self.store.carry(&mut life.partition.log_mut().log)?;

@@ -1,6 +1,6 @@
 //! Frames a connection's bytes, applies its rate limits, and turns each message into a command.
 //!
-//! The first message goes to `logon.rs`. Next: `command_ring.rs`.
+//! The first message goes to `logon.rs`. Next: `intake.rs`.
 
 use super::{Connection, Outcome, Rate, Shared, State, WireProtocol};
 use crate::auth::Complaint;
@@ -216,7 +216,7 @@ impl Connection {
             return is_taken;
         };
 
-        // A message of a learned shape is decoded straight into the ring.
+        // A message of a learned shape is decoded straight into the batch or the ring.
         let Shared { scanner, slot, directory, .. } = shared;
         if let Some(known) = shapes.recognize(scanner, body, &expected, directory)
             && ring.offer_in_place(known.command_bytes(), |out| known.write(now, directory, out))
