@@ -107,10 +107,16 @@ pub fn begin_slot<'o, M: Message>(head: &CommandHead, out: &'o mut [u8]) -> &'o 
 }
 
 /// Consecutive commands, at most [`BATCH_BYTES_MAX`]. Allocated once.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct CommandBuffer {
     bytes: Vec<u8>,
     count: u32,
+}
+
+impl Default for CommandBuffer {
+    fn default() -> Self {
+        Self::new()
+    }
 }
 
 impl CommandBuffer {
@@ -175,20 +181,18 @@ impl CommandBuffer {
         true
     }
 
-    /// Appends all commands of `other`, and empties it. `false`: they do not fit.
-    #[must_use]
+    /// Moves the first commands of `other` here, while they fit. Returns their number.
     #[inline]
-    pub fn take_all_of(&mut self, other: &mut Self) -> bool {
+    pub fn take_from(&mut self, other: &mut Self) -> usize {
         if self.is_empty() {
             std::mem::swap(self, other);
-            return true;
+            return self.count as usize;
         }
-        if self.free() < other.bytes.len() {
-            return false;
-        }
-        self.bytes.append(&mut other.bytes);
-        self.count += std::mem::take(&mut other.count);
-        true
+        let start = self.bytes.len();
+        let taken = Commands::new(&other.bytes).take_while(|slot| self.push_slot(slot)).count();
+        other.bytes.drain(..self.bytes.len() - start);
+        other.count -= taken as u32;
+        taken
     }
 
     /// Free bytes.

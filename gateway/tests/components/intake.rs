@@ -32,6 +32,25 @@ fn a_lone_command_passes_no_ring() {
 }
 
 #[test]
+fn a_whole_turn_allocates_nothing_and_fills_a_batch_that_has_little_room() {
+    let mut partition = CommandReceivers::default();
+    let mut ring = partition.add();
+    let slot = command(1, 3);
+    let mut batch = CommandBuffer::new();
+    while batch.free() > 30 * slot.len() {
+        assert!(batch.push_slot(&slot));
+    }
+    let room = batch.free() / slot.len();
+    let before = testkit::allocations::count();
+    let mut intake = Intake { batch: partition.next_batch(), ring: &mut ring };
+    assert!((0..170).all(|_| intake.offer(&slot)));
+    assert_eq!(partition.take(&mut batch), room);
+    batch.clear();
+    assert_eq!(partition.take(&mut batch), 170 - room);
+    assert_eq!(testkit::allocations::count(), before);
+}
+
+#[test]
 fn the_log_gets_the_offered_bytes_in_their_order_whichever_way_they_take() {
     for seed in 0..20 {
         let mut dice = Dice(seed);

@@ -252,9 +252,10 @@ impl CommandReceivers {
 
 impl Inputs for CommandReceivers {
     fn take(&mut self, batch: &mut CommandBuffer) -> usize {
-        let mut taken = self.next_batch.count() as usize;
-        if taken > 0 && !batch.take_all_of(&mut self.next_batch) {
-            return 0;
+        let mut taken =
+            if self.next_batch.is_empty() { 0 } else { batch.take_from(&mut self.next_batch) };
+        if !self.next_batch.is_empty() {
+            return taken;
         }
         let share = RING_COMMANDS_MAX - taken;
         let has_links = self.links.as_deref().is_some_and(Links::has_commands);

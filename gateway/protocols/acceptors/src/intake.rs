@@ -4,10 +4,7 @@
 //! everything while older commands wait there. Next: `command_ring.rs`.
 
 use crate::command_ring::{CommandSender, RING_COMMANDS_MAX, Ring};
-use engine::log::command::{BATCH_BYTES_MAX, CommandBuffer};
-
-/// The partition takes these commands together, so they must fit behind its own.
-const DIRECT_BYTES_MAX: usize = BATCH_BYTES_MAX / 4;
+use engine::CommandBuffer;
 
 /// See the top of this file.
 pub struct Intake<'a> {
@@ -22,8 +19,7 @@ impl Intake<'_> {
     #[inline]
     fn batch_for(&mut self, bytes: usize) -> Option<&mut CommandBuffer> {
         let batch = self.batch.as_deref_mut()?;
-        let has_room = batch.bytes().len() + bytes <= DIRECT_BYTES_MAX
-            && (batch.count() as usize) < RING_COMMANDS_MAX;
+        let has_room = bytes <= batch.free() && (batch.count() as usize) < RING_COMMANDS_MAX;
         (has_room && self.ring.waiting_bytes() == 0).then_some(batch)
     }
 }
