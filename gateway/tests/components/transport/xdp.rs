@@ -1,10 +1,11 @@
 //! The rigs of the AF_XDP transport on a veth pair, and the cases that only it has.
 
 use std::io::{ErrorKind, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::time::{Duration, Instant};
 use sys::interrupts::uninterrupted;
 
+use net::stream::xdp::status::xdp_statuses;
 use net::{StreamTransport, TransportKind, TransportLimits};
 use socket2::{Domain, Protocol, Socket, Type};
 use testkit::rig::hosts::Host;
@@ -155,6 +156,17 @@ fn other_ports_and_protocols_reach_the_kernel() {
     assert!(veth.kernel_segments() > 0);
 }
 
+/// For a segment from the client to the server.
+fn fill_checksum(segment: &mut [u8]) {
+    segment[16..18].fill(0);
+    let [client, server] =
+        [Veth::CLIENT, Veth::SERVER].map(|address| address.parse::<Ipv4Addr>().unwrap().octets());
+    let covered = [&client, &server, &[0, 6, 0, segment.len() as u8], &*segment, &[0]].concat();
+    let words = covered.as_chunks().0.iter().map(|word| u32::from(u16::from_be_bytes(*word)));
+    let sum = (words.sum::<u32>() % 0xFFFF) as u16;
+    segment[16..18].copy_from_slice(&(!sum).to_be_bytes());
+}
+
 #[test]
 #[ignore = "full tier: root, network namespaces"]
 fn malformed_segments_are_counted_and_disturb_no_connection() {
@@ -163,13 +175,18 @@ fn malformed_segments_are_counted_and_disturb_no_connection() {
     let (mut client, conn) = bench.connect();
     let server = client.peer_addr().unwrap();
     let raw = Socket::new(Domain::IPV4, Type::RAW, Some(Protocol::TCP)).unwrap();
-    for n in 0..2000 {
+    for n in 0..4000 {
         let mut segment = patterned(n as u64, 0..4 + n % 80);
         segment[2..4].copy_from_slice(&server.port().to_be_bytes());
+        // Only with a correct checksum does the rest of a segment reach the stack.
+        if n >= 2000 && segment.len() >= 20 {
+            fill_checksum(&mut segment);
+        }
         raw.send_to(&segment, &server.into()).unwrap();
         bench.transport().wait(Duration::ZERO);
     }
     bench.assert_echoes(&mut client, conn, b"undisturbed");
+    assert!(xdp_statuses().iter().any(|status| status.dropped_segments >= 2000));
     bench.until("failed handshakes", |bench| bench.transport().stats().accept_errors > 0);
     bench.connect();
     assert_eq!(bench.transport().stats().accepted, 2);
